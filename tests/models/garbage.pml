@@ -12,6 +12,7 @@
  * its own that gives up the older snapshot, and only then name the blob again by a commit without an entry.
  *
  * With WEAK the collector may leave out the last store's deletions. Before it lifts, it may overwrite that store's copy instead of waiting for it to disappear.
+ * With LATE an earlier run's deletion is still on its way to that store: a writer renewed the other copies, lifted the condemnation, and gave the blob up.
  *
  * Asserted: whenever the head names the blob, a quorum of the stores holds it.
  */
@@ -170,6 +171,9 @@ proctype collector() {
     byte seen, store, round;
     byte listed[STORES];
     bool is_gone, is_weak, is_renewed;
+#ifdef WRONG_UNSENT
+    bool is_unsent;     /* this round added the blob to the list, and sent no deletion to the last store */
+#endif
     do
     :: round == ATTEMPTS_1 -> break
     :: round < ATTEMPTS_1 ->
@@ -189,6 +193,9 @@ proctype collector() {
             :: !named ->
 #ifdef WEAK
                 if :: listed[STORES - 1] = 0 :: true fi;
+#endif
+#ifdef WRONG_UNSENT
+                is_unsent = !condemned && listed[STORES - 1] == 0;
 #endif
                 version++; condemnations++; seen = condemnations; condemned = true
             :: else -> goto next
@@ -224,6 +231,9 @@ proctype collector() {
         fi;
 #ifndef WRONG_SKIPPED
         is_gone = !is_weak || is_renewed;
+#endif
+#ifdef WRONG_UNSENT
+        is_gone = is_gone || is_unsent;
 #endif
 #endif
 #ifndef WRONG_FORGET
@@ -291,6 +301,9 @@ init {
         run copier();
 #else
         fresh(2);
+#endif
+#ifdef LATE
+        doomed[STORES - 1] = copy[STORES - 1];
 #endif
         run collector();
         run network();

@@ -4,6 +4,7 @@
  * The head, the configuration and the progress are atomic registers here, which register.pml justifies. There is one range of registers and one
  * blob of content. Any store may be silent for any single request. The progress may be lost, or replaced by its previous value.
  * A disk fails at any time. An operator destroys a store only while the configuration shows a quorum of other stores that vote and lack nothing.
+ * With LEFTOVERS the last pass may skip the blob while it is unreferenced. That relies on the rebuild's promise for the head, which fences the writer.
  * ATTEMPTS + 1 stores are lost in all. PROGRESS has the registers and no content; the other variants have the content, FIVE in five stores.
  *
  * Asserted:
@@ -40,6 +41,12 @@ byte losses_at_change;
 #define VOTES(s) (life[s] == named[s])
 #define WHOLE(s) (VOTES(s) && !pending[s])
 #define NAME(s) named[s]
+#ifdef LEFTOVERS
+#define DIGEST (SUM(NAME) + losses)
+byte fences;
+#else
+#define DIGEST SUM(NAME)
+#endif
 #ifdef WRONG_MARK_IGNORED
 #define LOOKS_WHOLE(s) VOTES(s)
 #else
@@ -124,14 +131,14 @@ proctype writer() {
     atomic {
         SUM(VOTES) >= QUORUM;
         upload();
-        seen = SUM(NAME)
+        seen = DIGEST
     };
     atomic {
         promised = SUM(VOTES) == STORES;
         losses_at_change = losses * promised;
         if
 #ifndef WRONG_UPLOAD_REMEMBERED
-        :: seen != SUM(NAME) ->
+        :: seen != DIGEST ->
             if
             :: SUM(HAS) > 0 && SUM(VOTES) >= QUORUM -> upload()
             :: else -> goto refused
@@ -139,10 +146,17 @@ proctype writer() {
 #endif
         :: else
         fi;
+#ifdef LEFTOVERS
+        seen = fences
+#else
         seen = 0
+#endif
     };
     atomic {
         SUM(VOTES) >= QUORUM;
+#if defined(LEFTOVERS) && !defined(WRONG_UNFENCED)
+        if :: seen != fences -> goto refused :: else fi;
+#endif
         referenced = true;
         check()
     };
@@ -173,6 +187,9 @@ end:
     :: atomic {
         CHOOSE(READY);
         mine = life[s];
+#ifdef LEFTOVERS
+        fences++;
+#endif
 #ifndef PROGRESS
         filled[s] = true
 #endif
@@ -223,6 +240,9 @@ end:
         }
         :: other == STORES -> break
         od;
+#ifdef LEFTOVERS
+        atomic { if :: !referenced -> found = false :: true fi };
+#endif
         atomic { copy[s] = copy[s] || (found && SUM(HAS) > 0) };
         atomic {
             if

@@ -28,7 +28,7 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
     private static readonly TimeSpan ErasureTime = TimeSpan.FromDays(7);
 
     /// <summary>Larger states are left to the silo that collects, because they are loaded outside the memory budget.</summary>
-    private const long LargeState = 8 * 1024 * 1024;
+    public const long LargeState = 8 * 1024 * 1024;
 
     /// <summary>Whether the subscriber's regular examination falls after <paramref name="since"/>, and not after <paramref name="until"/>.</summary>
     public static bool HasTurn(string id, DateTimeOffset since, DateTimeOffset until) => Turns.IsBetween(id, Period, since, until);

@@ -19,7 +19,7 @@ namespace OrleansPim.Grains.Verification;
 /// <item>It is content that an entry in the window references.</item>
 /// </list>
 /// <para>
-/// An incomplete live set would delete data, so any doubt stops the collection (<see cref="FindLiveAsync"/>). A blob that a writer has uploaded but not yet
+/// An incomplete live set would delete data, so any doubt stops the collection (<c>FindLiveAsync</c>). A blob that a writer has uploaded but not yet
 /// referenced looks like garbage. <see cref="GarbageCollector{TState}"/> proves that deleting it loses no acknowledged change.
 /// </para>
 /// </remarks>
@@ -141,21 +141,11 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         return finding with { DeletedAt = history?.DeletedAt };
     }
 
-    /// <summary>Returns the blobs that a ledger references, for <see cref="RegionSet.FindLiveBlobsAsync"/>; <see langword="null"/> in any doubt.</summary>
-    public async Task<IReadOnlySet<BlobKey>?> TryFindLiveAsync(string ledger, CancellationToken cancellationToken)
-    {
-        try
-        {
-            // During a recovery, the head may lack entries whose content an operator still wants.
-            return settings.Regions.Recovery is null && SubscriberId.TryParse(ledger, out var id)
-                ? await FindLiveAsync(id, seen: 0, history: null, cancellationToken)
-                : null;
-        }
-        catch (Exception exception) when (exception is ReplicationException or PimException)
-        {
-            return null;
-        }
-    }
+    /// <summary>Returns the blobs that a collection would keep.</summary>
+    /// <exception cref="PimException">The live set could be incomplete.</exception>
+    /// <exception cref="ReplicationException">The same.</exception>
+    public Task<IReadOnlySet<BlobKey>> FindLiveAsync(SubscriberId id, long seen, CancellationToken cancellationToken) =>
+        FindLiveAsync(id, seen, history: null, cancellationToken);
 
     // Either clock may be the wrong one, so an operator decides: erasing early cannot be undone.
     private static string DescribeLateErasure(SubscriberId id, DateTimeOffset? deletedAt) => FormattableString.Invariant(
@@ -169,7 +159,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     private GarbageCollector<SubscriberState> NewCollector(SubscriberId id) => new(settings, new LedgerId(id.Value));
 
-    private Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> LiveOf(SubscriberId id, long seen) => token => FindLiveAsync(id, seen, null, token);
+    private Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> LiveOf(SubscriberId id, long seen) => token => FindLiveAsync(id, seen, token);
 
     private async Task<bool> TruncateAtGapAsync(SubscriberId id, CancellationToken cancellationToken)
     {

@@ -1,6 +1,4 @@
-using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Garbage;
@@ -29,33 +27,7 @@ internal sealed class ReferencedBlobs<TState>(LedgerBlobs blobs, IEnumerable<Blo
         if (!Equals(older.Beginning, newer.Beginning))
             throw HeadRace.Replaced(blobs.Keys.Id);
         _keys.UnionWith(entries.SelectMany(TState.ContentOf).Select(blobs.Keys.Content));
-        Add(newer.Segments.Except(older.Segments));
-        await Task.WhenAll(newer.Snapshots.Except(older.Snapshots).Select(snapshot => AddAsync(snapshot, cancellationToken))
-            .Append(AddIndexesAsync(older.Index, newer.Index, cancellationToken)));
-    }
-
-    private void Add(IEnumerable<SegmentReference> segments)
-    {
-        foreach (var segment in segments)
-            _keys.Add(PendingHistory.IsPlaceholder(segment) ? throw HeadRace.Replaced(blobs.Keys.Id) : blobs.Keys.Segment(BlobHash.Of(segment.Sha256)));
-    }
-
-    private async Task AddAsync(SnapshotReference snapshot, CancellationToken cancellationToken)
-    {
-        var hash = BlobHash.Of(snapshot.Sha256);
-        var root = BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, await blobs.Blobs.ReadAsync(blobs.Keys.Snapshot(hash), hash, cancellationToken));
-        _keys.UnionWith(root.Chunks.Select(BlobHash.Of).Append(hash).Select(blobs.Keys.Snapshot));
-    }
-
-    private async Task AddIndexesAsync(SegmentIndexReference? known, SegmentIndexReference? index, CancellationToken cancellationToken)
-    {
-        while (!Equals(index, known))
-        {
-            var hash = index is { IsPending: false } ? BlobHash.Of(index.Sha256) : throw HeadRace.Replaced(blobs.Keys.Id);
-            var record = LedgerBlobs.ParseIndex(await blobs.Blobs.ReadAsync(blobs.Keys.Index(hash), hash, cancellationToken));
-            _keys.Add(blobs.Keys.Index(hash));
-            Add(record.Segments);
-            index = record.Previous;
-        }
+        _keys.UnionWith(await HistoryBlobs.FindAsync(
+            blobs, newer.Segments.Except(older.Segments), newer.Snapshots.Except(older.Snapshots), (older.Index, newer.Index), cancellationToken));
     }
 }

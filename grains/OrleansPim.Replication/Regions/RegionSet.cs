@@ -119,8 +119,9 @@ public sealed class RegionSet
     /// <summary>The ledgers whose requests wait for a pending photo.</summary>
     internal WaitingLedgers WaitingForContent { get; } = new();
 
-    /// <summary>Finds the blobs that the ledger with an id references, so that a scrub leaves garbage alone; <see langword="null"/> in any doubt.</summary>
-    internal Func<string, CancellationToken, Task<IReadOnlySet<Stores.BlobKey>?>>? FindLiveBlobsAsync { get => field ?? _whole?.FindLiveBlobsAsync; set; }
+    /// <summary>Finds the blobs that the ledger with an id needs, so that no repair copies its garbage; <see langword="null"/> in any doubt.</summary>
+    /// <remarks>The result includes the content only if the second argument is true, because that takes a replay of the history.</remarks>
+    internal Func<string, bool, CancellationToken, Task<IReadOnlySet<Stores.BlobKey>?>>? FindLiveBlobsAsync { get => field ?? _whole?.FindLiveBlobsAsync; set; }
 
     /// <summary>Whoever chooses a version because of a loss takes a turn.</summary>
     internal AsyncLock Losses { get; } = new();
@@ -128,7 +129,7 @@ public sealed class RegionSet
     /// <summary>Returns a set of other views of the same regions, in the same order, with the voters that this set has now.</summary>
     internal RegionSet With(IEnumerable<Region> views)
     {
-        var (other, (current, next)) = (new RegionSet([.. views]), _voters);
+        var (other, (current, next)) = (new RegionSet([.. views]) { FindLiveBlobsAsync = FindLiveBlobsAsync }, _voters);
         other._voters = new VoterSets(Map(current), next is null ? null : Map(next));
         return other;
 

@@ -53,6 +53,10 @@ internal static class BlobCatalog
     public static bool IsSaidAgain(BlobKey key) =>
         key.Value.StartsWith("membership/", StringComparison.Ordinal) || key.Value.StartsWith("heartbeats/", StringComparison.Ordinal) || key == Census;
 
+    /// <summary>Whether a region may lack a blob only because its rebuild is still copying the content.</summary>
+    public static bool IsAwaitedBy(Region region, BlobKey key) =>
+        region.LacksContent && key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal);
+
     /// <summary>Whose register it is.</summary>
     /// <param name="key">What a listing shows.</param>
     /// <param name="prefix"><see cref="LedgerKeys.HeadPrefix"/> or <see cref="LedgerKeys.ExistencePrefix"/>.</param>

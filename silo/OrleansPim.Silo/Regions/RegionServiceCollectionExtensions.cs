@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Client;
 using OrleansPim.Clustering.Membership;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.Verification;
@@ -103,7 +104,21 @@ internal static class RegionServiceCollectionExtensions
     private static RebuildHost NewRebuildHost(IServiceProvider node)
     {
         var bodies = new Lazy<BodySearch>(() => new BodySearch(node.GetRequiredService<LedgerSettings>()));
+        var live = new Lazy<LiveBlobSearch>(() => NewLiveBlobSearch(node));
+        node.GetRequiredService<RegionSet>().FindLiveBlobsAsync = (id, withContent, stop) => live.Value.TryFindAsync(id, withContent, stop);
         return new RebuildHost(ViewOf(node)) { FindBodiesAsync = (id, cancellationToken) => bodies.Value.FindAsync(id, cancellationToken) };
+    }
+
+    // Repairs begin before the silo has started, and so before it can call a grain.
+    private static LiveBlobSearch NewLiveBlobSearch(IServiceProvider node)
+    {
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(started.SetResult);
+        return new LiveBlobSearch(node.GetRequiredService<LedgerSettings>(), async (id, cancellationToken) =>
+        {
+            await started.Task.WaitAsync(cancellationToken);
+            return await node.GetRequiredService<PimClient>().Subscriber(id).GetStandingAsync(cancellationToken);
+        });
     }
 
     private static RegionScrubber NewScrubber(IServiceProvider node)
@@ -117,7 +132,6 @@ internal static class RegionServiceCollectionExtensions
         if (!role.HoldsLedgers())
             return new RegionScrubber(regions, supervisor, context, options);
         var ledgers = node.GetRequiredService<LedgerSettings>();
-        regions.FindLiveBlobsAsync = new SubscriberGarbage(ledgers) { ReadsOneCopy = true }.TryFindLiveAsync;
         var losses = new LossSearch(regions, context, SubscriberVerification.NewSearch(ledgers), new QuickLossCheck(ledgers));
         return new RegionScrubber(regions, supervisor, context, options, ViewOf(node), losses);
     }

@@ -134,6 +134,10 @@ internal sealed record KeyStretch(BlobKey? After, IReadOnlyList<BlobKey> Keys, B
     /// <remarks>A store whose listing broke off is not in here: nobody knows what it lacks.</remarks>
     public IReadOnlyDictionary<Region, IReadOnlyList<BlobInfo>> Listings { get; init; } = new Dictionary<Region, IReadOnlyList<BlobInfo>>();
 
+    /// <summary>Returns the keys of the stretch that each listed store has.</summary>
+    public Dictionary<Region, HashSet<BlobKey>> KeysByRegion() =>
+        Listings.ToDictionary(listing => listing.Key, listing => listing.Value.Select(blob => blob.Key).Where(Reaches).ToHashSet());
+
     /// <summary>Whether a key above the beginning lies in it.</summary>
     public bool Reaches(BlobKey key) => Last is not { } last || key.CompareTo(last) <= 0;
 }

@@ -26,6 +26,7 @@ internal sealed class RangeFill : IDisposable
     private readonly BlobRefill _refill;
     private readonly RefillBatch _batch;
     private readonly ContestedRegisters _contested;
+    private readonly LeftoverGarbage _leftovers;
     private readonly ListingPace _listingPace = new();
     private readonly RebuildPace _pace = new();
     private readonly ConcurrentDictionary<BlobKey, bool> _skipped = [];
@@ -44,6 +45,7 @@ internal sealed class RangeFill : IDisposable
         _refill = new BlobRefill(target, regions, context) { Leaving = leaving };
         _batch = new RefillBatch(target, regions, _refill, context.Time, cancellationToken);
         _contested = new ContestedRegisters(target.Name, context);
+        _leftovers = new LeftoverGarbage(regions, context);
     }
 
     /// <summary>The pass.</summary>
@@ -144,11 +146,24 @@ internal sealed class RangeFill : IDisposable
 
         // A filling pass verifies every blob, because the store's old contents may be outdated.
         var missing = FindMissing(stretch, stored, Pass.Checked() is null ? stored.Keys.ToHashSet() : FrozenSet<BlobKey>.Empty);
+        foreach (var key in await FindLeftoversAsync(stretch, missing.Where(key => !stored.ContainsKey(key)), cancellationToken))
+            _skipped[key] = true;
+        missing.RemoveAll(_skipped.ContainsKey);
         if (Pass == RebuildPass.CatchUp)
             await _pace.ForEachAsync(missing, _context.Time, key => CatchUpOneAsync(key, cancellationToken), cancellationToken);
         else
             await FillAndVerifyAsync(stretch, missing, stored, cancellationToken);
         return missing.Count > 0;
+    }
+
+    // A silent region is no sign of a deletion, or its outage would make the pass read every ledger.
+    // A writer may reference a skipped blob later. The filling pass fences that writer, and the checking pass asks the ledger again.
+    private Task<HashSet<BlobKey>> FindLeftoversAsync(KeyStretch stretch, IEnumerable<BlobKey> absent, CancellationToken cancellationToken)
+    {
+        var held = stretch.KeysByRegion();
+        return _leftovers.FindAsync(absent.Where(key => held.Keys.Any(region => Lacks(region, key))), held.Values, cancellationToken);
+
+        bool Lacks(Region region, BlobKey key) => region.Name != _target.Name && !held[region].Contains(key) && !BlobCatalog.IsAwaitedBy(region, key);
     }
 
     // A stored blob that is still unverified at the second listing is copied singly and read back.
@@ -187,7 +202,7 @@ internal sealed class RangeFill : IDisposable
     private static bool IsReplicated(BlobKey key) => BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore;
 
     private Dictionary<Region, (RegionStanding Standing, bool LacksContent)> DescribeSources() =>
-        Sources.Regions.Where(region => region != _target).ToDictionary(region => region, region => (region.Standing, region.LacksContent));
+        Sources.Widest.Regions.Where(region => region != _target).ToDictionary(region => region, region => (region.Standing, region.LacksContent));
 
     // An acknowledged blob was on a quorum, so a quorum of complete stores shows it. Neither the target nor another store that lacks content is complete. If
     // all other stores were listed, any blob that they did not show is lost. A store that has lost its vote since the listing may not have been read.

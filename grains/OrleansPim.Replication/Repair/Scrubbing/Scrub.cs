@@ -1,6 +1,5 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
-using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -24,7 +23,7 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     public const int LongPage = 4 * KeyWalk.Length;
 
     private readonly ComparedStores _stores = new(voters, context);
-    private readonly LeftoverGarbage _leftovers = new(regions);
+    private readonly LeftoverGarbage _leftovers = new(regions, context);
     private IReadOnlyDictionary<Region, BlobKey> _lastCopies = new Dictionary<Region, BlobKey>();
     private readonly Dictionary<Region, long> _held = voters.ToDictionary(region => region, _ => 0L);
 
@@ -94,7 +93,7 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     {
         foreach (var region in _stores.Answering.Where(region => !stretch.Listings.ContainsKey(region)).ToList())
             _stores.LeaveOut(region, "Its blobs could not be listed completely.");
-        var held = stretch.Listings.ToDictionary(listing => listing.Key, listing => listing.Value.Select(blob => blob.Key).Where(stretch.Reaches).ToHashSet());
+        var held = stretch.KeysByRegion();
         foreach (var (region, keys) in held)
             _held[region] += keys.Count;
         return held;
@@ -115,7 +114,8 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
 
     private async Task<int> CompleteAsync(List<BlobKey> keys, Dictionary<Region, HashSet<BlobKey>> held, CancellationToken cancellationToken)
     {
-        var holes = await _leftovers.ExceptAsync(keys.Where(key => held.Keys.Any(region => Lacks(region, key))), held.Values, cancellationToken);
+        var holes = keys.FindAll(key => held.Keys.Any(region => Lacks(region, key)));
+        holes.RemoveAll((await _leftovers.FindAsync(holes, held.Values, cancellationToken)).Contains);
         foreach (var (region, there) in held)
             region.Figures.Scrubbed.Add(ScrubOutcome.Present, keys.Count(there.Contains));
         await _stores.ForEachAsync(holes, async key =>
@@ -126,7 +126,6 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
         return holes.Count;
 
         // The rebuild copies that content. Here it would keep the comparison from the registers for days.
-        bool Lacks(Region region, BlobKey key) =>
-            !held[region].Contains(key) && !(region.LacksContent && key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal));
+        bool Lacks(Region region, BlobKey key) => !held[region].Contains(key) && !BlobCatalog.IsAwaitedBy(region, key);
     }
 }

@@ -30,6 +30,7 @@ public sealed class WeakRegionTests
     private static readonly CancellationToken Stop = CancellationToken.None;
 
     private readonly SubscriberWorld _world = new(new SimulatedCluster(3, seed: 55));
+    private readonly RememberingWitness _witness = new();
 
     private LedgerSettings Settings => _world.Ledger.Settings;
 
@@ -72,8 +73,7 @@ public sealed class WeakRegionTests
         _world.Cluster.Delete(0, key.Value);
         _world.Cluster.Delete(1, key.Value);
         Weaken(answers: true);
-        for (var version = 0; version < 100; version++)
-            await _world.ChangeAsync(StateWorld.NewContact("eve", body: $"{version}".PadRight(2_000)));
+        await ChangeContactAsync(times: 100);
 
         var collected = await CollectAsync(historyLimit: 50_000);
 
@@ -101,6 +101,7 @@ public sealed class WeakRegionTests
     public Task Scrub_copies_the_last_copy_of_a_photo_that_is_in_use_or_whose_head_is_lost(bool isHeadLost) => GrainScheduler.RunAsync(async () =>
     {
         await FillAsync(photos: 1);
+        await CollectOnceAsync();
         var key = _world.Cluster.Stores[0].TakeSnapshot()!.Keys.Single(IsPhoto).Value;
         _world.Cluster.Delete(0, key);
         _world.Cluster.Delete(1, key);
@@ -110,6 +111,45 @@ public sealed class WeakRegionTests
         await ScrubAsync();
 
         Assert.Equal([1, 1, 1], CountPhotos());
+    });
+
+    [Fact]
+    public Task Scrub_copies_the_last_copy_of_an_unreferenced_photo_while_its_subscriber_is_on_hold() => GrainScheduler.RunAsync(async () =>
+    {
+        await FillAsync(photos: 0);
+        await CollectOnceAsync();
+        await UploadAsync(1);
+        var key = BlobsIn(0).Single(IsPhoto).Value;
+        Array.ForEach([0, 1], region => _world.Cluster.Delete(region, key));
+        await ScrubAsync();
+        Assert.Equal([0, 0, 1], CountPhotos());
+
+        _witness.Note(Ann, await _world.SightingAsync(sequence: 1_000));
+        await ScrubAsync();
+
+        Assert.Equal([1, 1, 1], CountPhotos());
+    });
+
+    [Fact]
+    public Task Scrub_tells_the_live_history_from_the_truncated_one_without_a_replay() => GrainScheduler.RunAsync(async () =>
+    {
+        await FillAsync(photos: 0);
+        await ChangeContactAsync(times: 200);
+        Weaken(answers: true);
+        await CollectAsync(historyLimit: 150_000);
+        var live = BlobsIn(0);
+        Assert.Contains(live, key => key.Value.StartsWith(LedgerKeys.SegmentPrefix, StringComparison.Ordinal));
+        Assert.NotEmpty(BlobsIn(Weak).Except(live));
+        foreach (var key in live)
+            Array.ForEach([0, 1], region => _world.Cluster.Delete(region, key.Value));
+
+        await ScrubAsync();
+
+        Assert.Equal(live, BlobsIn(0));
+        var standing = await GetStandingAsync(Ann, Stop);
+        _world.DeleteEverywhere(LedgerKeys.SegmentPrefix);
+        var found = await new LiveBlobSearch(Settings, (_, _) => Task.FromResult(standing)).TryFindAsync(Ann.Value, withContent: false, Stop);
+        Assert.Equal(live, found!.Order());
     });
 
     private static bool IsPhoto(BlobKey key) => key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal);
@@ -128,9 +168,29 @@ public sealed class WeakRegionTests
 
     private Task<long> ScrubAsync()
     {
-        Settings.Regions.FindLiveBlobsAsync = new SubscriberGarbage(Settings) { ReadsOneCopy = true }.TryFindLiveAsync;
+        Settings.Regions.FindLiveBlobsAsync = new LiveBlobSearch(Settings, GetStandingAsync).TryFindAsync;
         return _world.Cluster.DriveAsync(new Scrub(Settings.Regions, Settings.Regions.Regions, Settings.NewContext()).RunAsync(Stop));
     }
+
+    private Task<SubscriberStanding> GetStandingAsync(SubscriberId id, CancellationToken cancellationToken) =>
+        new SubscriberWorld(_world.Cluster, witness: _witness).Ledger.ExamineAsync(cancellationToken);
+
+    // Only a ledger that was collected can have leftovers.
+    private async Task CollectOnceAsync()
+    {
+        await UploadAsync(-1);
+        await CollectAsync();
+        await _world.Ledger.OpenFreshAsync(ReadConsistency.Linearizable, Stop);
+    }
+
+    private async Task ChangeContactAsync(int times)
+    {
+        for (var version = 0; version < times; version++)
+            await _world.ChangeAsync(StateWorld.NewContact("eve", body: $"{version}".PadRight(2_000)));
+        await _world.Cluster.DriveAsync(_world.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    private List<BlobKey> BlobsIn(int region) => [.. _world.Cluster.Stores[region].TakeSnapshot()!.Keys.Where(LedgerKeys.IsImmutable).Order()];
 
     private Task<ChunkId> UploadAsync(int number) =>
         new ContentChunks(_world.Ledger.Blobs).WriteAsync(BitConverter.GetBytes(number), condemnationsSeen: 0, Stop);

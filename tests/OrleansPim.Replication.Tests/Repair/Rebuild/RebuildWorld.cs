@@ -77,12 +77,12 @@ internal sealed class RebuildWorld
     public static BlobKey KeyOf(string prefix, LedgerId id, int number) =>
         new($"{prefix}{id.Value}/{Convert.ToHexStringLower(SHA256.HashData(BitConverter.GetBytes(number)))}");
 
-    public RebuildSilo Start(bool rebuildsByItself = true)
+    public RebuildSilo Start(bool rebuildsByItself = true, Func<string, bool, CancellationToken, Task<IReadOnlySet<BlobKey>?>>? findLive = null)
     {
         var gate = new ProcessGate(Scheduler, $"silo{_silos.Count}");
         _network.SetDistance(gate.Name, TimeSpan.FromMilliseconds(20));
         var view = new ClusterView(gate.Name, static () => true, name => _silos.Exists(silo => silo.Gate.Name == name && silo.Gate.IsDead));
-        _silos.Add(new RebuildSilo(this, gate, view, index => new SimulatedNetworkStore(gate, _network, index, Stores[index]), rebuildsByItself));
+        _silos.Add(new RebuildSilo(this, gate, view, index => new SimulatedNetworkStore(gate, _network, index, Stores[index]), rebuildsByItself, findLive));
         return _silos[^1];
     }
 
@@ -153,10 +153,13 @@ internal sealed class RebuildWorld
 /// <summary>One process of a <see cref="RebuildWorld"/>.</summary>
 internal sealed class RebuildSilo : ILogger
 {
-    public RebuildSilo(RebuildWorld world, ProcessGate gate, ClusterView view, Func<int, IRegionStore> reach, bool rebuildsByItself)
+    public RebuildSilo(
+        RebuildWorld world, ProcessGate gate, ClusterView view, Func<int, IRegionStore> reach, bool rebuildsByItself,
+        Func<string, bool, CancellationToken, Task<IReadOnlySet<BlobKey>?>>? findLive)
     {
         var (cluster, clock, options) = (world.Cluster, new ProcessClock(gate), new SupervisorOptions { RebuildsByItself = rebuildsByItself });
         (Gate, Regions) = (gate, cluster.NewProcess(cluster.NewSeals(), reach));
+        Regions.FindLiveBlobsAsync = findLive;
         var host = new RebuildHost(view)
         {
             FindBodiesAsync = (id, _) => Task.FromResult<IReadOnlyList<BlobKey>>([RebuildWorld.KeyOf(LedgerKeys.ContentPrefix, id, 0)]),
