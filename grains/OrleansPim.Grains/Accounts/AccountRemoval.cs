@@ -56,7 +56,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
 
     /// <summary>Brings everything back, and lets the devices in again only then: nobody sees half of it.</summary>
     /// <exception cref="InvalidException">It is not deleted, or its history is gone.</exception>
-    /// <exception cref="UnavailableException">A deletion is running, or has removed restored items.</exception>
+    /// <exception cref="UnavailableException">A deletion is running, has removed restored items, or has followed another return.</exception>
     public async Task ReturnAsync(CancellationToken cancellationToken)
     {
         ChangeAuthorization.RequireOperator();
@@ -106,9 +106,18 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         // It stops once another return has opened the account, or it would remove what the phones have added.
         var request = new RestoreRequest { Sequence = deletion.BeforeSequence, Order = NewRequest() };
         await historyRestore.RunAsync(request, needsDeletedAccount: true, cancellationToken);
-        await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideDeviceReturn(state, past), cancellationToken);
-        await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => DecideCompleteReturn(state, past), cancellationToken);
+        await CommitAsync(AccountDecider.DecideDeviceReturn);
+        await CommitAsync(DecideCompleteReturn);
         await _profile.FollowAsync(cancellationToken);
+
+        // After a later deletion, this past is outdated: it may have a device or a share that was revoked in between.
+        Task CommitAsync(Func<SubscriberState, SubscriberState, Decision<bool>> decide) => changes.RunAsync(
+            NewRequest(),
+            DeviceId.Administration,
+            (state, _) => state.Stored.Deletion is { } latest && latest.BeforeSequence != deletion.BeforeSequence
+                ? new(null, _ => throw new UnavailableException("The account was restored and deleted again meanwhile, and it stays deleted."))
+                : decide(state, past),
+            cancellationToken);
     }
 
     private static Decision<DateTimeOffset> DecideCompletion(SubscriberState state, DateTimeOffset time) => state.Stored.Deletion is null

@@ -5,10 +5,14 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
+using OrleansPim.TestKit.Stores;
 using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Grains.Subscribers;
@@ -154,14 +158,55 @@ public sealed class AccountRemovalTests
     public Task Restore_of_a_slow_return_removes_nothing_that_a_phone_added_after_another_return() => GrainScheduler.RunAsync(async () =>
     {
         await FillAsync();
-        var request = new RestoreRequest { Sequence = (await _world.Ledger.ReadAsync(ReadConsistency.Linearizable, Stop)).Sequence };
         await _removal.DeleteAsync(Stop);
+        var stores = _world.Cluster.Stores.Select(store => new FaultyRegionStore(store, _world.Cluster.Time)).ToList();
+        var slow = new SubscriberWorld(_world.Cluster, _world.Cluster.Regions.With(_world.Cluster.Regions.Regions.Zip(stores, NewView)));
+        await slow.Ledger.OpenAsync(Stop);
+
+        // The return's first read finds the account deleted. Its next read, with which the restore begins, waits for the clock.
+        var hasRead = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        stores[^1].FailsRead = _ =>
+        {
+            if (hasRead.TrySetResult())
+                stores.ForEach(store => store.Latency = TimeSpan.FromMilliseconds(100));
+            return false;
+        };
+        var paused = Record.ExceptionAsync(() => new AccountRemoval(slow.Ledger, slow.Changes, slow.HistoryRestore).ReturnAsync(Stop)).AsTask();
+        await hasRead.Task;
         await _removal.ReturnAsync(Stop);
         await _world.ChangeAsync(StateWorld.NewContact("new"));
 
-        await Assert.ThrowsAsync<UnknownOutcomeException>(() => _world.HistoryRestore.RunAsync(request, needsDeletedAccount: true, Stop));
+        var failure = await _world.Cluster.DriveAsync(paused);
 
         Assert.Equal((true, 3), await ReadAccountAsync());
+        Assert.IsType<UnknownOutcomeException>(failure);
+
+        static Region NewView(Region region, FaultyRegionStore store)
+        {
+            var view = new Region(region.Name, store, region.Seals);
+            view.Judge(region.Standing);
+            return view;
+        }
+    });
+
+    [Fact]
+    public Task Slow_return_brings_back_no_device_that_was_revoked_before_a_second_deletion() => GrainScheduler.RunAsync(async () =>
+    {
+        var password = await FillAsync();
+        await _removal.DeleteAsync(Stop);
+        var revocation = new EntryContent { Mutations = { new Mutation { DeviceRevoked = new DeviceRevoked { Id = SubscriberWorld.Device.Value } } } };
+
+        var failure = await InterruptAsync(() => _removal.ReturnAsync(Stop), async other =>
+        {
+            await other.ReturnAsync(Stop);
+            await new SubscriberWorld(_world.Cluster).Changes.RunAsync(
+                new RequestId(_world.Cluster.Ids.NextId()), DeviceId.Administration, (_, _) => Decision<bool>.Commit(revocation, _ => true), Stop);
+            await other.DeleteAsync(Stop);
+        });
+        await _removal.ReturnAsync(Stop);
+
+        Assert.IsType<UnavailableException>(failure);
+        Assert.Equal((false, 2), (await _world.OpensAsync(password), await _world.CountItemsAsync()));
     });
 
     [Fact]
