@@ -48,18 +48,20 @@ internal sealed class StoreFaults(RegisterWorld world)
             _harmedBlobs.Remove(harm);
         var forgetful = _harmed.Select(harm => harm.Region).Concat(_harmedBlobs.Keys.Select(harm => harm.Region)).Concat(_forgetting).ToHashSet();
 
-        // A rebuilt region votes before it has the photos. For these it is still the one region that was lost.
-        if (world.HasLedgers && world.Configuration() is { } known)
-            forgetful.UnionWith(Enumerable.Range(0, world.Stores.Length).Where(store => known.LacksContent(new RegionName($"r{store}"))));
+        // A rebuilt region votes before it has the photos, so it still counts as lost if another whole store is to be lost. Single blobs have their own guard.
+        var isForgery = kind is FaultKind.MarkerForged or FaultKind.WitnessForged;
+        var losesStore = isForgery || kind is FaultKind.StoreWiped or FaultKind.StoreDeleted or FaultKind.StoreRolledBack;
+        if (losesStore && world.HasLedgers && world.Configuration() is { } known)
+            forgetful.UnionWith(Enumerable.Range(0, world.Stores.Length).Where(store => store != region && known.LacksContent(new RegionName($"r{store}"))));
 
         // A region that is being replaced is one of those that may be lost, until the other is a whole member or it is rebuilt itself.
         if (world.Profile.Spares > 0 && world.IsReplacing)
             forgetful.Add(0);
         if (world.Configuration() is null || !world.IsGood(region) || forgetful.Contains(region) || forgetful.Count >= world.Profile.Regions - world.Quorum)
             return;
-        if (kind is FaultKind.MarkerForged or FaultKind.WitnessForged)
+        if (isForgery)
             ForgeIdentity(kind, region);
-        else if (kind is FaultKind.StoreWiped or FaultKind.StoreDeleted or FaultKind.StoreRolledBack)
+        else if (losesStore)
             ForgetStore(kind, region);
         else if (world.HasLedgers && _random.Chance(0.5))
             HarmImmutable(kind, region);
