@@ -11,6 +11,9 @@ internal static class DrillRules
     private const int MaximumColdSubscribers = 10;
     private const int MaximumDelay = 1_500;
 
+    /// <summary>With a shorter delay of the quorum, a cold request cannot be told from one that is served from memory.</summary>
+    private const int MinimumQuorumDelay = 20;
+
     private static readonly string[] Faults =
     [
         "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
@@ -49,10 +52,11 @@ internal static class DrillRules
         }
 
         if (injection.DelaysMilliseconds is { } delays && (injection is not { Fault: "latency", Regions: 1, Subscribers: > 0 and <= MaximumColdSubscribers }
-            || delays.Count != injection.Pulses || !delays.All(pulse => pulse is [>= 0, _, <= MaximumDelay] && pulse.SequenceEqual(pulse.Order()))))
+            || delays.Count != injection.Pulses
+            || !delays.All(pulse => pulse is [>= 0, >= MinimumQuorumDelay, <= MaximumDelay] && pulse.SequenceEqual(pulse.Order()))))
         {
             return $"Delays belong to the fault latency with 1 to {MaximumColdSubscribers} subscribers. "
-                + $"Each pulse needs three in ascending order, from 0 to {MaximumDelay} ms.";
+                + $"Each pulse needs three in ascending order, from 0 to {MaximumDelay} ms; the second must be at least {MinimumQuorumDelay} ms.";
         }
 
         if (injection is { IsTotalLoss: true, Subscribers: not null } and not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })

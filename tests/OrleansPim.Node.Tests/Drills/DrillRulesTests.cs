@@ -14,6 +14,8 @@ public sealed class DrillRulesTests
     [InlineData("\"seconds\": 75", "\"seconds\": 75, \"regions\": 3", "one or two regions")]
     [InlineData("\"fault\": \"full\"", "\"fault\": \"clock\"", "one offset for each pulse")]
     [InlineData("\"fault\": \"full\"", "\"fault\": \"provider\", \"regions\": 2", "must affect one region")]
+    [InlineData("\"fault\": \"full\"", "\"fault\": \"latency\", \"subscribers\": 0, \"delaysMilliseconds\": [[0, 20, 400]]", "1 to 10 subscribers")]
+    [InlineData("\"fault\": \"full\"", "\"fault\": \"latency\", \"subscribers\": 1, \"delaysMilliseconds\": [[0, 0, 400]]", "at least 20 ms")]
     [InlineData("\"equalWithinSeconds\": 60", "\"equalWithinSeconds\": 0", "time limits in the criteria must be greater than 0")]
     [InlineData("\"reason\":", "\"holdSeconds\": 0, \"reason\":", "holdSeconds must be 1 to 1800")]
     public void Wrong_drill_is_refused_with_its_fault(string right, string wrong, string message)

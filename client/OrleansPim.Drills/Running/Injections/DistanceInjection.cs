@@ -23,15 +23,16 @@ internal sealed class DistanceInjection(DrillInjection injection, IReadOnlyList<
 
     public InjectionFindings Findings => InjectionFindings.None with { Checks = _checks };
 
+    private IEnumerable<(string Region, int Delay)> Delayed =>
+        regions.Select((region, index) => (Region: region, Delay: _delays[2 * index / (regions.Count - 1)])).Where(one => one.Delay > 0);
+
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)
     {
         _delays = injection.DelaysMilliseconds![pulse];
-        for (var index = 0; index < regions.Count; index++)
+        foreach (var (region, delay) in Delayed)
         {
-            var (region, delay) = (regions[index], _delays[2 * index / (regions.Count - 1)]);
-            var request = new FaultRequest("latency", Math.Min(600, injection.Seconds + MeasurementSeconds), delay);
-            if (delay > 0)
-                await Task.WhenAll(silos.All.Select(silo => silo.Administration.InjectFaultAsync(region, request, cancellationToken))).ConfigureAwait(false);
+            var request = new FaultRequest(injection.Fault, Math.Min(600, injection.Seconds + MeasurementSeconds), delay);
+            await silos.TellAllAsync(silo => silo.InjectFaultAsync(region, request, cancellationToken)).ConfigureAwait(false);
         }
     }
 
@@ -40,17 +41,10 @@ internal sealed class DistanceInjection(DrillInjection injection, IReadOnlyList<
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
         var measured = await phones.MeasureAsync(TimeSpan.FromMilliseconds(_delays[^1]), cancellationToken).ConfigureAwait(false);
-        foreach (var (cold, local) in measured.Zip(phones.Undelayed))
-        {
-            // One round trip to the slowest region, and for a poll less than a second one. Local work counts twice, because the workload runs beside it.
-            var limit = _delays[^1] + ((cold.Method == "PROPFIND" ? 1 : 4) * _delays[1]) + (2 * local.Median);
-            _checks.Add(new DrillCheck(
-                $"with regions at {string.Join('/', _delays)} ms, a cold {cold.Method} waits for the slowest region at most once",
-                cold.Failure is null && cold.Fastest <= limit,
-                cold.Failure ?? FormattableString.Invariant(
-                    $"median {cold.Median:0} ms; fastest {cold.Fastest:0} ms, limit {limit:0} ms; median {local.Median:0} ms without delays"),
-                cold.Failure is null ? FailureKind.MissedDeadline : FailureKind.Other));
-        }
+        var faults = (await silos.GetFaultsAsync(cancellationToken).ConfigureAwait(false)).Faults;
+        var undelayed = Delayed.Select(one => one.Region)
+            .Where(region => faults.Count(fault => fault.Region == region && fault.Kind == injection.Fault) < silos.All.Count);
+        _checks.AddRange(DistanceJudge.Judge(_delays, measured, phones.Undelayed, [.. undelayed]));
     }
 
     public Task HealAsync(Action<string> say) => RegionInjection.HealAsync(silos, regions, say);
