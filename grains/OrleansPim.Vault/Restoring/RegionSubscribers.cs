@@ -8,7 +8,7 @@ namespace OrleansPim.Vault.Restoring;
 /// <summary>Lists the subscribers that have a head in the regions.</summary>
 internal static class RegionSubscribers
 {
-    /// <summary>Lists N - Q + 1 regions, one of which has every head that is on a quorum.</summary>
+    /// <summary>Lists a quorum of the regions. Each chosen head is in at least one of them.</summary>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
     public static async Task<IReadOnlyCollection<string>> ListAsync(LedgerSettings settings, IdRange range, CancellationToken cancellationToken)
     {
