@@ -13,8 +13,8 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("orleanspim-benchmark-");
     private readonly List<MeasuredProcess> _silos = [];
     private readonly HttpClient _administration = new() { Timeout = TimeSpan.FromMinutes(10) };
-    private readonly (string Name, string Value)[] _settings;
     private readonly Uri _siloAdministration = NewAddress();
+    private (string Name, string Value)[] _settings;
     private MeasuredProcess? _gateway;
     private TimeSpan _endedSiloTime;
 
@@ -39,10 +39,25 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     public static async Task<BenchmarkCluster> StartAsync(int silos, CancellationToken cancellationToken, params (string Name, string Value)[] settings)
     {
         var cluster = new BenchmarkCluster(settings);
-        await using (var init = cluster.Launch("init", NewAddress(), NewAddress()))
-            await init.WaitForExitAsync(cancellationToken);
-        await cluster.StartMissingAsync(silos, cancellationToken);
+        await cluster.CreateAsync(silos, cancellationToken);
         return cluster;
+    }
+
+    /// <summary>Creates a deployment in the empty data folder, and starts its processes with these further settings.</summary>
+    public async Task CreateAsync(int silos, CancellationToken cancellationToken, params (string Name, string Value)[] settings)
+    {
+        _settings = [.. _settings, .. settings];
+        await using (var init = Launch("init", NewAddress(), NewAddress()))
+            await init.WaitForExitAsync(cancellationToken);
+        await StartMissingAsync(silos, cancellationToken);
+    }
+
+    /// <summary>Kills all processes, and deletes all data.</summary>
+    public async Task DestroyAsync()
+    {
+        await KillAllAsync();
+        _folder.Delete(recursive: true);
+        _folder.Create();
     }
 
     /// <summary>Starts silos until there are this many, and the gateway if it is not running.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using OrleansPim.Benchmarks.Clusters;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Workload.Phones;
@@ -5,10 +6,11 @@ using OrleansPim.Drills.Workload.Phones;
 namespace OrleansPim.Benchmarks.Recover;
 
 /// <summary>Causes each failure of the RTO table in a cluster, and recovers from it as an operator would, but without any delay.</summary>
-internal sealed class Recoveries(BenchmarkCluster cluster, CancellationToken stop) : IDisposable
+internal sealed class Recoveries(BenchmarkCluster cluster, Action<RecoveryTime> report, CancellationToken stop) : IDisposable
 {
     public const int Silos = 3;
 
+    private const string BadRelease = "drill+rto";
     private const int Photos = 3;
     private const int PhotoLength = 2 * 1024 * 1024;
 
@@ -17,42 +19,34 @@ internal sealed class Recoveries(BenchmarkCluster cluster, CancellationToken sto
 
     private readonly HttpClient _http = new() { BaseAddress = cluster.Gateway, Timeout = TimeSpan.FromSeconds(60) };
     private readonly ParallelOptions _parallel = new() { MaxDegreeOfParallelism = 16, CancellationToken = stop };
-    private readonly List<(PollingPhone Phone, string Photo)> _phones = [];
+    private readonly ConcurrentDictionary<PollingPhone, string> _firstPhotos = [];
+    private readonly List<RecoveryTime> _times = [];
 
     private AdministrationClient Silo => cluster.Administration;
 
-    /// <summary>Adds subscribers until there are this many.</summary>
-    public Task FillAsync(int count) => Parallel.ForAsync(_phones.Count, count, _parallel, async (number, _) =>
+    /// <summary>Adds the subscribers.</summary>
+    public Task FillAsync(int count) => Parallel.ForAsync(0, count, _parallel, async (number, _) =>
     {
         // Only a drill's subscriber can be damaged by a simulated release.
         var phone = new PollingPhone(_http, await Silo.AddSubscriberAsync($"drill-rto-{number}", device: null, stop), Time);
-        await RepeatAsync(() => phone.FillAsync(new SubscriberShape(Changes: 365), stop));
-        var digest = "";
-        foreach (var photo in Enumerable.Range(0, Photos).Reverse())
-            await RepeatAsync(async () => digest = await phone.PutPhotoAsync(photo, PhotoLength, stop));
-        lock (_phones)
-            _phones.Add((phone, digest));
+        await UploadAsync(phone, changes: 365);
     });
 
-    /// <summary>Runs all recoveries, and then checks that every subscriber still has its items and its first photo.</summary>
-    public async Task<IReadOnlyList<RecoveryTime>> RunAsync(Action<RecoveryTime> report)
+    /// <summary>Runs all recoveries, and checks that every subscriber still has its items and its first photo. The last recovery destroys the data.</summary>
+    public async Task<IReadOnlyList<RecoveryTime>> RunAsync()
     {
-        var times = new List<RecoveryTime>();
         await SettleAsync();
-        await cluster.KillSiloAsync();
-        await TimeAsync("one silo: all phones have polled", PollAsync);
-
         await cluster.KillAllAsync();
         await TimeAsync("a whole cluster: new processes are ready", () => cluster.StartMissingAsync(Silos, stop));
         await TimeAsync("then all phones have polled", PollAsync);
 
+        // Only the restart has spread the subscribers. Before it, they were on the first silo, which added them.
         await SettleAsync();
-        var wiped = (await Silo.GetRegionsAsync(stop)).Regions[1];
-        await Silo.InjectFaultAsync(wiped.Name, new FaultRequest("wipe", 600), stop);
-        await TimeAsync("one region: it votes again", () => UntilAsync(regions => regions.Regions[1] is { HasVote: true } region
-            && region.Incarnation != wiped.Incarnation));
-        await TimeAsync("then it has all photos", () => UntilAsync(regions => regions.Healthy));
-        await Silo.HealAsync(wiped.Name, stop);
+        await cluster.KillSiloAsync();
+        await TimeAsync("one silo: all phones have polled", PollAsync);
+
+        await SettleAsync();
+        await WipeRegionAsync();
 
         await SettleAsync();
         await LoseQuorumAsync();
@@ -69,31 +63,78 @@ internal sealed class Recoveries(BenchmarkCluster cluster, CancellationToken sto
         });
 
         await SettleAsync();
-        var release = $"drill+rto{_phones.Count}";
-        await Parallel.ForEachAsync(_phones, _parallel, (one, _) => new(RepeatAsync(() => Silo.DamageAsync(one.Phone.Subscriber, release, stop))));
-        await TimeAsync("a bad release: all contacts of all subscribers are back", () => RevertAsync(release));
-        await Parallel.ForEachAsync(_phones, _parallel, (one, _) => new(RepeatAsync(() => CheckAsync(one.Phone, one.Photo))));
-        return times;
+        await ForEachAsync(phone => RepeatAsync(() => Silo.DamageAsync(phone.Subscriber, BadRelease, stop)));
+        await TimeAsync("a bad release: all contacts of all subscribers are back", RevertAsync);
+        await CheckAsync();
 
-        async Task TimeAsync(string name, Func<Task> recover)
-        {
-            var (began, used) = (Time.GetTimestamp(), cluster.SiloTime);
-            await recover();
-            times.Add(new RecoveryTime(name, Time.GetElapsedTime(began).TotalSeconds, (cluster.SiloTime - used).TotalSeconds));
-            report(times[^1]);
-        }
+        await StartAgainAsync();
+        await CheckAsync();
+        return _times;
     }
 
     public void Dispose() => _http.Dispose();
 
-    private async Task CheckAsync(PollingPhone phone, string photo)
+    private async Task TimeAsync(string name, Func<Task> recover)
     {
-        await phone.FullSyncAsync(stop);
-        if (await phone.ReadPhotoAsync(0, stop) != photo)
-            throw new InvalidOperationException($"A photo of {phone.Subscriber} has changed.");
+        var (began, used) = (Time.GetTimestamp(), cluster.SiloTime);
+        await recover();
+        _times.Add(new RecoveryTime(name, Time.GetElapsedTime(began).TotalSeconds, (cluster.SiloTime - used).TotalSeconds));
+        report(_times[^1]);
     }
 
-    private Task PollAsync() => Parallel.ForEachAsync(_phones, _parallel, (one, _) => new(RepeatAsync(() => one.Phone.PollAsync(stop))));
+    private Task ForEachAsync(Func<PollingPhone, Task> step) => Parallel.ForEachAsync(_firstPhotos.Keys, _parallel, (phone, _) => new(step(phone)));
+
+    private async Task UploadAsync(PollingPhone phone, int changes)
+    {
+        await RepeatAsync(() => phone.FillAsync(new SubscriberShape(Changes: changes), stop));
+        foreach (var photo in Enumerable.Range(0, Photos).Reverse())
+            await RepeatAsync(async () => _firstPhotos[phone] = await phone.PutPhotoAsync(photo, PhotoLength, stop));
+    }
+
+    private Task CheckAsync() => ForEachAsync(phone => RepeatAsync(async () =>
+    {
+        await phone.FullSyncAsync(stop);
+        if (await phone.ReadPhotoAsync(0, stop) != _firstPhotos[phone])
+            throw new InvalidOperationException($"A photo of {phone.Subscriber} has changed.");
+    }));
+
+    private Task PollAsync() => ForEachAsync(phone => RepeatAsync(() => phone.PollAsync(stop)));
+
+    private async Task WipeRegionAsync()
+    {
+        var wiped = (await Silo.GetRegionsAsync(stop)).Regions[1];
+        await Silo.InjectFaultAsync(wiped.Name, new FaultRequest("wipe", 600), stop);
+        await TimeAsync("one region: it votes again", () => UntilAsync(regions => regions.Regions[1] is { HasVote: true } region
+            && region.Incarnation != wiped.Incarnation));
+        await TimeAsync("then it has all photos, and the deployment is healthy", () => UntilAsync(regions => regions.Healthy));
+        if ((await Silo.GetReplicasAsync(stop)).Differences.FirstOrDefault(one => one.Contains($"{wiped.Name}: missing", StringComparison.Ordinal)) is { } gap)
+            throw new InvalidOperationException($"The deployment was reported as healthy before the rebuild had ended: {gap}");
+        await Silo.HealAsync(wiped.Name, stop);
+    }
+
+    private async Task StartAgainAsync()
+    {
+        await cluster.DestroyAsync();
+        await TimeAsync(
+            "all regions, without copies: a new deployment is ready", () => cluster.CreateAsync(Silos, stop, ("Pim__Gateway__AfterTotalLoss", "true")));
+        await TimeAsync("then all subscribers are added, and their phones have put them on hold", () => ForEachAsync(async phone =>
+        {
+            await RepeatAsync(async () => phone.SignIn(await Silo.AddSubscriberAsync(phone.Subscriber, device: null, stop)));
+            if (!(await PhoneTurn.RunAsync(() => phone.PollAsync(stop), Time)).IsRefused)
+                throw new InvalidOperationException($"The old sync token of {phone.Subscriber} was not refused.");
+        }));
+        await TimeAsync("then the loss is accepted, and all phones have polled", async () =>
+        {
+            foreach (var ids in _firstPhotos.Keys.Select(phone => phone.Subscriber).Chunk(SubscriberList.DefaultLimit))
+            {
+                if ((await Silo.AcceptLossAsync(ids, isDryRun: false, stop)).FirstOrDefault(outcome => outcome.Report is null) is { } failed)
+                    throw new InvalidOperationException($"The loss of {failed.Id} was not accepted: {failed.Failure ?? "It was not on hold."}");
+            }
+
+            await PollAsync();
+        });
+        await TimeAsync("then all phones have uploaded their items and photos", () => ForEachAsync(phone => UploadAsync(phone, changes: 0)));
+    }
 
     private async Task SettleAsync()
     {
@@ -153,15 +194,15 @@ internal sealed class Recoveries(BenchmarkCluster cluster, CancellationToken sto
     }
 
     // As `pim release revert --all` does: each page of the listing is one request.
-    private async Task RevertAsync(string release)
+    private async Task RevertAsync()
     {
         string? after = null;
         do
         {
             var page = await Silo.GetReleasesAsync(since: null, after, SubscriberList.DefaultLimit, stop);
-            List<string> ids = [.. page.Subscribers.Where(one => one.Releases.Any(found => found.Release == release)).Select(one => one.Id)];
+            List<string> ids = [.. page.Subscribers.Where(one => one.Releases.Any(found => found.Release == BadRelease)).Select(one => one.Id)];
             if (ids.Count > 0)
-                await Silo.RevertAsync(ids, release, since: null, until: null, stop);
+                await Silo.RevertAsync(ids, BadRelease, since: null, until: null, stop);
             after = page.After;
         }
         while (after is not null);

@@ -12,14 +12,14 @@ internal static class RtoBenchmark
     {
         int[] sizes = [Math.Max(1, subscribers / 10), Math.Max(2, subscribers)];
         AnsiConsole.MarkupLineInterpolated($"[bold]rto[/]: {sizes[0]} and {sizes[1]} realistic subscribers, three silos, a gateway and folder regions");
-        await using var cluster = await BenchmarkCluster.StartAsync(
-            Recoveries.Silos, cancellationToken, ("Pim__Faults__Allowed", "true"), ("DOTNET_GCHeapHardLimit", "0x20000000"));
-        using var recoveries = new Recoveries(cluster, cancellationToken);
         var rounds = new List<IReadOnlyList<RecoveryTime>>();
         foreach (var size in sizes)
         {
+            await using var cluster = await BenchmarkCluster.StartAsync(
+                Recoveries.Silos, cancellationToken, ("Pim__Faults__Allowed", "true"), ("DOTNET_GCHeapHardLimit", "0x20000000"));
+            using var recoveries = new Recoveries(cluster, time => AnsiConsole.WriteLine($"  {size}: {time.Name}: {time.Seconds:0.0} s"), cancellationToken);
             await recoveries.FillAsync(size);
-            rounds.Add(await recoveries.RunAsync(time => AnsiConsole.WriteLine($"  {size}: {time.Name}: {time.Seconds:0.0} s")));
+            rounds.Add(await recoveries.RunAsync());
         }
 
         var table = new Table().AddColumns(

@@ -21,14 +21,17 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
 
     private static readonly XNamespace Dav = "DAV:";
 
-    private readonly AuthenticationHeaderValue _credentials = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}")));
     private readonly Collection _contacts = new($"/dav/addressbooks/{account.Id}/", "contacts/", "carddav", "addressbook-multiget", "address-data");
     private readonly Collection _calendar = new($"/dav/calendars/{account.Id}/", "calendar/", "caldav", "calendar-multiget", "calendar-data");
+    private AuthenticationHeaderValue _credentials = CredentialsOf(account);
     private SubscriberShape _shape = new();
     private string _firstEvent = "";
 
     /// <summary>The subscriber.</summary>
     public string Subscriber => account.Id;
+
+    /// <summary>Takes the password of a subscriber that was added again under the same id, and keeps the sync tokens.</summary>
+    public void SignIn(SubscriberAdded again) => _credentials = CredentialsOf(again);
 
     /// <summary>Fills a new subscriber, and synchronizes.</summary>
     public async Task FillAsync(SubscriberShape shape, CancellationToken cancellationToken)
@@ -124,6 +127,9 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
     /// <summary>Downloads a photo, and returns its digest.</summary>
     public async Task<string> ReadPhotoAsync(int number, CancellationToken cancellationToken) =>
         Digest(await SendAsync("GET", PhotoPath(number), content: null, cancellationToken).ConfigureAwait(false));
+
+    private static AuthenticationHeaderValue CredentialsOf(SubscriberAdded added) =>
+        new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{added.Id}:{added.Password}")));
 
     private static string Digest(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
