@@ -81,7 +81,7 @@ public sealed class RegionRecoverer
         {
             var survivors = await FindAsync(cancellationToken);
             var running = _order.Begin(
-                () => new RegionRecovery(_regions, _context), (recovery, stop) => RunAsync(recovery, survivors, stop), exception => RecoveryLog.Broke(_context.Logger, exception));
+                () => new RegionRecovery(_context), (recovery, stop) => RunAsync(recovery, survivors, stop), exception => RecoveryLog.Broke(_context.Logger, exception));
             return running is null ? null : "This process is already merging the regions.";
         }
         catch (RecoveryRefusedException refused)

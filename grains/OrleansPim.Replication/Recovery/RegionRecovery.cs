@@ -21,7 +21,7 @@ namespace OrleansPim.Replication.Recovery;
 /// something older. Two at once do the same. Stores that are not needed for the quorum are rebuilt as after any loss.
 /// </para>
 /// </remarks>
-internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
+internal sealed class RegionRecovery(RepairContext context)
 {
     private const int PageSize = 1_000;
 
@@ -43,13 +43,13 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
         var members = new List<Region>();
 
         // The empty ones first: as long as they are missing, a process takes a store that loses its vote for the end of everything, and stops.
-        foreach (var store in survivors.Members(new Quorum(regions.Regions.Count).Size).OrderByDescending(store => store.IsEmpty))
+        foreach (var store in survivors.Members().OrderByDescending(store => store.IsEmpty))
             members.Add(await MarkAsync(store, survivors, cancellationToken));
         await UniteAsync(members, survivors, cancellationToken);
         foreach (var member in members)
             await ConfirmAsync(member, cancellationToken);
         await _renewal.RunAsync(members, survivors, cancellationToken);
-        return await new Patience().AskAsync(async _ => await ChooseAsync(members, recovery, cancellationToken), context, cancellationToken);
+        return await new Patience().AskAsync(async _ => await ChooseAsync(members, survivors, recovery, cancellationToken), context, cancellationToken);
     }
 
     // Under the token of the look: if another process has marked it since, perhaps as a whole store that votes, that look is worth nothing.
@@ -113,23 +113,24 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
         await pace.ForEachAsync(registers.Unproven.Judge(), context.Time, name => registers.UniteProvenAsync(name, cancellationToken), cancellationToken);
     }
 
-    private async Task<ClusterConfiguration> ChooseAsync(List<Region> members, ClusterRecovery recovery, CancellationToken cancellationToken)
+    private async Task<ClusterConfiguration> ChooseAsync(
+        List<Region> members, Survivors survivors, ClusterRecovery recovery, CancellationToken cancellationToken)
     {
-        var everybody = regions.Regions.Select(region => region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock)));
-        var register = new ConfigurationRegister(new RegionSet([.. everybody]), context.Ids, context.Time, context.Options, context.Logger);
+        var everybody = survivors.Stores.Select(store => store.Region.NewIncarnation(store.Region.Store)).ToList();
+        var register = new ConfigurationRegister(new RegionSet(everybody), context.Ids, context.Time, context.Options, context.Logger);
         await register.LookAsync(cancellationToken);
         return await register.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : Continue(before, members, recovery),
+            before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : Continue(before, everybody, members, recovery),
             cancellationToken);
     }
 
-    private ClusterConfiguration Continue(ClusterConfiguration before, List<Region> members, ClusterRecovery recovery)
+    private ClusterConfiguration Continue(ClusterConfiguration before, List<Region> regions, List<Region> members, ClusterRecovery recovery)
     {
         if (members.TrueForAll(member => before.Incarnations.TryGetValue(member.Name, out var named) && named == member.Standing.Incarnation))
             return before;
 
         // The others are named by an incarnation that no store has, so they are rebuilt.
-        var incarnations = regions.Regions.ToDictionary(
+        var incarnations = regions.ToDictionary(
             region => region.Name,
             region => members.Find(member => member.Name == region.Name)?.Standing.Incarnation ?? new StoreIncarnation(context.Ids.NextId()));
         return before.Recovering(recovery) with { Incarnations = incarnations, Change = null };

@@ -38,9 +38,22 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         // All that a recovery needs of a configuration is whose the regions are, and which there are: each store's witness says so as well.
         if (configurations.Count == 0)
             configurations.AddRange(findings.Select(finding => finding.Witness.Record).OfType<WitnessRecord>().Select(Describe));
-        var newest = WithAllAsVoters(NewestOf(stores, configurations), stores);
+        var newest = NewestOf(stores, configurations);
+        stores = ExceptUnlisted(stores, newest);
+        newest = WithAllAsVoters(newest, stores);
         var witnessed = register.Witness.Book.Versions.GetValueOrDefault(newest.Deployment);
         return new Survivors(stores, newest, Math.Max(Math.Max(known, witnessed), newest.Version));
+    }
+
+    // Before and after a resize, the settings list two stores that are not the deployment's. The recovery leaves them unchanged.
+    private static List<SurvivingStore> ExceptUnlisted(List<SurvivingStore> stores, ClusterConfiguration newest)
+    {
+        var byListed = stores.ToLookup(store => newest.Incarnations.ContainsKey(store.Region.Name));
+        return byListed[false].FirstOrDefault(store => store.Marker?.ConfigurationId > newest.ConfigurationId) is { } later
+            ? throw new RecoveryRefusedException(
+                $"Region {later.Region.Name} joined after the newest configuration that is left, and may have newer data. Restore a newer copy of any region. "
+                + "To give up its data, configure an empty folder or container for that region.")
+            : [.. byListed[true]];
     }
 
     // A recovery ends a resize with all five regions as voters. It needs no steps, because the new incarnations fence every process.
@@ -144,7 +157,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
             throw new RecoveryRefusedException(
                 "The regions contain data from different deployments. Nothing was changed. Configure the correct regions in the settings.");
         var newest = configurations.MaxBy(line => line.Accepted).Configuration;
-        return newest.Incarnations.Keys.ToHashSet().SetEquals(regions.Regions.Select(region => region.Name))
+        return newest.Incarnations.Keys.ToHashSet().IsSubsetOf(regions.Regions.Select(region => region.Name))
             ? newest
             : throw new RecoveryRefusedException(
                 $"The settings list the regions {string.Join(", ", regions.Regions.Select(region => region.Name))}, "
@@ -153,7 +166,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
 }
 
 /// <summary>What is left of a deployment in which no quorum votes.</summary>
-/// <param name="Stores">Every store, in the order of the regions.</param>
+/// <param name="Stores">The stores of the deployment, in the order of the regions.</param>
 /// <param name="Configuration">The newest configuration that any of them holds, or knows of; it names no incarnation that counts any more.</param>
 /// <param name="Version">The newest version of it that anybody noted down.</param>
 internal sealed record Survivors(IReadOnlyList<SurvivingStore> Stores, ClusterConfiguration Configuration, long Version)
@@ -162,9 +175,9 @@ internal sealed record Survivors(IReadOnlyList<SurvivingStore> Stores, ClusterCo
     public long NextVersion => Version + ClusterRecovery.VersionMargin;
 
     /// <summary>All that hold anything, and as many empty ones as a quorum needs.</summary>
-    public IReadOnlyList<SurvivingStore> Members(int quorum)
+    public IReadOnlyList<SurvivingStore> Members()
     {
-        var inhabited = Stores.Count(store => !store.IsEmpty);
+        var (quorum, inhabited) = (new Quorum(Stores.Count).Size, Stores.Count(store => !store.IsEmpty));
         var empty = Stores.Where(store => store.IsEmpty).Take(Math.Max(0, quorum - inhabited)).ToHashSet();
         return [.. Stores.Where(store => !store.IsEmpty || empty.Contains(store))];
     }

@@ -63,6 +63,9 @@ internal sealed class RangeFill : IDisposable
     /// <summary>Is called for each blob that was skipped because it is archived.</summary>
     public Action<BlobKey>? OnArchived { get; init; }
 
+    /// <summary>Returns whether the deployment no longer wants the store, which ends the work.</summary>
+    public Func<bool>? IsDismissed { get; init; }
+
     /// <summary>The number of keys that the current step has filled so far.</summary>
     public long Unrecorded => Pass.Checked() is null ? Interlocked.Read(ref _unrecorded) : 0;
 
@@ -131,6 +134,8 @@ internal sealed class RangeFill : IDisposable
     {
         if (!_standing.IsSameVote(_target.Standing))
             throw new QuorumUnavailableException($"Region {_target.Name} has lost its vote again.");
+        if (IsDismissed?.Invoke() == true)
+            throw new QuorumUnavailableException($"Region {_target.Name} is no longer one of the deployment's regions.");
     }
 
     // Returns whether there was anything to do.

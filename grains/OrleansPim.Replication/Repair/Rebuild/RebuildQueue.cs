@@ -52,13 +52,16 @@ internal sealed class RebuildQueue(
                 _jobs.TryRemove(region, out _);
         }
 
-        if (!regions.Regions.Any(region => IsRunning(region) && !region.Standing.HasVote))
-            StartNext(findings, configuration, byItself, cancellationToken);
+        // A region that is to join gets all content before its vote, which must not keep a lost voter waiting.
+        var filling = regions.Regions.Where(region => IsRunning(region) && !region.Standing.HasVote).ToList();
+        if (filling.TrueForAll(region => configuration.IsSpare(region.Name)))
+            StartNext(findings, configuration, byItself, mayFillSpare: filling.Count == 0, cancellationToken);
         if (host is not null && _helping.IsCompleted && IsOver(_helpFailedAt))
             _helping = HelpAsync(configuration, cancellationToken);
     }
 
-    private void StartNext(IReadOnlyList<MarkerFinding> findings, ClusterConfiguration configuration, bool byItself, CancellationToken cancellationToken)
+    private void StartNext(
+        IReadOnlyList<MarkerFinding> findings, ClusterConfiguration configuration, bool byItself, bool mayFillSpare, CancellationToken cancellationToken)
     {
         for (var step = 1; step <= findings.Count; step++)
         {
@@ -67,6 +70,7 @@ internal sealed class RebuildQueue(
             var region = regions.Regions[index];
             if (!region.Standing.IsQuarantined
                 || !configuration.MayVote(region.Name)
+                || (configuration.IsSpare(region.Name) && !mayFillSpare)
                 || findings[index].State == MarkerState.Unavailable
                 || !orders.MayRebuild(region.Name, byItself && !configuration.Withholds(region.Name)))
                 continue;

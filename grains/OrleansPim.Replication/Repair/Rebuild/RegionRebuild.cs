@@ -159,7 +159,13 @@ internal sealed class RegionRebuild(
 
     private RangeFill NewFill(RebuildPass pass, Region store, RegionSet view, CancellationToken cancellationToken)
     {
-        var fill = new RangeFill(pass, store, view, Leaving, context, cancellationToken) { Sources = regions, Host = Host, OnArchived = NoteArchived };
+        var fill = new RangeFill(pass, store, view, Leaving, context, cancellationToken)
+        {
+            Sources = regions,
+            Host = Host,
+            OnArchived = NoteArchived,
+            IsDismissed = () => !_renewal.IsOfNewcomer && configuration.Known?.Incarnations.ContainsKey(target.Name) == false,
+        };
         _unrecorded = () => fill.Unrecorded;
         return fill;
     }

@@ -128,7 +128,8 @@ internal sealed class RegionReplacement
             cancellationToken);
     }
 
-    // It is done once the configuration names the newcomer. What cannot be settled now is left to those whose settings name it, as with any store.
+    // It is done once the configuration names the newcomer, and that has all content. Anything else that fails now is left to the processes whose settings
+    // list the newcomer, as with any store.
     private async Task SettleAsync(CancellationToken cancellationToken)
     {
         var promotion = new NewcomerPromotion(_next, _configuration, _context);
@@ -145,6 +146,8 @@ internal sealed class RegionReplacement
             catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException
                 || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
+                if (attempt == SettlingAttempts && _configuration.Known!.LacksContent(_change.New))
+                    throw;
                 RepairLog.NotPromoted(_context.Logger, _newcomer.Name, exception.Message);
                 await _context.Clock.DelayAsync(SettlingDelay, cancellationToken);
             }

@@ -3,6 +3,7 @@ using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Rebuild;
+using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Resizing;
 
@@ -15,17 +16,19 @@ internal sealed class RegisterMove
 {
     private readonly RegionSet _next;
     private readonly RepairContext _context;
-    private readonly BlobRefill? _joining;
     private readonly Patience _patience = new();
+    private readonly bool _isCancelled;
+    private volatile BlobRefill? _joining;
 
     /// <summary>Prepares the moves, without calling a store.</summary>
     /// <param name="regions">The regions.</param>
-    /// <param name="step">The step in progress.</param>
+    /// <param name="resize">The resize, with a step in progress.</param>
     /// <param name="context">The clock, ids and options.</param>
     /// <exception cref="QuorumUnavailableException">The regions are not at that step.</exception>
-    public RegisterMove(RegionSet regions, ResizeStep step, RepairContext context)
+    public RegisterMove(RegionSet regions, RegionResize resize, RepairContext context)
     {
-        var (current, next) = regions.Voters;
+        var ((current, next), step) = (regions.Voters, resize.Step!);
+        _isCancelled = !resize.Target.Contains(step.Region);
         (_next, _context) = (next?.ConfigurationId == step.ConfigurationId ? next : throw ResizeStepRun.OtherStep(), context);
         if (_next.Regions.Except(current.Regions).FirstOrDefault() is { Standing.HasVote: true } joining)
             _joining = new BlobRefill(joining, regions, context, RepairReason.Scrub);
@@ -52,9 +55,7 @@ internal sealed class RegisterMove
     {
         try
         {
-            // A hole is no vote. If the register moved before the joining region had it, the failure of one other region would make it unavailable.
-            if (_joining is not null)
-                await _joining.FillBlobAsync(name.Key, cancellationToken);
+            await FillJoiningAsync(name, cancellationToken);
             await using var register = new QuorumRegister(name, _next, _context.Ids, _context.Time, _context.Options, _context.Logger);
             await _patience.AskAsync(_ => register.RepairAsync(cancellationToken), _context, cancellationToken);
             await register.FlushAsync(_context.Clock.Patience);
@@ -63,6 +64,21 @@ internal sealed class RegisterMove
         catch (QuorumUnavailableException exception) when (exception.IsLostRace)
         {
             return false;
+        }
+    }
+
+    // A hole is no vote. If the register moved before the joining region had it, the failure of one other region would make it unavailable.
+    private async Task FillJoiningAsync(RegisterName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_joining is { } joining)
+                await joining.FillBlobAsync(name.Key, cancellationToken);
+        }
+        catch (RegionUnavailableException) when (_isCancelled)
+        {
+            // The region leaves again in a later step, so the others, which are a quorum, must not wait for it.
+            _joining = null;
         }
     }
 }

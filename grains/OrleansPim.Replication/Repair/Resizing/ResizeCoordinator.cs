@@ -84,7 +84,7 @@ internal sealed class ResizeCoordinator(RegionSet regions, RegionSupervisor supe
     {
         Report(known.Resize!.Target.Count, $"{(known.Voters.Contains(step.Region) ? "removing" : "adding")} region {step.Region}");
         await context.Clock.DelayAsync(notice, cancellationToken);
-        var run = _run = new ResizeStepRun(regions, _configuration, known, context);
+        var run = _run = _run?.Version == known.Version ? _run : new ResizeStepRun(regions, _configuration, known, context);
         await run.RunAsync(cancellationToken);
         await ChangeAsync(
             before => before.Resize is { } resize && resize.Step == step

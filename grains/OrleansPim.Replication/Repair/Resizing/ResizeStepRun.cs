@@ -9,7 +9,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Resizing;
 
-/// <summary>One attempt at the step that the configuration has announced, in which one region joins or leaves.</summary>
+/// <summary>The step that the configuration has announced, in which one region joins or leaves.</summary>
 /// <param name="regions">The regions of this process.</param>
 /// <param name="configuration">The configuration register.</param>
 /// <param name="known">The configuration that announces the step.</param>
@@ -21,22 +21,28 @@ namespace OrleansPim.Replication.Repair.Resizing;
 /// </para>
 /// <para>1. The markers get the new id. Under the old one, a hole or a first write in these stores counts no longer, so no further register is created.</para>
 /// <para>2. Every register in a quorum of the <i>marked</i> stores is moved. That includes each blank of a creation that has already begun.</para>
-/// <para>3. The next voters are compared, which copies the immutable blobs. Every head that was committed under the old id precedes this.</para>
-/// <para>4. The markers are read again, because the listing of a store that was wiped meanwhile proves nothing.</para>
+/// <para>
+/// 3. Leaving regions hand over their immutable blobs, and the next voters are compared. Every head that was committed under the old id precedes this.
+/// </para>
+/// <para>4. The markers are read again, because the listing of a store that was wiped or rolled back meanwhile proves nothing.</para>
 /// <para>Only then may the configuration end the step. An attempt may be repeated, or run in two processes at once.</para>
 /// </remarks>
 internal sealed class ResizeStepRun(RegionSet regions, ConfigurationRegister configuration, ClusterConfiguration known, RepairContext context)
 {
     private readonly ResizeStep _step = known.Resize!.Step!;
+    private BlobHandover? _handover;
     private long _moved;
 
-    /// <summary>The number of registers that have been moved.</summary>
+    /// <summary>The version of the configuration that this instance works under.</summary>
+    public long Version => known.Version;
+
+    /// <summary>The number of registers that the latest attempt has moved.</summary>
     public long Moved => Interlocked.Read(ref _moved);
 
     /// <summary>The failure of an attempt whose process knows another step than its configuration.</summary>
     public static QuorumUnavailableException OtherStep() => new("This process is still reading the latest step from the configuration.");
 
-    /// <summary>Performs parts 1 to 4.</summary>
+    /// <summary>Makes one attempt at parts 1 to 4.</summary>
     /// <exception cref="ReplicationException">Too few regions work now, or a register cannot be decided.</exception>
     /// <exception cref="RegionUnavailableException">A store does not respond.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -44,15 +50,20 @@ internal sealed class ResizeStepRun(RegionSet regions, ConfigurationRegister con
         var voters = regions.Voters;
         if (voters.Next is not { } next || next.ConfigurationId != _step.ConfigurationId)
             throw OtherStep();
+        Interlocked.Exchange(ref _moved, 0);
         var marked = await MarkAsync(voters.Widest, cancellationToken);
         await configuration.LookAsync(cancellationToken);
-        await new RegisterMove(configuration.Voters, _step, context).RunAsync(ConfigurationRegister.Name, cancellationToken);
+        await new RegisterMove(configuration.Voters, known.Resize!, context).RunAsync(ConfigurationRegister.Name, cancellationToken);
         await MoveAllAsync(new KeyWalk(voters.Widest, context) { Stores = marked }, cancellationToken);
+        if (known.Voters.Contains(_step.Region))
+            await (_handover ??= new BlobHandover(voters.Current, [.. voters.Current.Regions.Where(Stays)], context)).RunAsync(marked, cancellationToken);
         await CompareAsync(next, marked, cancellationToken);
         var findings = await configuration.LookAsync(cancellationToken);
-        if (regions.Regions.Where((region, index) => marked.Contains(region) && !findings[index].IsListedIn(known)).FirstOrDefault() is { } changed)
+        if (regions.Regions.Where((region, index) => marked.Contains(region) && !IsMarked(findings[index])).FirstOrDefault() is { } changed)
             throw new QuorumUnavailableException($"Region {changed.Name} failed during the step.");
     }
+
+    private bool IsMarked(MarkerFinding finding) => finding.IsListedIn(known) && finding.Marker!.ConfigurationId >= _step.ConfigurationId;
 
     private bool Stays(Region region) => known.Resize!.Target.Contains(region.Name);
 
@@ -90,7 +101,7 @@ internal sealed class ResizeStepRun(RegionSet regions, ConfigurationRegister con
 
     private async Task MoveAllAsync(KeyWalk walk, CancellationToken cancellationToken)
     {
-        var move = new RegisterMove(regions, _step, context);
+        var move = new RegisterMove(regions, known.Resize!, context);
         using var pace = new RebuildPace();
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {

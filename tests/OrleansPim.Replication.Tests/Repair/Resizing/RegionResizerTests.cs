@@ -220,6 +220,42 @@ public sealed class RegionResizerTests
         Assert.Equal((5, "v2"), (process.Regions.Quorum.Replicas, world.Read(process, Head)));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void Lost_quorum_of_three_regions_is_recovered_while_the_settings_list_five(bool hasShrunk)
+    {
+        var world = new ResizeWorld(hasShrunk ? Five : Three);
+        var first = world.Start(Five);
+        world.Resize(first, Three);
+        world.Write(first, Head, "v2");
+        first.Gate.Kill();
+        Array.ForEach([0, 1], region => world.Stores[region].Remove());
+        var others = Five[3..].Select(region => world.Stores[region].TakeSnapshot()).ToList();
+
+        var process = world.Start(Five);
+        Assert.Null(world.Run(() => process.Recoverer.BeginAsync(RecoveryCause.Declared, Stop)));
+
+        Assert.True(world.TryAwait(() => process.Regions.Widest.AllVote), process.Recoverer.Work?.Failure);
+        Assert.Equal((3, "v2"), (process.Regions.Quorum.Replicas, world.Read(process, Head)));
+        Assert.Equal("v2", world.Read(world.StartOutdated(Three), Head));
+        Assert.Equal(others, Five[3..].Select(region => world.Stores[region].TakeSnapshot()));
+    }
+
+    [Fact]
+    public void Recovery_does_not_leave_out_stores_that_have_joined_since_the_only_configuration_that_is_left()
+    {
+        var world = new ResizeWorld(Three);
+        var (first, copy) = (world.Start(Five), world.Stores[0].TakeSnapshot());
+        world.Resize(first, Five);
+        first.Gate.Kill();
+        world.Stores[0].Restore(copy);
+        Array.ForEach([1, 2, 3], region => world.Stores[region].Remove());
+        world.Stores[4].Lose(new BlobKey("cluster/configuration"));
+
+        var process = world.Start(Five);
+
+        Assert.Contains("Region r4", world.Run(() => process.Recoverer.BeginAsync(RecoveryCause.Declared, Stop)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Head_that_was_prepared_under_other_voters_is_not_committed()
     {
@@ -252,13 +288,7 @@ public sealed class RegionResizerTests
         // A register that is created after the joining stores were filled is a hole there until it is moved.
         Assert.True(world.TryAwait(() => step == 0 || coordinator.Resizer.State.Coordinator!.Activity is not ("starting" or "filling region r3")));
         world.Write(silo, "heads/young", "v1");
-        for (var passed = 0; passed < step; passed++)
-        {
-            var before = world.Progress;
-            Assert.True(world.TryAwait(() => world.Progress != before || !coordinator.Resizer.State.IsRunning));
-        }
-
-        if (!coordinator.Resizer.State.IsRunning)
+        if (!world.TryAdvance(coordinator, step))
             return false;
         world.Fail(region);
         world.Write(silo, "heads/young", "v2");

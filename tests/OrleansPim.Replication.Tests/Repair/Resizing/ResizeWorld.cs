@@ -40,7 +40,7 @@ internal sealed class ResizeWorld
             Run(() => Stores[region].TryWriteAsync(Photo, "a photo"u8.ToArray(), null, Stop).AsTask());
     }
 
-    public static BlobKey Photo { get; } = new($"{LedgerKeys.ContentPrefix}ann/{Convert.ToHexStringLower(SHA256.HashData("a photo"u8))}");
+    public static BlobKey Photo { get; } = KeyOf("a photo"u8);
 
     public SimulatedNetwork Network { get; }
 
@@ -70,18 +70,65 @@ internal sealed class ResizeWorld
         return process;
     }
 
+    /// <summary>Writes more photos to the first three stores.</summary>
+    public void AddPhotos(int count) => Run(async () =>
+    {
+        foreach (var bytes in Enumerable.Range(0, count).Select(BitConverter.GetBytes))
+        {
+            foreach (var region in Three)
+                await Stores[region].TryWriteAsync(KeyOf(bytes), bytes, null, Stop);
+        }
+    });
+
+    public int PhotosIn(int region) =>
+        Stores[region].TakeSnapshot()!.Keys.Count(key => key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal));
+
+    public bool HasIntactPhoto(int region) =>
+        !Stores[region].IsUnreadable(Photo) && Stores[region].Peek(Photo) is { } blob && KeyOf(blob.Content.Span) == Photo;
+
+    /// <summary>Lets a resize make this many changes of <see cref="Progress"/>, and returns whether it still runs.</summary>
+    public bool TryAdvance(Process coordinator, int steps)
+    {
+        for (var passed = 0; passed < steps; passed++)
+        {
+            var before = Progress;
+            Assert.True(TryAwait(() => Progress != before || !coordinator.Resizer.State.IsRunning));
+        }
+
+        return coordinator.Resizer.State.IsRunning;
+    }
+
     public void Replace(Process process, int old, int standby)
+    {
+        var replacer = BeginReplacement(process, old, standby);
+        Run(replacer.WaitAsync);
+        Assert.Equal(ReplacementStage.Done, replacer.Status!.Stage);
+    }
+
+    public RegionReplacer BeginReplacement(Process process, int old, int standby)
     {
         var store = new SimulatedNetworkStore(process.Gate, Network, standby, Stores[standby]);
         var replacer = new RegionReplacer(
             process.Regions, process.Supervisor, new Region(Names([standby])[0], store, process.Regions.Seals), _cluster.Ids, process.Clock, _cluster.Options,
             NullLogger.Instance, Stop);
         Assert.Null(Run(() => replacer.OrderAsync(new RegionChange(Names([old])[0], Names([standby])[0]), Stop)));
-        Run(replacer.WaitAsync);
-        Assert.Equal(ReplacementStage.Done, replacer.Status!.Stage);
+        return replacer;
     }
 
     public string? Order(Process process, int[] target) => Run(() => process.Resizer.OrderAsync(Names(target), Stop));
+
+    /// <summary>Repeats the order once if it raced with the coordinator, as its message asks the operator to.</summary>
+    public string? OrderAtMostTwice(Process process, int[] target)
+    {
+        try
+        {
+            return Order(process, target);
+        }
+        catch (ReplicationException)
+        {
+            return Order(process, target);
+        }
+    }
 
     public void Resize(Process process, int[] target)
     {
@@ -146,6 +193,8 @@ internal sealed class ResizeWorld
         Assert.Null(_scheduler.Fault);
         return isReached;
     }
+
+    private static BlobKey KeyOf(ReadOnlySpan<byte> photo) => new($"{LedgerKeys.ContentPrefix}ann/{Convert.ToHexStringLower(SHA256.HashData(photo))}");
 
     // A resize fences a write as any other leader does. No other failure is expected.
     private async Task<bool> TryWriteAsync(QuorumRegister register, string text)
