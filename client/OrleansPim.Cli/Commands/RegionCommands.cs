@@ -165,8 +165,12 @@ internal static class ReplaceCommand
                 if (parsed.GetValue(givesUp))
                     return await client.GiveUpReplacementAsync(leaving, newcomer, cancellationToken).ConfigureAwait(false);
                 var first = await client.ReplaceAsync(leaving, newcomer, cancellationToken).ConfigureAwait(false);
-                return await Watch.UntilAsync(
+                var last = await Watch.UntilAsync(
                     printer, first, client.GetRegionsAsync, report => report.Replacement is not { Running: true }, Describe, cancellationToken).ConfigureAwait(false);
+                return last.Replacement is not null ? last : throw new CliException(
+                    ExitCode.Failed,
+                    $"The silo no longer runs this replacement: it was restarted, or the replacement was abandoned. Keep the store of {leaving}. "
+                        + $"Run the command again, or pim status if the settings already list {newcomer}.");
             },
             ReplacementText.Print,
             report => report.Replacement is { Running: false, Stage: not ReplacementReport.Finished } ? ExitCode.Failed : ExitCode.Ok);

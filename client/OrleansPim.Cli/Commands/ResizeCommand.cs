@@ -21,15 +21,21 @@ internal static class ResizeCommand
             ConnectionOptions.Timeout,
             async (client, parsed, printer, cancellationToken) =>
             {
-                var first = await client.ResizeRegionsAsync(parsed.GetRequiredValue(names), cancellationToken).ConfigureAwait(false);
-                return await Watch.UntilAsync(
+                var target = parsed.GetRequiredValue(names);
+                var first = await client.ResizeRegionsAsync(target, cancellationToken).ConfigureAwait(false);
+                var last = await Watch.UntilAsync(
                     printer, first, client.GetRegionsAsync, report => report.Resize is not { Running: true }, Describe, cancellationToken)
                     .ConfigureAwait(false);
+                return last.Resize is not null || HasReached(last, target) ? last : throw new CliException(
+                    ExitCode.Failed, $"The regions did not become {string.Join(", ", target)}: another command has changed the target. See pim status.");
             },
             Print,
             report => report.Resize is null ? ExitCode.Ok : ExitCode.Failed);
         return command;
     }
+
+    private static bool HasReached(RegionsReport report, string[] target) =>
+        report.Replicas == target.Length && report.Regions.All(region => !region.HasVote || target.Contains(region.Name, StringComparer.Ordinal));
 
     // Each resize has two steps, in each of which one region joins or leaves.
     private static (long Done, long Total, string Text) Describe(RegionsReport report) => report.Resize is { } resize
@@ -43,7 +49,7 @@ internal static class ResizeCommand
         {
             printer.Line($"The deployment has {report.Replicas} regions. Next steps:");
             printer.Line("1. Remove the other two from Pim:Regions of every process, and restart the processes one at a time.");
-            printer.Line("2. When pim status reports healthy for each process, delete the stores of those two.");
+            printer.Line("2. When pim scrub finds no loss, delete the stores of those two.");
         }
     }
 }

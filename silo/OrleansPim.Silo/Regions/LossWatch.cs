@@ -42,9 +42,13 @@ internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider t
     /// </summary>
     private bool IsEverythingLost(IReadOnlyList<StoreFinding> findings)
     {
-        var gone = findings.Count(finding => finding is StoreFinding.Missing or StoreFinding.Empty);
-        var worthless = regions.Regions.Where((region, index) =>
-            findings[index] is StoreFinding.Formed or StoreFinding.Inhabited && region.Standing is { IsQuarantined: true, IsWithheld: false }).Count();
-        return gone >= regions.Quorum.Size && gone + worthless == findings.Count;
+        // Before and after a resize, the settings list two stores that are not the deployment's.
+        var listed = supervisor?.Configuration?.Incarnations;
+        var stores = regions.Regions.Zip(findings, (region, finding) => (Region: region, Finding: finding))
+            .Where(store => listed is null || listed.Count >= findings.Count || listed.ContainsKey(store.Region.Name)).ToList();
+        var gone = stores.Count(store => store.Finding is StoreFinding.Missing or StoreFinding.Empty);
+        var worthless = stores.Count(store =>
+            store.Finding is StoreFinding.Formed or StoreFinding.Inhabited && store.Region.Standing is { IsQuarantined: true, IsWithheld: false });
+        return gone > stores.Count / 2 && gone + worthless == stores.Count;
     }
 }

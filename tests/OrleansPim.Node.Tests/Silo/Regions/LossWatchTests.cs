@@ -1,4 +1,7 @@
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit.Regions;
@@ -47,6 +50,27 @@ public sealed class LossWatchTests : IDisposable
         Remove(0, 2);
 
         Assert.Equal(NodeExitCode.DataMissing, (await WatchAsync(looks: 2))?.ExitCode);
+    }
+
+    [Fact]
+    public async Task Listed_stores_that_have_not_joined_do_not_stop_a_forced_recovery()
+    {
+        var (cluster, cancellationToken) = (new SimulatedCluster(regions: 5, seed: 5, isFormed: false), TestContext.Current.CancellationToken);
+        await cluster.DriveAsync(Supervise(new RegionSet([.. cluster.NewProcess().Regions.Take(3)])).FormAsync(cancellationToken));
+        var supervisor = Supervise(cluster.Regions);
+        await cluster.DriveAsync(supervisor.InspectAsync(cancellationToken));
+        foreach (var region in cluster.Regions.Regions.Take(2))
+            region.Quarantine(region.Standing.Incarnation, "It takes part in a forced recovery.");
+        cluster.Stores[2].Remove();
+        var stop = new NodeStop(_lifetime);
+        var watch = new LossWatch(cluster.Regions, stop, cluster.Time, supervisor);
+
+        await watch.RunAsync(cancellationToken);
+        await watch.RunAsync(cancellationToken);
+
+        Assert.Null(stop.Cause);
+
+        RegionSupervisor Supervise(RegionSet regions) => new(regions, cluster.Ids, cluster.Time, cluster.Options, new SupervisorOptions(), NullLogger.Instance);
     }
 
     private void Remove(params int[] regions)
