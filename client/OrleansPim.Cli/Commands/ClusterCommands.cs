@@ -29,9 +29,10 @@ internal static class ClusterCommands
         {
             Description = "Also start the vault process and Prometheus with the shipped alert rules, and write Grafana's provisioning files.",
         };
+        var unfinalized = new Option<bool>("--unfinalized") { Description = "Create regions that older versions can use: not sealed, and not encrypted." };
         var program = NodeProgramPath.NewOption();
         var up = new Command("up", "Start silos and gateways as separate processes, each with its own log. Ctrl+C drains and stops them all.");
-        foreach (var option in (Option[])[silos, gateways, data, name, .. regions.All, anyPort, restart, vault, monitoring, program])
+        foreach (var option in (Option[])[silos, gateways, data, name, .. regions.All, anyPort, restart, vault, monitoring, unfinalized, program])
             up.Options.Add(option);
         up.SetAction(async (parsed, cancellationToken) =>
         {
@@ -46,6 +47,7 @@ internal static class ClusterCommands
             {
                 // Without a vault process, the shipped rules page for the missing backup.
                 HasVault = parsed.GetValue(vault) || parsed.GetValue(monitoring),
+                IsUnfinalized = parsed.GetValue(unfinalized),
                 Prometheus = parsed.GetValue(monitoring) ? FindPrometheus(environment) : null,
             };
             return await RunAsync(regions.Apply(plan, parsed, environment), environment, cancellationToken).ConfigureAwait(false);

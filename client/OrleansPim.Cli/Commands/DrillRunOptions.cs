@@ -10,6 +10,8 @@ namespace OrleansPim.Cli.Commands;
 /// <summary>The options of <c>pim drill run</c> that say what is run.</summary>
 internal sealed class DrillRunOptions
 {
+    public const string PreviousProgramName = "--previous-program";
+
     private readonly Argument<string[]> _name = new("name") { Description = "The drill's name, or several names.", Arity = ArgumentArity.ZeroOrMore };
     private readonly Option<bool> _all = new("--all") { Description = "Run all drills and write one report. It lists each drill that could not run." };
     private readonly Option<string> _file = new("--file")
@@ -28,7 +30,7 @@ internal sealed class DrillRunOptions
         Description = "The output folder for reports and histories. Default: ./drills.",
         HelpName = "FOLDER",
     };
-    private readonly Option<string> _previous = new("--previous-program")
+    private readonly Option<string> _previous = new(PreviousProgramName)
     {
         Description = "The previous version's OrleansPim.Silo.dll, for rolling-upgrade.",
         HelpName = "PATH",

@@ -117,6 +117,7 @@ internal sealed class DrillTargetOptions
         Restarts: true)
     {
         Settings = StartedCluster.Broken,
+        IsUnfinalized = parsed.GetResult(DrillRunOptions.PreviousProgramName) is not null,
     };
 
     private List<Uri> Gateways(ParseResult parsed, CliEnvironment environment) => parsed.GetValue(_gateways) is { Length: > 0 } named

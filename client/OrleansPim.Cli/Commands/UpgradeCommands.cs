@@ -6,14 +6,14 @@ namespace OrleansPim.Cli.Commands;
 internal static class UpgradeCommands
 {
     private const string Question =
-        "Finalizing cannot be undone: versions before 0.3.0 will no longer start on these regions. "
+        "Finalizing cannot be undone: versions before 0.5.0 will no longer start on these regions. "
         + "Every silo, gateway and vault process of every cluster must run the new version.\nFinalize now? Type yes: ";
 
     public static Command Create(CommandContext context)
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var finalize = new Command(
-            "finalize", "Switch to the newest storage format, which rules out a rollback. Refused while a process of an older version is running.")
+            "finalize", "Switch to the newest storage format, which encrypts the regions and rules out a rollback. Refused while an older version runs.")
         {
             yes,
         };

@@ -45,6 +45,8 @@ internal static class StatusTable
             printer.Line(ResizeText.Describe(resize));
         if (report.Seals is { Stage: not SealReport.Sealed } seals)
             printer.Line(Describe(seals));
+        if (report.Encryption is { } encryption)
+            printer.Line(string.Join(' ', [encryption.Describe(), .. encryption.Warnings]));
         if (report.Upgrade is { Finalized: false } upgrade)
             printer.Line(upgrade.Describe());
         if (report.Rollout is { } rollout)

@@ -25,6 +25,9 @@ internal sealed record ClusterPlan(string Program, string Folder, string Name, i
     /// <summary>Whether gateways get the silos' addresses instead of the regions, as in Kubernetes.</summary>
     public bool GatewaysHaveNoRegions { get; init; }
 
+    /// <summary>Whether new regions are left unsealed, unfinalized and unencrypted, so that older versions can join.</summary>
+    public bool IsUnfinalized { get; init; }
+
     /// <summary>Whether a vault process backs the cluster up.</summary>
     public bool HasVault { get; init; }
 

@@ -4,8 +4,8 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Processes;
 
-/// <summary>The record key of a local cluster, where its nodes look for one: with it the regions can be sealed, which is left to an order.</summary>
-/// <remarks>Made after the regions. So releases that know no seals can serve them too, until somebody orders <c>pim region seal</c>.</remarks>
+/// <summary>The integrity key of a local cluster, where its nodes look for one.</summary>
+/// <remarks>Regions that are created before it stay unsealed until <c>pim region seal</c>, so that older versions can serve them.</remarks>
 internal static class ClusterRecordKey
 {
     private const string Name = "record.key";

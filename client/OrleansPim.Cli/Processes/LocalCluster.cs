@@ -92,8 +92,10 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         foreach (var (provider, _) in _layout.Providers)
             await provider.PrepareAsync(environment.Time, cancellationToken).ConfigureAwait(false);
 
-        // Older releases can join a local cluster until somebody finalizes it; the rolling-upgrade drill depends on that.
-        (string Name, string Value)[] init = [.. _layout.Settings, ("Pim__Role", "init"), ("Pim__Replication__FormsFinalized", "false")];
+        if (!plan.IsUnfinalized)
+            ClusterRecordKey.EnsureIn(plan.Folder);
+        (string Name, string Value)[] init =
+            [.. _layout.Settings, ("Pim__Role", "init"), .. plan.IsUnfinalized ? [("Pim__Replication__FormsFinalized", "false")] : ((string, string)[])[]];
         if (await NodeTask.RunAsync(plan.Program, init, environment, cancellationToken).ConfigureAwait(false) != (int)ExitCode.Ok)
         {
             var logs = _layout.Regions.Select(member => member.Process.Tail(ClusterMember.TailLines));

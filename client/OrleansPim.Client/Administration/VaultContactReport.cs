@@ -20,6 +20,9 @@ public sealed record VaultContactReport(string Url, DateTimeOffset? CompleteAt, 
     /// <summary>Gets the name of the alert for <see cref="Trouble"/>.</summary>
     public string? Alert { get; init; }
 
+    /// <summary>Gets whether a recovery key locks the vault, or <see langword="null"/> if its process has not reported that.</summary>
+    public bool? Locked { get; init; }
+
     /// <summary>Gets whether the vault's process responds and reports no problem, and the vault has missed at most three runs.</summary>
     [JsonIgnore]
     public bool IsWell => Silence is null && Trouble is null && SecondsBehind <= MissedRuns * SecondsOfInterval;

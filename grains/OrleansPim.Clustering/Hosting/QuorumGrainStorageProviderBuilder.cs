@@ -22,6 +22,7 @@ internal sealed class QuorumGrainStorageProviderBuilder : IProviderBuilder<ISilo
         (OptionsBuilder<QuorumGrainStorageOptions> options) => options.Configure<IServiceProvider>((storage, services) =>
         {
             storage.MoveFrom = configurationSection[nameof(storage.MoveFrom)];
+            storage.Encrypt = configurationSection.GetValue(nameof(storage.Encrypt), storage.Encrypt);
             storage.Home = configurationSection.GetValue(nameof(storage.Home), storage.Home);
             if (configurationSection["SerializerKey"] is { Length: > 0 } key)
                 storage.GrainStorageSerializer = services.GetRequiredKeyedService<IGrainStorageSerializer>(key);

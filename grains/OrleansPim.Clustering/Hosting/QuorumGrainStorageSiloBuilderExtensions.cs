@@ -49,6 +49,7 @@ public static class QuorumGrainStorageSiloBuilderExtensions
         silo.Services.Configure<ExceptionSerializationOptions>(options =>
             options.SupportedNamespacePrefixes.Add(typeof(ReplicationException).Namespace!));
         silo.Services.AddGrainStorage(name, Create);
+        silo.Services.AddSingleton(new QuorumEncryption.Provider(name));
         silo.Services.TryAddSingleton<GrainStateMover>();
         return silo;
     }
@@ -71,6 +72,8 @@ public static class QuorumGrainStorageSiloBuilderExtensions
     private static IGrainStorage Create(IServiceProvider services, string name)
     {
         var options = services.GetRequiredService<IOptionsMonitor<QuorumGrainStorageOptions>>().Get(name);
+        if (options.Encrypt && services.GetService<QuorumRegions>() is null)
+            throw new OrleansConfigurationException($"Grain storage '{name}' is set to encrypt, which needs regions that were added with AddQuorumRegions.");
         var quorum = new QuorumGrainStorage(
             name,
             services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId,

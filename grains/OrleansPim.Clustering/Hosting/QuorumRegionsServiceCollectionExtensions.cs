@@ -22,8 +22,18 @@ public static class QuorumRegionsServiceCollectionExtensions
         configure(options);
         services.AddDocuments();
 
-        // Membership and grain state are registers and need no blob format, so older releases of the library stay able to use these regions.
-        services.TryAddSingleton(new SupervisorOptions { RebuildsByItself = options.MayRepair, FormsFinalized = false });
+        // Membership and grain state are registers and need no blob format, so older releases of the library can use unencrypted regions.
+        services.TryAddSingleton(provider =>
+        {
+            var encrypts = QuorumEncryption.IsWanted(provider);
+            return new SupervisorOptions
+            {
+                RebuildsByItself = options.MayRepair,
+                KeepsKeyRing = options.MayRepair,
+                FormsFinalized = encrypts,
+                FormsEncrypted = encrypts,
+            };
+        });
         services.AddSingleton(provider => new QuorumRegions(options, provider));
         services.AddSingleton(provider => provider.GetRequiredService<QuorumRegions>().Set);
         services.AddSingleton(provider => new RegionSupervisor(
@@ -52,6 +62,7 @@ public static class QuorumRegionsServiceCollectionExtensions
         {
             Probed = provider.GetRequiredService<QuorumRegions>().Probed,
         }));
+        services.AddHostedService<QuorumEncryption>();
         return services;
     }
 }

@@ -40,6 +40,10 @@ internal sealed class BlobUnion(IReadOnlyList<Region> members, RepairContext con
             {
                 archived = holder;
             }
+            catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.KeyMissing)
+            {
+                // The copy stays as it is (rule K3), and another holder may have one that opens.
+            }
         }
 
         // An archived blob stays in its region, where readers find it unavailable and not lost. A comparison copies it once it is rehydrated.

@@ -41,6 +41,7 @@ internal sealed class RegionRecovery(RepairContext context)
     public async Task<ClusterConfiguration> RunAsync(Survivors survivors, ClusterRecovery recovery, CancellationToken cancellationToken)
     {
         var members = new List<Region>();
+        survivors.Stores[0].Region.Seals.DataKeys.Learn(survivors.Configuration.Keys with { Version = survivors.Version });
 
         // The empty ones first: as long as they are missing, a process takes a store that loses its vote for the end of everything, and stops.
         foreach (var store in survivors.Members().OrderByDescending(store => store.IsEmpty))
@@ -66,6 +67,9 @@ internal sealed class RegionRecovery(RepairContext context)
         {
             Role = MarkerRole.Survivor,
             ConfigurationId = configuration.ConfigurationId,
+
+            // The secret stays: if the integrity key is lost, a recovery that is interrupted here can open the key ring in no other way.
+            Secret = store.Marker?.Secret ?? (configuration.NeedsSecrets ? StoreMarker.NewSecret() : null),
         };
         return await region.Store.TryWriteAsync(StoreMarker.Key, marker.ToBytes(region.Seals.Sealer), store.MarkerVersion, cancellationToken) is not null
             ? Join(region, marker.Incarnation)

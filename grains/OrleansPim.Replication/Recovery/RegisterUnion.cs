@@ -7,6 +7,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Seals;
+using OrleansPim.Replication.Seals.Encryption;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Recovery;
@@ -102,7 +103,20 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
 
     private async Task<Replica> ReadAsync(Region member, RegisterName name, CancellationToken cancellationToken)
     {
-        var blob = await ReadRecordAsync(member, name, cancellationToken);
+        Blob? blob;
+        try
+        {
+            blob = await ReadRecordAsync(member, name, cancellationToken);
+        }
+        catch (RegionUnavailableException exception) when (exception.Undecrypted is { } stored)
+        {
+            // A key that the ring does not name is like the unknown key of a seal. The record is outvoted only if it is alone, and is set aside first.
+            var key = BlobEnvelope.KeyOf(stored.Content.Span).GetValueOrDefault();
+            return member.Seals.DataKeys.Ring?.HasUsed(key) == true || member.Seals.IsLost(key)
+                ? throw new CorruptReplicasException($"Register {name} cannot be read in region {member.Name}. {exception.Message}", exception)
+                : new Replica(member, stored, null) { OtherKey = key };
+        }
+
         if (blob is not { } found)
             return new Replica(member, null, null);
         return RegisterRecordCodec.TryRead(found.Content, name, member.Seals, out var record) switch

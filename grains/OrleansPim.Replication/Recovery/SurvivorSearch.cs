@@ -41,6 +41,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         var newest = NewestOf(stores, configurations);
         stores = ExceptUnlisted(stores, newest);
         newest = WithAllAsVoters(newest, stores);
+        newest = new SurvivingKeys(regions.Seals, stores).Continue(newest, configurations.Select(line => line.Configuration));
         var witnessed = register.Witness.Book.Versions.GetValueOrDefault(newest.Deployment);
         return new Survivors(stores, newest, Math.Max(Math.Max(known, witnessed), newest.Version));
     }

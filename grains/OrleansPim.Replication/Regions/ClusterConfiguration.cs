@@ -3,6 +3,7 @@ using Google.Protobuf;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions.Wire;
 using OrleansPim.Replication.Seals;
+using OrleansPim.Replication.Seals.Encryption;
 
 namespace OrleansPim.Replication.Regions;
 
@@ -20,7 +21,7 @@ public sealed record ClusterConfiguration(
     internal const long FirstId = 1;
 
     private const uint Reader = 5;
-    private const uint ReaderOfResize = 5;
+    private const uint ReaderOfResizeAndKeyRing = 5;
     private const uint ReaderOfFinalizedUpgrade = 4;
     private const uint ReaderOfRecovery = 3;
     private const uint ReaderOfChange = 2;
@@ -61,6 +62,15 @@ public sealed record ClusterConfiguration(
     /// <summary>Gets the regions that have been replaced, with the most recent last.</summary>
     public IReadOnlyList<RegionName> Former { get; init; } = [];
 
+    /// <summary>The keys that encrypt the regions; <see langword="null"/> until encryption is requested.</summary>
+    internal KeyRing? KeyRing { get; init; }
+
+    /// <summary>The part that <see cref="DataKeys"/> needs.</summary>
+    internal DeploymentKeys Keys => new(Deployment, Version, KeyRing);
+
+    /// <summary>Whether every marker is to have a secret. Without seals, one region could forge the ring, so encryption waits for them.</summary>
+    internal bool NeedsSecrets => KeyRing is not null && SealStage == SealStage.Demanded;
+
     /// <summary>The change of the number of regions in progress; <see langword="null"/> if there is none.</summary>
     internal RegionResize? Resize { get; init; }
 
@@ -75,6 +85,11 @@ public sealed record ClusterConfiguration(
 
     /// <summary>The incarnations that vote, and whose rebuild has not copied all content yet.</summary>
     internal IReadOnlyDictionary<RegionName, StoreIncarnation> LackingContent { get; init; } = FrozenDictionary<RegionName, StoreIncarnation>.Empty;
+
+    /// <summary>Returns the secrets in this deployment's markers, by the name of their region.</summary>
+    internal Dictionary<string, ByteString> SecretsIn(IEnumerable<StoreMarker> markers) => markers
+        .Where(marker => marker.Deployment == Deployment && marker.Secret is not null)
+        .DistinctBy(marker => marker.Region).ToDictionary(marker => marker.Region.Value, marker => marker.Secret!);
 
     /// <summary>Whether the rebuild of the region's present incarnation has content left to copy.</summary>
     internal bool LacksContent(RegionName region) =>
@@ -135,7 +150,7 @@ public sealed record ClusterConfiguration(
     {
         var message = new ConfigurationMessage
         {
-            MinimumReader = Resize is not null || ConfigurationId != FirstId ? ReaderOfResize
+            MinimumReader = KeyRing is not null || Resize is not null || ConfigurationId != FirstId ? ReaderOfResizeAndKeyRing
                 : IsUpgradeFinalized ? ReaderOfFinalizedUpgrade
                 : Recovery is { IsUnderWay: true } || Recoveries.Restore is not null ? ReaderOfRecovery
                 : Change is null ? ReaderOfTheRest : ReaderOfChange,
@@ -144,6 +159,7 @@ public sealed record ClusterConfiguration(
             ConfigurationId = ConfigurationId,
             SealStage = (uint)SealStage,
             Resize = Resize?.ToMessage(),
+            KeyRing = KeyRing?.ToMessage(),
         };
         message.Regions.AddRange(ToMessages(Incarnations));
         message.Withheld.AddRange(ToMessages(Withheld.Where(line => Withholds(line.Key))));
@@ -182,6 +198,7 @@ public sealed record ClusterConfiguration(
             {
                 Change = ReadChange(message.Change, incarnations),
                 Resize = message.Resize is { } resize ? RegionResize.Read(resize, message.ConfigurationId, incarnations.Keys) : null,
+                KeyRing = message.KeyRing is { } ring ? KeyRing.Read(ring) : null,
                 Recovery = ClusterRecovery.ReadFrom(message),
                 DisplacedRestore = message.DisplacedRestore is { } restore ? ClusterRecovery.ReadFrom(restore) : null,
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),

@@ -24,16 +24,17 @@ public sealed class Region
     /// <param name="store">The region's store.</param>
     /// <param name="seals">The authentication state, shared by all regions of the process.</param>
     public Region(RegionName name, IRegionStore store, RecordSeals seals)
-        : this(name, store, seals, new DistrustedIncarnations(), new RegionFigures(), new Silence())
+        : this(name, region => new EncryptedRegionStore(store, region), seals, new DistrustedIncarnations(), new RegionFigures(), new Silence())
     {
     }
 
-    private Region(RegionName name, IRegionStore store, RecordSeals seals, DistrustedIncarnations distrusted, RegionFigures figures, Silence silence)
+    private Region(
+        RegionName name, Func<Region, IRegionStore> store, RecordSeals seals, DistrustedIncarnations distrusted, RegionFigures figures, Silence silence)
     {
         Seals = seals;
         Name = name;
-        Store = store;
-        MarkerReads = new MarkerReads(store);
+        Store = store(this);
+        MarkerReads = new MarkerReads(Store);
         Figures = figures;
         Silence = silence;
         _distrusted = distrusted;
@@ -43,7 +44,7 @@ public sealed class Region
     /// <summary>Gets the name of the region.</summary>
     public RegionName Name { get; }
 
-    /// <summary>Gets the region's store.</summary>
+    /// <summary>Gets the region's store. In an encrypted deployment, it encrypts what is written and decrypts what is read.</summary>
     public IRegionStore Store { get; }
 
     /// <summary>Gets the object that verifies the MACs of stored records and adds MACs to new ones.</summary>
@@ -88,10 +89,13 @@ public sealed class Region
     internal bool HasGoneBack(StoreIncarnation incarnation) => _distrusted.HasGoneBack(incarnation);
 
     /// <summary>Another view of the same store, with a standing of its own, that never trusts an incarnation which this one distrusts.</summary>
-    internal Region NewView() => new(Name, Store, Seals, _distrusted, Figures, Silence);
+    internal Region NewView() => new(Name, _ => Store, Seals, _distrusted, Figures, Silence);
 
     /// <summary>A view for who begins the store's incarnation anew, and so judges every incarnation by itself.</summary>
-    internal Region NewIncarnation(IRegionStore store) => new(Name, store, Seals, new DistrustedIncarnations(), Figures, Silence);
+    internal Region NewIncarnation(IRegionStore store) => new(Name, _ => store, Seals, new DistrustedIncarnations(), Figures, Silence);
+
+    /// <summary>A view with figures of its own, for a store that wraps <see cref="Store"/>.</summary>
+    internal Region NewDetachedView(IRegionStore store) => new(Name, _ => store, Seals, new DistrustedIncarnations(), new RegionFigures(), new Silence());
 
     /// <summary>Whether an incarnation lost its vote for good.</summary>
     internal bool Distrusts(StoreIncarnation incarnation) => _distrusted.Contains(incarnation);

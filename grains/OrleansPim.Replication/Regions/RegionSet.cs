@@ -8,8 +8,8 @@ namespace OrleansPim.Replication.Regions;
 /// <remarks>This type is thread-safe.</remarks>
 public sealed class RegionSet
 {
-    /// <summary>The newest blob format that this release reads, and writes once <see cref="IsUpgradeFinalized"/>.</summary>
-    internal const uint NewestBlobFormat = 3;
+    /// <summary>The newest blob format that this version reads: 3 is compressed, and 4 is encrypted.</summary>
+    internal const uint NewestBlobFormat = 4;
 
     private readonly Lock _learning = new();
 

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Security.Cryptography;
+using Google.Protobuf;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 
@@ -22,7 +24,7 @@ namespace OrleansPim.Replication.Regions;
 /// before the name length, and is written only when a region is replaced; a software version that does not support it gives such a store no vote. Format 4 is
 /// format 3 with a MAC (<see cref="RecordSealer"/>) before the checksum; the MAC covers all bytes before it. Formats 5 and 6 are formats 3 and 4 with
 /// the configuration id (8, little endian) after the name. They are written only once the number of regions changes, and take the store's vote away from
-/// versions before 0.5.0.
+/// versions before 0.5.0. So does format 7, which is format 6 with the store's secret (32) after the configuration id.
 /// </remarks>
 public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarnation Incarnation, StoreIncarnation Replaces = default, long Since = 0)
 {
@@ -31,13 +33,15 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     private const byte FormatWithSeal = 4;
     private const byte FormatWithId = 5;
     private const byte FormatWithIdAndSeal = 6;
+    private const byte FormatWithSecret = 7;
+    private const int SecretLength = 32;
     private const int SinceAt = 53;
     private const int SinceLength = 8;
     private const int NameAt = SinceAt + SinceLength + 1;
     private const int ChecksumLength = 16;
 
     /// <summary>Gets the key of the marker in every store.</summary>
-    public static BlobKey Key { get; } = new("marker");
+    public static BlobKey Key { get; } = StoreBlobs.Marker;
 
     /// <summary>Gets the role of the store in a replacement of its region, if there is one.</summary>
     public MarkerRole Role { get; init; }
@@ -45,7 +49,13 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     /// <summary>The newest configuration id that was written to the store. Under an earlier one, its holes and first writes do not count (rule V4).</summary>
     internal long ConfigurationId { get; init; } = ClusterConfiguration.FirstId;
 
+    /// <summary>Random bytes that only this store has. With another store's, they open the key ring. Only a sealed marker has them.</summary>
+    internal ByteString? Secret { get; init; }
+
     private static ReadOnlySpan<byte> Magic => "PIMM"u8;
+
+    /// <summary>Creates a value for <see cref="Secret"/>.</summary>
+    internal static ByteString NewSecret() => ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SecretLength));
 
     /// <summary>Whether this is no incarnation that was over when a configuration was chosen.</summary>
     /// <remarks>
@@ -68,11 +78,12 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     /// <param name="sealer">Seals it; <see langword="null"/> where nothing is sealed.</param>
     internal byte[] ToBytes(RecordSealer? sealer)
     {
-        var format = ConfigurationId != ClusterConfiguration.FirstId ? (sealer is null ? FormatWithId : FormatWithIdAndSeal)
+        var format = Secret is not null && sealer is not null ? FormatWithSecret
+            : ConfigurationId != ClusterConfiguration.FirstId ? (sealer is null ? FormatWithId : FormatWithIdAndSeal)
             : sealer is not null ? FormatWithSeal
             : Role == MarkerRole.Member ? Format : FormatWithRole;
         var nameAt = NameAt + (format == Format ? 0 : 1);
-        var sealAt = nameAt + Region.Value.Length + IdLengthOf(format);
+        var sealAt = nameAt + Region.Value.Length + TailLengthOf(format);
         var checksumAt = sealAt + (sealer is null ? 0 : RecordSealer.Length);
         var bytes = new byte[checksumAt + ChecksumLength];
         Magic.CopyTo(bytes);
@@ -87,6 +98,8 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
         System.Text.Encoding.ASCII.GetBytes(Region.Value, bytes.AsSpan(nameAt));
         if (format >= FormatWithId)
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(nameAt + Region.Value.Length), ConfigurationId);
+        if (format == FormatWithSecret)
+            Secret!.CopyTo(bytes, sealAt - SecretLength);
         sealer?.Seal(bytes.AsSpan(0, checksumAt), sealAt, default);
         XxHash128.Hash(bytes.AsSpan(0, checksumAt), bytes.AsSpan(checksumAt));
         return bytes;
@@ -107,13 +120,13 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     /// <summary>Which key a sealed marker names.</summary>
     internal static RecordKeyId KeyOf(ReadOnlySpan<byte> bytes) => RecordSealer.KeyOf(bytes[..^ChecksumLength]);
 
-    private static bool IsSealed(byte format) => format is FormatWithSeal or FormatWithIdAndSeal;
+    private static bool IsSealed(byte format) => format is FormatWithSeal or FormatWithIdAndSeal or FormatWithSecret;
 
-    private static int IdLengthOf(byte format) => format >= FormatWithId ? sizeof(long) : 0;
+    private static int TailLengthOf(byte format) => (format >= FormatWithId ? sizeof(long) : 0) + (format == FormatWithSecret ? SecretLength : 0);
 
     private static bool IsWhole(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < NameAt - SinceLength + 1 + ChecksumLength || !bytes[..4].SequenceEqual(Magic) || bytes[4] is < 1 or > FormatWithIdAndSeal)
+        if (bytes.Length < NameAt - SinceLength + 1 + ChecksumLength || !bytes[..4].SequenceEqual(Magic) || bytes[4] is < 1 or > FormatWithSecret)
             return false;
         Span<byte> checksum = stackalloc byte[ChecksumLength];
         XxHash128.Hash(bytes[..^ChecksumLength], checksum);
@@ -123,7 +136,7 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     private static StoreMarker? ReadWhole(ReadOnlySpan<byte> bytes)
     {
         var nameAt = bytes[4] switch { 1 => NameAt - SinceLength, Format => NameAt, _ => NameAt + 1 };
-        var nameEnd = bytes.Length - ChecksumLength - (IsSealed(bytes[4]) ? RecordSealer.Length : 0) - IdLengthOf(bytes[4]);
+        var nameEnd = bytes.Length - ChecksumLength - (IsSealed(bytes[4]) ? RecordSealer.Length : 0) - TailLengthOf(bytes[4]);
         if (nameAt > nameEnd || nameAt + bytes[nameAt - 1] != nameEnd)
             return null;
         var name = System.Text.Encoding.ASCII.GetString(bytes[nameAt..nameEnd]);
@@ -138,6 +151,7 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
             {
                 Role = role,
                 ConfigurationId = bytes[4] >= FormatWithId ? BinaryPrimitives.ReadInt64LittleEndian(bytes[nameEnd..]) : ClusterConfiguration.FirstId,
+                Secret = bytes[4] == FormatWithSecret ? ByteString.CopyFrom(bytes.Slice(nameEnd + sizeof(long), SecretLength)) : null,
             }
             : null;
     }

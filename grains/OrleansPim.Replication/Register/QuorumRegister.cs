@@ -85,6 +85,9 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <summary>The newest read of this register, by this instance or another one. Only kept while <see cref="Uncontested"/> is set.</summary>
     internal RecentRead? LastRead { get; set; }
 
+    /// <summary>Whether the last read found a replica whose record is damaged or missing. A read does not repair that.</summary>
+    internal bool HasHole { get; private set; }
+
     /// <summary>Performs a linearizable read of the register. Nothing is written if the replicas agree.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The chosen value, or <see langword="null"/> if healthy stores prove that no value was ever chosen.</returns>
@@ -290,6 +293,7 @@ public sealed class QuorumRegister : IAsyncDisposable
             LastRead = null;
             var read = await WithVotersAsync(() => AgreedRead.RunAsync(_context, maySettle, cancellationToken));
             var answers = read.Answers;
+            HasHole = Array.Exists(answers, static answer => answer.IsUnreadable || answer.Kind is AnswerKind.Damaged or AnswerKind.Absent or AnswerKind.Blank);
             return read.Decision switch
             {
                 ReadDecision.Chosen => Chosen(read, began),

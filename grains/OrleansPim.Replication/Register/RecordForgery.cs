@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Seals;
+using OrleansPim.Replication.Seals.Encryption;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register;
@@ -8,6 +9,13 @@ internal static class RecordForgery
 {
     private const int Lead = 1_000;
     private static readonly RecordSealer Stranger = new(new RecordKey("the key of somebody else altogether"), isDemanded: true);
+
+    /// <summary>Like <see cref="Of"/>, but with the ballot of an encrypted record, which an attacker would have to guess.</summary>
+    public static byte[] OfStored(BlobKey key, ReadOnlyMemory<byte> stored, DataKeys keys) =>
+        BlobEnvelope.KeyOf(stored.Span) is { } id && keys.Find(id) is { } dataKey && BlobEnvelope.TryOpen(dataKey, key.Value, stored.Span) is { } content
+        && RegisterRecordCodec.TryRead(content, new RegisterName(key), out _) == RecordDamage.None
+            ? Of(key, content)
+            : Of(key, stored);
 
     /// <summary>A blob with other contents that look whole: a record that is newer than all others, or else a changed copy.</summary>
     public static byte[] Of(BlobKey key, ReadOnlyMemory<byte> content)

@@ -2,8 +2,6 @@ using System.Buffers;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Repair.Standing;
-using OrleansPim.Replication.Repair.Witness;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
@@ -33,13 +31,8 @@ internal static class BlobCatalog
     public static BlobKey Census { get; } = new("cluster/census");
 
     /// <summary>How a blob is repaired, if it is no stray.</summary>
-    public static RepairMethod MethodOf(BlobKey key)
-    {
-        // These say who may vote, so they are written by whoever watches or admits a store and never copied.
-        if (key == StoreMarker.Key || key == ConfigurationRegister.Name.Key || key == WitnessRecord.Key || key == IRegionStore.Pulse)
-            return RepairMethod.OfTheStore;
-        return LedgerKeys.IsImmutable(key) ? RepairMethod.Immutable : RepairMethod.Register;
-    }
+    public static RepairMethod MethodOf(BlobKey key) =>
+        StoreBlobs.Contains(key) ? RepairMethod.OfTheStore : LedgerKeys.IsImmutable(key) ? RepairMethod.Immutable : RepairMethod.Register;
 
     /// <summary>Whether a release gives such a name to a blob.</summary>
     public static bool IsKnown(BlobKey key) =>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
@@ -29,6 +30,7 @@ public sealed class RegionScrubber
     private readonly DeepScrubCycle _deep;
     private readonly SharedLossSearch? _lossSearch;
     private readonly RetryGap _gap;
+    private readonly KeyRingKeeper _keyRing;
     private volatile bool _knowsCrashes;
     private volatile ScrubStage _stage;
     private long? _startedAt;
@@ -69,6 +71,7 @@ public sealed class RegionScrubber
         _deep = new DeepScrubCycle(regions, context, _progress, options);
         _lossSearch = losses is null ? null : new SharedLossSearch(losses, context.Clock, _progress, options);
         _gap = new RetryGap(context.Clock, MinimumGap);
+        _keyRing = supervisor.KeyRing;
     }
 
     /// <summary>Looks for what is lost in every region; <see langword="null"/> where nobody knows what ledgers name.</summary>
@@ -79,6 +82,9 @@ public sealed class RegionScrubber
 
     /// <summary>The time within which every blob should be verified.</summary>
     internal TimeSpan VerificationInterval => _deep.Interval;
+
+    /// <summary>The estimated share of the blobs that are encrypted with the active data key, from 0 to 1. It is 1 only when all are.</summary>
+    internal double EncryptedShare => _deep.Conversion.ShareOf(_comparison.Blobs);
 
     /// <summary>Gets the progress of the most recently requested scrub.</summary>
     public ScrubProgress Progress
@@ -187,6 +193,8 @@ public sealed class RegionScrubber
         if (usable.Count < _regions.Quorum.Size)
             return;
         await _deep.AdvanceAsync(usable, _comparison.Blobs, cancellationToken);
+        if (_deep.Conversion is { Target: { } converted, IsFinished: true })
+            await _keyRing.RecordConversionAsync(converted, cancellationToken);
         if (_lossSearch is not null)
             await _lossSearch.AdvanceAsync(usable.Count == _regions.Regions.Count, cancellationToken);
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Replacement;
 using OrleansPim.Replication.Repair.Standing;
@@ -60,6 +61,8 @@ public sealed class RegionSupervisor
         _newcomers = new NewcomerPromotion(regions, _configurationRegister, _context);
         _quarantines = new QuarantineOrders(regions, _configurationRegister, _orders, _context);
         _settings = new SettingsCheck(regions, _configurationRegister);
+        KeyRing = new KeyRingKeeper(regions, _configurationRegister, _context);
+        regions.Seals.DataKeys.ReadConfigurationAsync = async cancellationToken => (await _configurationRegister.ReadAsync(cancellationToken))?.Keys;
         _wasAvailable = new bool[regions.Regions.Count];
         _statuses = [.. regions.Regions.Select(region => new RegionStatus(region, false, "Not inspected yet.", null))];
     }
@@ -72,6 +75,9 @@ public sealed class RegionSupervisor
 
     /// <inheritdoc cref="RegionRebuild.Host"/>
     internal RebuildHost? Host { get; }
+
+    /// <summary>Changes the key ring.</summary>
+    internal KeyRingKeeper KeyRing { get; }
 
     /// <summary>How far the stores are known to have come.</summary>
     internal WitnessBook Book => _configurationRegister.Witness.Book;
@@ -111,7 +117,8 @@ public sealed class RegionSupervisor
     {
         // A vault may hold blobs of the newest format, so a restored deployment must keep older releases out.
         var isFinalized = restored is not null || _options.FormsFinalized;
-        await new RegionForming(_regions, _configurationRegister, _context).RunAsync(restored, recovery, isFinalized, cancellationToken);
+        var forming = new RegionForming(_regions, _configurationRegister, _context) { Encrypts = isFinalized && _options.FormsEncrypted };
+        await forming.RunAsync(restored, recovery, isFinalized, cancellationToken);
         await InspectAsync(cancellationToken);
     }
 
@@ -208,6 +215,11 @@ public sealed class RegionSupervisor
         _regions.IsUpgradeFinalized = true;
     }
 
+    /// <summary>Has the regions encrypted as soon as they are sealed, permanently. The caller has checked that no process older than 0.5.0 runs.</summary>
+    /// <inheritdoc cref="FinalizeUpgradeAsync"/>
+    internal Task RequestEncryptionAsync(CancellationToken cancellationToken) => _configurationRegister.ChangeAsync(
+        before => KeyRingKeeper.Request(before ?? throw new CorruptReplicasException("The configuration is missing.")), cancellationToken);
+
     /// <summary>Returns a task that completes when no rebuild is running.</summary>
     public Task WaitForRebuildAsync() => _rebuilds.Running;
 
@@ -272,6 +284,8 @@ public sealed class RegionSupervisor
         {
             await _configurationRegister.Witness.RaiseAsync(_regions, findings, known, _options.WitnessInterval, cancellationToken);
             await _newcomers.PromoteAsync(findings, known, cancellationToken);
+            if (_options.KeepsKeyRing && HasQuorum)
+                await KeyRing.KeepAsync(cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Standing;
@@ -36,6 +37,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
     {
         await RaiseAsync(SealStage.Sealing, cancellationToken);
         await MarkAsync(cancellationToken);
+        await RotateDataKeyAsync(cancellationToken);
         for (var pass = 1; ; pass++)
         {
             await context.Clock.DelayAsync(Pause, cancellationToken);
@@ -60,6 +62,16 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
         // In every single region, and under a seal: without one it would not count any more.
         foreach (var region in regions.Regions)
             await configuration.RefillAsync(region.Name, cancellationToken);
+    }
+
+    // The operator removes the other integrity keys next, so the first one alone must open the key ring.
+    private async Task RotateDataKeyAsync(CancellationToken cancellationToken)
+    {
+        if (configuration.Known?.KeyRing?.Active is not { } active || active == regions.Seals.KeyIds[0])
+            return;
+        var ring = await new KeyRingKeeper(regions, configuration, context).RotateAsync(mayReuse: true, cancellationToken);
+        if (ring?.Active != regions.Seals.KeyIds[0])
+            throw new QuorumUnavailableException("The data key could not be changed, because not every region's marker was read. Run the command again.");
     }
 
     private async Task MarkAsync(CancellationToken cancellationToken)

@@ -42,6 +42,15 @@ public sealed class SupervisorOptions
     public bool FormsFinalized { get; set; } = true;
 
     /// <summary>
+    /// Gets or sets a value indicating whether a new deployment is encrypted from its first blob, which versions before 0.5.0 cannot read. It applies only to
+    /// a finalized deployment. Without an integrity key, encryption begins once the deployment is sealed. The default is false.
+    /// </summary>
+    public bool FormsEncrypted { get; set; }
+
+    /// <summary>Gets or sets a value indicating whether this process updates the key ring. A process that only reads the regions does not.</summary>
+    internal bool KeepsKeyRing { get; set; } = true;
+
+    /// <summary>
     /// Gets the period within which a scrub may skip a register or ledger that looks unchanged, or <see langword="null"/> if it skips nothing. The scrub that
     /// follows the end of a period is still within the verification interval.
     /// </summary>

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Seals.Encryption;
 
 namespace OrleansPim.Replication.Seals;
 
@@ -35,10 +36,14 @@ public sealed class RecordSeals
         _sealers = keys.Count == 0 ? [] : [new RecordSealer(keys[0], isDemanded: false), new RecordSealer(keys[0], isDemanded: true)];
         _lost = [.. lost ?? []];
         KeyIds = [.. keys.Select(key => key.Id)];
+        DataKeys = new DataKeys([.. keys], _lost);
     }
 
     /// <summary>Gets the ids of this process's keys. The first key creates MACs.</summary>
     public IReadOnlyList<RecordKeyId> KeyIds { get; }
+
+    /// <summary>The keys that encrypt the regions.</summary>
+    internal DataKeys DataKeys { get; }
 
     /// <summary>This process's keys.</summary>
     internal IEnumerable<RecordKey> Keys => _keys.Values;
@@ -66,6 +71,9 @@ public sealed class RecordSeals
     /// <summary>Why nothing is written, for people.</summary>
     internal static string NoKey =>
         "The records of this deployment are authenticated (sealed), and this process has no integrity key: it can read records but cannot write them.";
+
+    /// <summary>Whether the settings declare a key as permanently lost.</summary>
+    internal bool IsLost(RecordKeyId key) => _lost.Contains(key);
 
     /// <summary>The deployment asks for so much at least.</summary>
     internal void Raise(SealStage stage)

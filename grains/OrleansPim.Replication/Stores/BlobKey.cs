@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 
 namespace OrleansPim.Replication.Stores;
@@ -24,6 +25,10 @@ public readonly record struct BlobKey : IComparable<BlobKey>
     /// <summary>Gets the text of the key. It is empty for <see langword="default"/>, which identifies no blob.</summary>
     public string Value => _value ?? string.Empty;
 
+    /// <summary>Whether the key has the form of an immutable blob's: its kind, its ledger, and 64 hexadecimal digits.</summary>
+    internal bool EndsInHash =>
+        Value.Split('/') is ["content" or "segments" or "snapshots" or "indexes", _, { Length: 64 } hash] && hash.All(char.IsAsciiHexDigitLower);
+
     /// <summary>Determines whether <paramref name="value"/> is a valid key.</summary>
     public static bool IsValid(string? value)
     {
@@ -37,6 +42,14 @@ public readonly record struct BlobKey : IComparable<BlobKey>
                 return false;
         }
         return true;
+    }
+
+    /// <summary>Whether the key ends in the SHA-256 of the content, as that of an intact immutable blob does.</summary>
+    internal bool IsHashOf(ReadOnlySpan<byte> content)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(content, hash);
+        return Value.EndsWith('/' + Convert.ToHexStringLower(hash), StringComparison.Ordinal);
     }
 
     /// <inheritdoc/>

@@ -38,4 +38,7 @@ public enum RegionFailure
 
     /// <summary>The store answers other requests and lists the requested blob, but repeatedly fails to return it.</summary>
     Unreadable,
+
+    /// <summary>The store is working, but this process lacks the key that encrypts the blob. The blob is neither damaged nor absent.</summary>
+    KeyMissing,
 }

@@ -30,6 +30,9 @@ public sealed class RegionUnavailableException(RegionFailure reason, string mess
     /// <summary>With <see cref="RegionFailure.Unreadable"/>: the damaged version, or <see langword="null"/> if its reads only time out.</summary>
     internal BlobVersion? DamagedVersion { get; init; }
 
+    /// <summary>With <see cref="RegionFailure.KeyMissing"/> after a read: the blob as it is stored.</summary>
+    internal Blob? Undecrypted { get; init; }
+
     /// <summary>The meaning of the failure.</summary>
     internal StoreAnswer Answer => Reason switch
     {

@@ -24,7 +24,7 @@ internal static class ReadOnlyRegions
 
     private static Region NewView(Region region)
     {
-        var view = new Region(region.Name, new ReadOnlyRegionStore(region.Store), region.Seals);
+        var view = region.NewDetachedView(new ReadOnlyRegionStore(region.Store));
         view.Judge(region.Standing);
         return view;
     }

@@ -32,13 +32,15 @@ internal sealed partial class UpgradeWatch(
 
     /// <summary>The result of the last check; <see langword="null"/> until the configuration has been read.</summary>
     public UpgradeReport? Report => supervisor.Configuration is null ? null
-        : regions.IsUpgradeFinalized ? new UpgradeReport(Finalized: true, [])
+        : IsFinalized ? new UpgradeReport(Finalized: true, [])
         : new UpgradeReport(Finalized: false, _obstacles);
+
+    private bool IsFinalized => regions.IsUpgradeFinalized && supervisor.Configuration?.KeyRing is not null;
 
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (!regions.IsUpgradeFinalized)
+        if (!IsFinalized)
             await CheckAsync(cancellationToken);
     }
 
@@ -46,11 +48,12 @@ internal sealed partial class UpgradeWatch(
     /// <exception cref="ReplicationException">The outcome is unknown: call it again.</exception>
     public async Task<UpgradeReport> FinalizeAsync(CancellationToken cancellationToken)
     {
-        if (!regions.IsUpgradeFinalized)
+        if (!IsFinalized)
         {
             if (await CheckAsync(cancellationToken) is { Count: > 0 } obstacles)
                 return new UpgradeReport(Finalized: false, obstacles);
             await supervisor.FinalizeUpgradeAsync(cancellationToken);
+            await supervisor.RequestEncryptionAsync(cancellationToken);
             LogFinalized();
         }
 
@@ -103,7 +106,7 @@ internal sealed partial class UpgradeWatch(
             _ => null,
         };
 
-    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: versions before 0.3.0 can no longer use these regions.")]
+    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: versions before 0.5.0 can no longer use these regions.")]
     private partial void LogFinalized();
 
     [LoggerMessage(5576, LogLevel.Debug, "The check for processes of older versions failed: {Reason}")]

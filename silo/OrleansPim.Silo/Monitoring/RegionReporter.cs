@@ -48,6 +48,9 @@ internal sealed class RegionReporter(
 
             // Who has not read the configuration does not know of seals, which is not to say that there are none.
             Seals = supervisor.Configuration is null || supervisor.KeyObstacle is not null ? null : ReportSeals(),
+            Encryption = supervisor is { Configuration: { } known, KeyObstacle: null } && options.Value.Role.HoldsLedgers()
+                ? EncryptionReporter.Describe(known, scrubber.EncryptedShare)
+                : null,
             SettingsFault = supervisor.SettingsFault ?? supervisor.KeyObstacle,
             RecoveringSince = regions.Recovery?.Since,
             Restoring = RecoveryReporter.ProgressOf(regions.Recoveries, time.GetUtcNow()),

@@ -91,7 +91,7 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
         if (inner is ICloudRegionStore cloud)
             _clouds[name] = cloud;
         if (isBreakable)
-            inner = _breakable[name] = new FaultInjectionStore(inner, _time) { Forge = RecordForgery.Of };
+            inner = _breakable[name] = new FaultInjectionStore(inner, _time) { Forge = (key, stored) => RecordForgery.OfStored(key, stored, _seals.DataKeys) };
         var store = new MeteredRegionStore(inner, name, _instruments, _time);
         _stores.Add(store);
         _health[name] = store.Health;

@@ -52,6 +52,9 @@ internal sealed class ReplicationOptions
     /// <summary>Whether a new deployment is finalized from the start; default true. It has no effect on existing regions.</summary>
     public bool FormsFinalized { get; set; } = Supervisor.FormsFinalized;
 
+    /// <summary>Whether a new, finalized deployment is encrypted from the start; default true. If not, <c>pim upgrade finalize</c> encrypts it.</summary>
+    public bool FormsEncrypted { get; set; } = true;
+
     /// <summary>
     /// The keys that seal what lies in the regions, each of 32 random characters or more: the first one seals, all of them prove. The same for all silos on the
     /// same regions. Default none; a node that is alone then keeps one in its data folder.
@@ -80,6 +83,7 @@ internal sealed class ReplicationOptions
         VerificationBytesPerSecond = VerificationBytesPerSecond,
         RebuildsByItself = RebuildsByItself,
         FormsFinalized = FormsFinalized,
+        FormsEncrypted = FormsEncrypted,
     };
 }
 

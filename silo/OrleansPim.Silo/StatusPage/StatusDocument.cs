@@ -70,8 +70,12 @@ internal static class StatusDocument
         _ => "gateway",
     };
 
-    private static Markup Regions(StatusView view) =>
-        view.Upgrade is { Finalized: false } upgrade ? Markup.Of($"{RegionSection.Of(view)}<p>{upgrade.Describe()}</p>") : RegionSection.Of(view);
+    private static Markup Regions(StatusView view)
+    {
+        var encryption = view.Encryption is { } state ? Markup.Of($"<p>{string.Join(' ', [state.Describe(), .. state.Warnings])}</p>") : new Markup("");
+        var upgrade = view.Upgrade is { Finalized: false } pending ? Markup.Of($"<p>{pending.Describe()}</p>") : new Markup("");
+        return Markup.Of($"{RegionSection.Of(view)}{encryption}{upgrade}");
+    }
 
     private static Markup Charts(StatusView view)
     {

@@ -63,6 +63,7 @@ internal sealed class StatusReader(
             OrdersUnapproved = view.People?.Waiting ?? 0,
             Room = view.Room,
             Upgrade = view.Upgrade,
+            Encryption = view.Encryption,
             Rollout = view.Rollout is { } rollout ? string.Join(' ', [rollout.Describe(), .. rollout.Problems]) : null,
             MassDeletions = Adviser.WaveOfDeletions(view),
             Advice = Adviser.Judge(view) is [var first, ..] ? new AdviceReport(first.Runbook, first.Finding, first.FirstStep) : null,
@@ -94,6 +95,7 @@ internal sealed class StatusReader(
             SettingsFault = report.SettingsFault,
             Room = room?.Report,
             Upgrade = upgrade?.Report,
+            Encryption = EncryptionReporter.WithVault(report.Encryption, vault is null ? elsewhere?.Report.Locked : vault.RecoveryKey is not null),
             Rollout = rollouts?.Report() is { } rollout and ({ State: RolloutState.Running or RolloutState.Stopped } or { Problems.Count: > 0 })
                 ? rollout
                 : null,

@@ -66,6 +66,9 @@ internal sealed record StatusView(
     /// <summary>Whether the upgrade is finalized, or can be; <see langword="null"/> in all but silos.</summary>
     public UpgradeReport? Upgrade { get; init; }
 
+    /// <summary>How far the regions are encrypted; <see langword="null"/> in all but silos.</summary>
+    public EncryptionReport? Encryption { get; init; }
+
     /// <summary>The cluster's rollout, if it is running, was stopped, or has a problem.</summary>
     public RolloutReport? Rollout { get; init; }
 

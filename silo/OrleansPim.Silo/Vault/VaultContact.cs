@@ -17,6 +17,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     private const int MaximumAnswer = 4 << 20;
     private const string Behind = "pim_vault_behind_seconds";
     private const string RunInterval = "pim_vault_interval_seconds";
+    private const string Locked = "pim_vault_locked";
     private const string Ready = "pim_ready";
     private const string BlobFormat = "pim_blob_format";
 
@@ -50,6 +51,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
             {
                 Trouble = last.Trouble,
                 Alert = last.Alert,
+                Locked = last.IsLocked,
             };
         }
     }
@@ -115,7 +117,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
                 Trouble = null,
             };
         var (_, alert, trouble) = Array.Find(Troubles, one => Find(figures, one.Figure) > 0);
-        return known with { Alert = alert, Trouble = trouble };
+        return known with { Alert = alert, Trouble = trouble, IsLocked = Find(figures, Locked) is { } locked ? locked > 0 : null };
     }
 
     // One sample stands on a line: its name, labels if it has any, its value, and perhaps a time.
@@ -136,5 +138,6 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     [LoggerMessage(5321, LogLevel.Warning, "The vault process at {Vault} does not report the vault's status. {Reason}")]
     private partial void LogSilent(Uri vault, string reason);
 
-    private sealed record Answer(DateTimeOffset? CompleteAt, TimeSpan Interval, string? Silence, string? Alert = null, string? Trouble = null);
+    private sealed record Answer(
+        DateTimeOffset? CompleteAt, TimeSpan Interval, string? Silence, string? Alert = null, string? Trouble = null, bool? IsLocked = null);
 }

@@ -16,6 +16,7 @@ internal sealed class VaultGauges
         meter.CreateObservableGauge(
             "pim.vault.gone", () => keeper.State.IsGone ? 1 : 0, description: "Whether the vault's storage location is empty or missing.");
         meter.CreateObservableGauge("pim.vault.failing", () => keeper.State.Error is null ? 0 : 1, description: "Whether the last backup run failed.");
+        meter.CreateObservableGauge("pim.vault.locked", () => keeper.RecoveryKey is null ? 0 : 1, description: "Whether a recovery key locks the vault.");
         meter.CreateObservableGauge("pim.vault.packs", () => keeper.State.Packs, description: "Usable packs in the vault.");
         meter.CreateObservableGauge("pim.vault.size", () => keeper.State.Bytes, "By", "The total size of the usable packs.");
         meter.CreateObservableGauge("pim.vault.forks", () => keeper.State.Forked.Count, description: "Ledgers that have diverged from the backup.");

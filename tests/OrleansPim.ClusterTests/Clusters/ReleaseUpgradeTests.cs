@@ -1,9 +1,12 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.RegularExpressions;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
+using OrleansPim.Replication.Seals.Encryption;
+using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 
@@ -83,6 +86,51 @@ public abstract class ReleaseUpgradeTests(string version)
         await node.StartAsync();
         await WriteAndReadAllAsync(node, account);
         Assert.Equal(bobsContact.Text, await bobsPhone.ReadAsync("contacts", bobsContact.Uid + ".vcf"));
+    }
+
+    [Fact]
+    public async Task Old_data_keeps_its_etags_and_sync_tokens_through_the_encryption_which_keeps_the_old_version_out()
+    {
+        string[] previous = ["dotnet", Checkout.RequireRelease(version)];
+        await using var node = new NodeProcess { Command = previous };
+        await node.StartAsync();
+        var account = await node.Administration.AddSubscriberAsync("ann", "phone", Stop);
+        await WriteAndReadAllAsync(node, account);
+        var phone = PhoneSteps.NewPhone(node.Gateway, account);
+        Assert.True((await phone.SendAsync("PUT", phone.Photos + "a.jpg", new string('p', 1_500_000))).IsSuccess);
+        var before = await ReadAllAsync();
+        Assert.All([before.Token, before.Etags, before.Photo], part => Assert.NotEmpty(part));
+        Assert.Equal(0, await node.StopAsync());
+        node.Command = null;
+        await node.StartAsync();
+
+        Assert.True((await node.Administration.FinalizeUpgradeAsync(Stop)).Finalized);
+
+        await Eventually.HoldsAsync("the regions are encrypted", async () =>
+        {
+            var isEncrypted = (await node.Administration.GetRegionsAsync(Stop)).Encryption is { Stage: EncryptionReport.Encrypted };
+            Assert.Equal(before, await ReadAllAsync());
+            return isEncrypted;
+        }, node.Log.ToString);
+        Assert.Equal(0, await node.StopAsync());
+        var stored = node.ReadRegions().SelectMany(copy => copy.Blobs).ToList();
+        Assert.DoesNotContain(stored, blob => !StoreBlobs.Contains(new BlobKey(blob.Key)) && BlobEnvelope.KeyOf(blob.Value) is null);
+        node.Command = previous;
+        node.Launch();
+        await Eventually.HoldsAsync(
+            "the old version gives up", () => Task.FromResult(node.HasExited || node.Log.Contains("marker is damaged")), node.Log.ToString);
+        await node.KillAsync();
+        Assert.Equal(stored, node.ReadRegions().SelectMany(copy => copy.Blobs));
+        node.Command = null;
+        await node.StartAsync();
+        Assert.Equal(before, await ReadAllAsync());
+
+        async Task<(string Token, string Etags, string Photo)> ReadAllAsync()
+        {
+            var sync = (await phone.SyncAsync(phone.Contacts, string.Empty)).Text;
+            var etags = string.Join(' ', Regex.Matches(sync, "getetag>([^<]+)<").Select(match => match.Groups[1].Value));
+            return (Regex.Match(sync, "sync-token>([^<]+)<").Groups[1].Value, etags, (await phone.GetAsync(phone.Photos + "a.jpg")).Text);
+        }
     }
 
     /// <returns>The body of an event whose <c>SEQUENCE</c> a restore has raised.</returns>

@@ -18,6 +18,7 @@ internal static class ReplicaComparison
     /// <summary>Every difference, in words; empty when all regions hold the same.</summary>
     public static IReadOnlyList<string> Differences(IReadOnlyList<RegionCopy> copies)
     {
+        copies = RegionDecryption.Of(copies);
         var keys = copies.SelectMany(copy => copy.Blobs.Keys).Where(key => !IsOwn(key) && key != ScrubProgress).Distinct().Order(StringComparer.Ordinal);
         return [.. keys.Select(key => Difference(key, copies)).OfType<string>()];
     }

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Seals;
 using OrleansPim.TestKit.Programs;
 using OrleansPim.TestKit.Regions;
 
@@ -13,7 +14,7 @@ namespace OrleansPim.Tests.Clustering.Clusters;
 internal static class ClusterHost
 {
     /// <summary>A host on the regions of a simulated cluster, which it watches itself.</summary>
-    public static HostApplicationBuilder NewBuilder(SimulatedCluster cluster, bool mayForm)
+    public static HostApplicationBuilder NewBuilder(SimulatedCluster cluster, bool mayForm, RecordKey? key = null)
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
@@ -21,6 +22,8 @@ internal static class ClusterHost
         builder.Services.AddQuorumRegions(regions =>
         {
             regions.MayForm = mayForm;
+            if (key is not null)
+                regions.RecordKeys.Add(key);
             for (var index = 0; index < cluster.Faults.Count; index++)
             {
                 var store = cluster.Faults[index];
@@ -31,9 +34,9 @@ internal static class ClusterHost
     }
 
     /// <summary>Starts a silo of the application "shop", which is a cluster by itself.</summary>
-    public static async Task<IHost> StartAsync(SimulatedCluster cluster, bool mayForm, Func<ISiloBuilder, ISiloBuilder> configure)
+    public static async Task<IHost> StartAsync(SimulatedCluster cluster, bool mayForm, Func<ISiloBuilder, ISiloBuilder> configure, RecordKey? key = null)
     {
-        var builder = NewBuilder(cluster, mayForm);
+        var builder = NewBuilder(cluster, mayForm, key);
         builder.UseOrleans(silo => configure(silo.UseLocalhostClustering(FreePort.Take(), FreePort.Take())
             .Configure<ClusterOptions>(options => options.ServiceId = "shop")));
         var host = builder.Build();

@@ -29,6 +29,9 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// </summary>
     public SealReport? Seals { get; init; }
 
+    /// <summary>Gets the encryption's state, or <see langword="null"/> unless the process is a silo of 0.5.0 or later that reads the regions.</summary>
+    public EncryptionReport? Encryption { get; init; }
+
     /// <summary>Gets whether the upgrade is finalized or can be, or <see langword="null"/> if the process is not a silo or is older than 0.3.0.</summary>
     public UpgradeReport? Upgrade { get; init; }
 

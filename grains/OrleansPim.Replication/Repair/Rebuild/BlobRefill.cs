@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
@@ -262,7 +262,12 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         {
             var found = await ReadOwnCopyAsync(key, cancellationToken);
             if (found is { } there && IsIntact(key, there.Content.Span))
+            {
+                // The store may be a copy from before the conversion.
+                await new BlobConversion(target, Store, context).TryConvertAsync(key, there, cancellationToken);
                 return;
+            }
+
             if (found is not null)
                 target.Figures.Violations.Add(IntegrityViolation.Blob);
             good ??= await ReadIntactAsync(key, cancellationToken);
@@ -341,10 +346,5 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     public void CountRepair() => target.Figures.Repairs.Add(reason);
 
     /// <summary>Whether an immutable blob is what its name says.</summary>
-    public static bool IsIntact(BlobKey key, ReadOnlySpan<byte> content)
-    {
-        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(content, hash);
-        return key.Value.EndsWith('/' + Convert.ToHexStringLower(hash), StringComparison.Ordinal);
-    }
+    public static bool IsIntact(BlobKey key, ReadOnlySpan<byte> content) => key.IsHashOf(content);
 }

@@ -99,6 +99,7 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         {
             Role = PlaceOf(region) == region.Name ? MarkerRole.Member : MarkerRole.Newcomer,
             ConfigurationId = now.NewestId,
+            Secret = now.NeedsSecrets ? StoreMarker.NewSecret() : null,
         };
 
     private RegionName PlaceOf(Region region) => region.Name == target ? place : region.Name;

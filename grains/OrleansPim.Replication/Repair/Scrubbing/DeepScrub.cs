@@ -3,6 +3,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
@@ -12,7 +13,7 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// <summary>Reads the whole content of every immutable blob in a key range of one store, a few at a time, and replaces what its name does not prove.</summary>
 /// <remarks>
 /// A listing does not show a bit that flipped, and of three rotten copies none is left to repair the others from. Records of
-/// registers are not read here, but by the comparison. One cycle goes over the keys once, a page after the other, and
+/// registers are checked by the comparison, and are read here only for a <see cref="BlobConversion"/>. One cycle goes over the keys once, and
 /// remembers only where the last one ended; what is written meanwhile behind it belongs to the next cycle. One call at a time.
 /// </remarks>
 internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext context, KeyRange range = default)
@@ -55,8 +56,10 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>How many of them were damaged.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
-    /// <summary>How many of those still are, plus the blobs that were skipped because they are archived or time out.</summary>
+    /// <summary>How many of those still are, plus the blobs that were skipped because they are archived, time out or cannot be converted.</summary>
     public long Failed => Volatile.Read(ref _failures) + _skipped.Count;
+
+    private BlobConversion Conversion => field ??= new BlobConversion(region, _store, context);
 
     /// <summary>Reads the next blobs.</summary>
     /// <param name="limit">At most so many, 1 to <see cref="IRegionStore.MaximumPageSize"/>.</param>
@@ -68,6 +71,8 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         var page = await _store.ListAsync(string.Empty, Cursor, limit, cancellationToken);
         var keys = page.Blobs.Select(blob => blob.Key).Where(range.Reaches).ToList();
         await VerifyAsync(keys.FindAll(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable), cancellationToken);
+        foreach (var together in keys.Where(key => Conversion.IsEncrypting && BlobCatalog.MethodOf(key) == RepairMethod.Register).Chunk(Lanes))
+            await Task.WhenAll(together.Select(key => ConvertRecordAsync(key, cancellationToken)));
         Interlocked.Add(ref _done, keys.Count);
         (Cursor, IsOver) = (page.After, range.EndsAt(page.After));
     }
@@ -117,10 +122,30 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         if (BlobRefill.IsIntact(key, blob.Content.Span))
         {
             region.Figures.Scrubbed.Add(ScrubOutcome.Verified);
+            if (!await Conversion.TryConvertAsync(key, blob, cancellationToken))
+                Skip(key);
             return;
         }
 
         await RepairAsync(key, cancellationToken);
+    }
+
+    private async Task ConvertRecordAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await ReadAsync(key, cancellationToken) is not { } blob)
+                return;
+            Interlocked.Add(ref _bytes, blob.Content.Length);
+            if (!await Conversion.TryConvertRecordAsync(key, blob, cancellationToken))
+                Skip(key);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason is RegionFailure.Unreadable or RegionFailure.Archived or RegionFailure.KeyMissing)
+        {
+            // The comparison reports and repairs the record. Until then, it may be in plaintext.
+            if (region.Seals.DataKeys.Ring is { IsConverted: false } && BlobCatalog.IsKnown(key))
+                Skip(key);
+        }
     }
 
     private async Task<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
@@ -129,7 +154,8 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         {
             return await _store.ReadAsync(key, cancellationToken);
         }
-        catch (RegionUnavailableException exception) when (exception.Reason is not (RegionFailure.Unreadable or RegionFailure.Archived))
+        catch (RegionUnavailableException exception)
+            when (exception.Reason is not (RegionFailure.Unreadable or RegionFailure.Archived or RegionFailure.KeyMissing))
         {
             _unreadable = key;
             throw;
@@ -166,6 +192,11 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         {
             if (Skip(key))
                 RepairLog.SkippedArchived(context.Logger, key, region.Name);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.KeyMissing)
+        {
+            if (Skip(key) && _skipped.Count == 1)
+                EncryptionLog.NotConverted(context.Logger, key, region.Name, exception.Message);
         }
         catch (RegionUnavailableException exception) when (exception is { Reason: RegionFailure.Unreadable, DamagedVersion: { } version })
         {

@@ -30,6 +30,9 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     private double _blobCredit = 1;
     private double _byteCredit = 1;
 
+    /// <summary>The conversion to the active data key, which is part of this work.</summary>
+    public ConversionProgress Conversion { get; } = new(regions, context.Clock, progress, options);
+
     /// <summary>How many blobs of all stores the last <see cref="RunAsync"/> has read.</summary>
     public long Done => _requested.Sum(store => store.Done);
 
@@ -64,6 +67,7 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     public async Task AdvanceAsync(IReadOnlyList<Region> usable, long blobs, CancellationToken cancellationToken)
     {
         await Task.WhenAll(usable.Where(HasBrokenOff).Select(region => _broken[region]).Select(store => TryAsync(store, store.ProbeAsync, cancellationToken)));
+        Conversion.Observe();
         Earn(blobs);
         while (_blobCredit >= 1 && _byteCredit > 0 && (_step ??= await ClaimAsync(usable, cancellationToken)) is { } step)
         {
@@ -87,6 +91,7 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     /// <returns>Whether every store was read to its end.</returns>
     public async Task<bool> RunAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
     {
+        Conversion.Observe();
         var step = NewStep(KeyRange.Everything, usable);
         (_requested, _step) = ([.. step.Stores], null);
         var lastAnswer = step.StartedAt;
@@ -119,7 +124,11 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
             ranges =>
             {
                 foreach (var (range, store) in ranges.SelectMany(range => step.Stores.Where(_ => hasAdvanced).Select(store => (range, store))))
-                    range.Results[store.Region.Name.Value] = new RangeResult { At = step.Began, HasFailures = store.Failed > 0 };
+                {
+                    // A count cannot be divided among the ranges, so the first range gets it all.
+                    var blobs = ReferenceEquals(range, ranges[0]) ? store.Done : 0;
+                    range.Results[store.Region.Name.Value] = new() { At = step.Began, HasFailures = store.Failed > 0, Stamp = step.Stamp, Blobs = blobs };
+                }
             },
             cancellationToken);
         _step = null;
@@ -141,7 +150,7 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     {
         var now = context.Clock.Timestamp;
         var seconds = context.Time.GetElapsedTime(_paidUntil ?? now, now).TotalSeconds;
-        var rate = Math.Max(MinimumRate, blobs / (Interval / 2).TotalSeconds);
+        var rate = Math.Max(Conversion.Target is null ? MinimumRate : MaximumBatch, blobs / (Interval / 2).TotalSeconds);
         _blobCredit = Math.Min(Math.Max(MaximumBatch, rate), _blobCredit + (rate * seconds));
         _byteCredit = Math.Min(options.VerificationBytesPerSecond, _byteCredit + (options.VerificationBytesPerSecond * seconds));
         _paidUntil = now;
@@ -159,12 +168,15 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     }
 
     private bool IsDue(RangeResult? result) =>
-        progress.IsDue(result, Interval) || (result is { HasFailures: true } && progress.IsDue(result, options.ScrubInterval));
+        progress.IsDue(result, Interval) || (result is { HasFailures: true } && progress.IsDue(result, options.ScrubInterval)) || Conversion.IsDue(result);
 
     private bool IsTimeUp(Step step) => context.Clock.ElapsedSince(step.StartedAt) >= SharedProgress.Step;
 
     private Step NewStep(KeyRange keys, IEnumerable<Region> due) =>
-        new(keys, [.. due.Select(region => new DeepScrub(region, regions, context, keys))], progress.Now, context.Clock.Timestamp);
+        new(keys, [.. due.Select(region => new DeepScrub(region, regions, context, keys))], progress.Now, context.Clock.Timestamp)
+        {
+            Stamp = Conversion.Target?.Stamp ?? 0,
+        };
 
     private async Task AdvanceAsync(List<DeepScrub> stores, int limit, CancellationToken cancellationToken) => await Task.WhenAll(
         stores.Where(store => !store.IsOver).Select(store => TryAsync(store, token => store.AdvanceAsync(limit, token), cancellationToken)));
@@ -190,6 +202,9 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     private sealed record Step(KeyRange Keys, List<DeepScrub> Stores, long Began, long StartedAt)
     {
         private readonly DeepScrub[] _all = [.. Stores];
+
+        /// <summary>The stamp of the key ring to which the step converts; 0 if it began outside a conversion.</summary>
+        public ulong Stamp { get; init; }
 
         /// <summary>The bytes read, also from stores that have dropped out.</summary>
         public long Bytes => _all.Sum(store => store.Bytes);

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Replacement;
 using OrleansPim.Replication.Repair.Witness;
 using OrleansPim.Replication.Stores;
@@ -35,12 +36,18 @@ namespace OrleansPim.Replication.Repair.Standing;
 /// </remarks>
 internal sealed class ConfigurationRegister
 {
+    /// <summary>The minimum time between two repairs, so that a store that keeps no writes does not keep the register busy.</summary>
+    private static readonly TimeSpan HealingGap = TimeSpan.FromMinutes(1);
+
     private readonly RegionSet _voters;
     private readonly ReplicaClock _clock;
     private readonly IIdSource _ids;
     private readonly Func<QuorumRegister> _newRegister;
     private readonly Lock _gate = new();
     private ClusterConfiguration? _known;
+    private volatile IReadOnlyList<StoreMarker> _markers = [];
+    private volatile bool _hasHole;
+    private long? _healedAt;
     private volatile DeploymentEvidence _evidence = DeploymentEvidence.None;
 
     public ConfigurationRegister(RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger logger)
@@ -56,7 +63,7 @@ internal sealed class ConfigurationRegister
     }
 
     /// <summary>The register's key in every store.</summary>
-    public static RegisterName Name { get; } = new(new BlobKey("cluster/configuration"));
+    public static RegisterName Name { get; } = new(StoreBlobs.Configuration);
 
     /// <summary>The newest configuration that this process has seen; <see langword="null"/> before the first.</summary>
     public ClusterConfiguration? Known => Volatile.Read(ref _known);
@@ -66,6 +73,9 @@ internal sealed class ConfigurationRegister
 
     /// <summary>What the stores revealed about the deployment before its configuration was known.</summary>
     public DeploymentEvidence Evidence => _evidence;
+
+    /// <summary>Decides about the key ring, with the markers of the latest inspection.</summary>
+    public KeyRingChanges KeyChanges => new(_voters.Seals, _markers);
 
     /// <summary>The stores, with their standings on this register.</summary>
     public RegionSet Voters => _voters;
@@ -90,6 +100,9 @@ internal sealed class ConfigurationRegister
                 findings = await Witness.LookAsync(_voters, Known, cancellationToken);
         }
 
+        _markers = [.. findings.Where(finding => finding.State is MarkerState.Found or MarkerState.Behind).Select(finding => finding.Marker!)];
+        if (known is not null)
+            _voters.Seals.DataKeys.Open(known.Keys, known.SecretsIn(_markers));
         for (var index = 0; index < findings.Count; index++)
             _voters.Regions[index].Judge(StandingOf(CheckMarker(findings[index], deployment)));
         return findings;
@@ -102,7 +115,20 @@ internal sealed class ConfigurationRegister
     {
         var (known, witnessed) = (Known, Witness.Book.Versions);
         await using var register = Open();
-        return Validate(await register.ReadAsync(cancellationToken), known, witnessed);
+        var configuration = Validate(await register.ReadAsync(cancellationToken), known, witnessed);
+        _hasHole = register.HasHole && configuration is not null;
+        return configuration;
+    }
+
+    /// <summary>Repairs a replica that the last read found damaged or missing. The scrub does not cover this register. One call at a time.</summary>
+    /// <exception cref="ReplicationException">The other stores have no quorum now.</exception>
+    public async Task HealIfDueAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasHole || (_healedAt is { } last && _clock.ElapsedSince(last) < HealingGap))
+            return;
+        _healedAt = _clock.Timestamp;
+        await using var register = Open();
+        await register.HealAsync(_clock.ReplicaTimeout, cancellationToken);
     }
 
     /// <summary>Copies the configuration into a store that has a new marker. Call <see cref="LookAsync"/> first.</summary>
@@ -152,6 +178,9 @@ internal sealed class ConfigurationRegister
             // The record that announces a seal stage is itself written under that stage. So a process that cannot read sealed records cannot continue with a
             // configuration that requires them.
             _voters.Seals.Raise(after.SealStage);
+
+            // So the write that admits a store also lets its secret open the key ring.
+            after = KeyChanges.Rewrap(after, before);
             var bytes = after.ToBytes();
             after = after with { Version = await register.WriteAboveAsync(bytes, _ids.NextId(), after.Version, cancellationToken) };
             Remember(after);
@@ -226,6 +255,8 @@ internal sealed class ConfigurationRegister
     private void Remember(ClusterConfiguration configuration)
     {
         _voters.Seals.Raise(configuration.SealStage);
+        _voters.Seals.DataKeys.Open(configuration.Keys, configuration.SecretsIn(_markers));
+        _voters.Seals.DataKeys.Learn(configuration.Keys);
         _voters.Learn(configuration.Version);
         lock (_gate)
         {

@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 
@@ -9,6 +10,9 @@ namespace OrleansPim.Replication.Repair.Standing;
 /// <summary>Makes the stores of a new deployment, marks them and writes the first configuration.</summary>
 internal sealed class RegionForming(RegionSet regions, ConfigurationRegister configuration, RepairContext context)
 {
+    /// <summary>Whether the deployment is encrypted from its first blob. One that is not sealed is encrypted as soon as it is.</summary>
+    public bool Encrypts { get; init; }
+
     /// <inheritdoc cref="RegionSupervisor.FormAsync(CancellationToken)"/>
     /// <param name="restored">The deployment that comes back into new stores; <see langword="null"/> for one that never was.</param>
     /// <param name="recovery">What is under way from the first moment on; <see langword="null"/> if nothing is.</param>
@@ -34,6 +38,8 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         // What is made now by a process with a key is sealed from its first record on; what was begun without goes on without.
         if (findings.All(finding => finding.State == MarkerState.Absent) && regions.Seals.KeyIds.Count > 0)
             regions.Seals.Raise(SealStage.Demanded);
+        if (Encrypts && regions.Seals.KeyIds.Count == 0)
+            EncryptionLog.FormedInPlaintext(context.Logger);
         for (var index = 0; index < findings.Count; index++)
             await MarkAsync(regions.Regions[index], findings[index], deployment, cancellationToken);
 
@@ -42,7 +48,7 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         // Silos noted down how far the regions had come that are gone. Nobody knows that here, but versions are far fewer than seconds.
         var version = recovery?.Since.ToUnixTimeSeconds() ?? 0;
         await configuration.ChangeAsync(
-            before => before ?? Describe(deployment, marked) with { Recovery = recovery, Version = version, IsUpgradeFinalized = isFinalized },
+            before => before ?? Encrypt(Describe(deployment, marked)) with { Recovery = recovery, Version = version, IsUpgradeFinalized = isFinalized },
             cancellationToken);
     }
 
@@ -54,12 +60,22 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
             throw SameStore(region, other);
         if (finding.State != MarkerState.Absent)
             throw new RegionUnavailableException(RegionFailure.Unreachable, $"Cannot write a marker to the store of region {region.Name}: {finding.Reason}");
-        var bytes = new StoreMarker(deployment, region.Name, new StoreIncarnation(context.Ids.NextId())).ToBytes(region.Seals.Sealer);
+        var marker = new StoreMarker(deployment, region.Name, new StoreIncarnation(context.Ids.NextId()));
+        var needsSecret = Encrypts && regions.Seals.Stage == SealStage.Demanded;
+        var bytes = (needsSecret ? marker with { Secret = StoreMarker.NewSecret() } : marker).ToBytes(region.Seals.Sealer);
         if (await region.Store.TryWriteAsync(StoreMarker.Key, bytes, null, cancellationToken) is not null)
             return;
         if (await MarkerReader.ReadAsync(region, context.Clock, cancellationToken) is { State: MarkerState.Unusable, Marker: { } meanwhile })
             throw SameStore(region, meanwhile);
         throw new RegionUnavailableException(RegionFailure.Unreachable, $"Another process concurrently wrote the marker of region {region.Name}.");
+    }
+
+    private ClusterConfiguration Encrypt(ClusterConfiguration first)
+    {
+        if (!Encrypts)
+            return first;
+        var ring = configuration.KeyChanges.Rotate(KeyRingKeeper.Request(first), mayReuse: false).KeyRing!;
+        return first with { KeyRing = ring with { IsConverted = ring.Active is not null } };
     }
 
     private static CorruptReplicasException SameStore(Region region, StoreMarker marker) =>

@@ -34,7 +34,7 @@ internal sealed record WitnessRecord(
     private const int ChecksumLength = 16;
 
     /// <summary>Where it lies in every store.</summary>
-    public static BlobKey Key { get; } = new("cluster/witness");
+    public static BlobKey Key { get; } = StoreBlobs.Witness;
 
     /// <summary>Which regions the configuration named, and which incarnation of each one's store, as far as the writer knew.</summary>
     /// <remarks>Every other region was noted down, and where stores keep versions each one's pulse beside it.</remarks>

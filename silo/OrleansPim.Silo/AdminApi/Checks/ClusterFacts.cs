@@ -52,6 +52,13 @@ internal sealed record ClusterFacts(
         _ => Fail("Unauthenticated records are accepted, so write access to one region is enough to forge history."),
     };
 
+    public CheckFinding CheckEncryption() => Status.Encryption switch
+    {
+        null => Unreadable,
+        { Stage: EncryptionReport.Encrypted, Warnings.Count: 0 } encrypted => Pass(encrypted.Describe()),
+        var other => Fail(string.Join(' ', [other.Describe(), .. other.Warnings])),
+    };
+
     public CheckFinding CheckGarbage() => Collection switch
     {
         null => Unreadable,

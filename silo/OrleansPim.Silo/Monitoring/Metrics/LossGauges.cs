@@ -4,7 +4,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
-/// <summary>Reports the ledgers that reference lost blobs, and how long ago the stored data was verified.</summary>
+/// <summary>Reports the ledgers that reference lost blobs, and how far the stored data is verified and encrypted.</summary>
 internal sealed class LossGauges
 {
     public LossGauges(IMeterFactory meters, RegionScrubber scrubber)
@@ -22,5 +22,7 @@ internal sealed class LossGauges
             "pim.scrub_oldest_unverified_age", () => scrubber.OldestUnverifiedAge.TotalSeconds, "s", "Time since any silo verified the oldest key range.");
         meter.CreateObservableGauge(
             "pim.scrub_verification_interval", () => scrubber.VerificationInterval.TotalSeconds, "s", "Time within which every blob should be verified.");
+        meter.CreateObservableGauge(
+            "pim.encrypted_share", () => scrubber.EncryptedShare, description: "Estimated share of the blobs that are encrypted with the active key, 0 to 1.");
     }
 }

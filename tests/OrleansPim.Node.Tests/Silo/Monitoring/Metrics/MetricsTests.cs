@@ -31,6 +31,7 @@ public sealed partial class MetricsTests(RunningNode node)
     [InlineData("pim_scrub_blobs_total", "outcome,region")]
     [InlineData("pim_scrub_oldest_unverified_age_seconds", "")]
     [InlineData("pim_scrub_verification_interval_seconds", "")]
+    [InlineData("pim_encrypted_share", "")]
     [InlineData("pim_integrity_violations_total", "reason")]
     [InlineData("pim_writer_fenced_total", "")]
     [InlineData("pim_mass_deletions_total", "")]

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Logging;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Seals;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Replication.Repair.Encryption;
+
+/// <summary>The log messages about the encryption of the regions.</summary>
+internal static partial class EncryptionLog
+{
+    [LoggerMessage(1601, LogLevel.Information,
+        "New data in the regions is encrypted with the data key of integrity key {Key}. Existing data is converted in the background.")]
+    public static partial void KeyActivated(ILogger logger, RecordKeyId key);
+
+    [LoggerMessage(1602, LogLevel.Information, "All data in the regions is encrypted with the data key of integrity key {Key}.")]
+    public static partial void Converted(ILogger logger, RecordKeyId key);
+
+    [LoggerMessage(1603, LogLevel.Warning, "The configuration or its key ring could not be updated. This is retried, and no data is affected. {Reason}")]
+    public static partial void RingNotUpdated(ILogger logger, string reason);
+
+    [LoggerMessage(1605, LogLevel.Warning,
+        "The new regions are NOT encrypted, because this process has no integrity key. "
+        + "To encrypt them, set Pim:Replication:RecordKeys:0 and run pim region seal.")]
+    public static partial void FormedInPlaintext(ILogger logger);
+
+    [LoggerMessage(1604, LogLevel.Warning,
+        "Blob {Key} in region {Region}, and perhaps others, could not be encrypted with the active key. The next scrub tries again. {Reason}")]
+    public static partial void NotConverted(ILogger logger, BlobKey key, RegionName region, string reason);
+}

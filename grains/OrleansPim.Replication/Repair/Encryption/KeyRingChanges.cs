@@ -1,0 +1,60 @@
+using Google.Protobuf;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Seals;
+using OrleansPim.Replication.Seals.Encryption;
+
+namespace OrleansPim.Replication.Repair.Encryption;
+
+/// <summary>Decides how a configuration's key ring changes. A method that changes nothing returns its argument.</summary>
+/// <param name="seals">The process's keys.</param>
+/// <param name="markers">The stores' authentic markers, from the latest inspection.</param>
+internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarker> markers)
+{
+    /// <summary>Brings the wraps up to date with the regions. Every change of the configuration includes this.</summary>
+    /// <param name="after">The new configuration.</param>
+    /// <param name="before">The one that it replaces. A region with another incarnation may have another secret.</param>
+    public ClusterConfiguration Rewrap(ClusterConfiguration after, ClusterConfiguration? before = null)
+    {
+        if (after.KeyRing is not { Active: { } id } ring || seals.DataKeys.Find(after.Deployment, id) is not { } active)
+            return after;
+        if (before is not null && after.Incarnations.Except(before.Incarnations).Select(line => line.Key.Value).ToList() is { Count: > 0 } renewed)
+            ring = ring.Without(renewed);
+
+        // The lost ring may have had the key of any of these, and an operator may remove them before the conversion has ended (rule K1).
+        foreach (var key in ring.MayLackKeys ? seals.KeyIds : [])
+            ring = ring.Wrapping(seals.DataKeys.Find(after.Deployment, key)!, active);
+        return With(after, ring.Rewrapped(active, after.Incarnations.Keys.Select(name => name.Value), SecretsOf(after)));
+    }
+
+    /// <summary>Makes the data key of the process's first integrity key the active one, as soon as every pair of regions can open it.</summary>
+    /// <param name="configuration">The current configuration.</param>
+    /// <param name="mayReuse">
+    /// Whether to return to a key that was active before. Only an operator decides that: during a rotation, some processes still have the old key first.
+    /// </param>
+    public ClusterConfiguration Rotate(ClusterConfiguration configuration, bool mayReuse)
+    {
+        // A secret or an envelope shows that the deployment was encrypted, even if a forced recovery has continued from an older configuration.
+        if (configuration.KeyRing is null && (SecretsOf(configuration).Count > 0 || seals.DataKeys.HasDecrypted(configuration.Deployment)))
+            configuration = configuration with { KeyRing = KeyRing.Recreated };
+        if (configuration is not { NeedsSecrets: true, KeyRing: { } ring } || seals.KeyIds is not [var first, ..] || ring.Active == first)
+            return Rewrap(configuration);
+        if (ring.Active is { } id)
+        {
+            if (seals.DataKeys.Find(configuration.Deployment, id) is not { } active || (ring.HasUsed(first) && !mayReuse && !seals.IsLost(id)))
+                return Rewrap(configuration);
+            ring = ring.Wrapping(active, seals.DataKeys.Find(configuration.Deployment, first)!);
+        }
+
+        var isEverySecretKnown = SecretsOf(configuration).Count == configuration.Incarnations.Count;
+        return Rewrap(With(configuration, isEverySecretKnown ? ring.Activating(first) : ring));
+    }
+
+    /// <summary>Returns the markers of the incarnations that the configuration lists.</summary>
+    public IEnumerable<StoreMarker> Listed(ClusterConfiguration configuration) => markers.Where(
+        marker => marker.Deployment == configuration.Deployment && configuration.Incarnations.GetValueOrDefault(marker.Region) == marker.Incarnation);
+
+    private Dictionary<string, ByteString> SecretsOf(ClusterConfiguration configuration) => configuration.SecretsIn(Listed(configuration));
+
+    private static ClusterConfiguration With(ClusterConfiguration configuration, KeyRing ring) =>
+        ReferenceEquals(configuration.KeyRing, ring) ? configuration : configuration with { KeyRing = ring };
+}

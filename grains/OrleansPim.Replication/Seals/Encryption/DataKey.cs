@@ -1,0 +1,90 @@
+using System.Buffers.Binary;
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+
+namespace OrleansPim.Replication.Seals.Encryption;
+
+/// <summary>A 256-bit key for <see cref="BlobEnvelope"/>s.</summary>
+/// <remarks>
+/// Random 96-bit nonces are safe for 2^32 messages under one AES-GCM key (NIST SP 800-38D, 8.3), which a large deployment writes in months. So the key itself
+/// encrypts nothing: each cipher has its own subkey, the HMAC-SHA-256 of a random salt. Thread-safe.
+/// </remarks>
+internal sealed class DataKey(RecordKeyId id, byte[] secret)
+{
+    public const int Length = 32;
+    public const int SaltLength = 16;
+    public const int NonceLength = 12;
+    public const int TagLength = 16;
+
+    /// <summary>How many messages a subkey encrypts.</summary>
+    private const int MaximumUses = 1 << 24;
+
+    // Setting up a cipher takes longer than encrypting a head, so writers reuse them.
+    private readonly ConcurrentBag<Cipher> _idle = [];
+
+    /// <summary>The id in the envelopes. That of a deployment's data key is the id of the integrity key from which it was derived.</summary>
+    public RecordKeyId Id => id;
+
+    /// <summary>The key's bytes, for wrapping it under another key.</summary>
+    public ReadOnlySpan<byte> Secret => secret;
+
+    /// <summary>The last result of <see cref="BlobEnvelope.OfLarge"/>. A writer sends a blob to all regions in direct succession.</summary>
+    public LargeEnvelope? LastLarge { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Derives the key that only a holder of two regions' secrets can compute.</summary>
+    public static DataKey OfPair(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        var pair = HMACSHA256.HashData(first, second);
+        return new DataKey(new RecordKeyId(BinaryPrimitives.ReadUInt64BigEndian(HMACSHA256.HashData(pair, "id"u8))), pair);
+    }
+
+    /// <summary>Writes the salt, the nonce, the ciphertext and the tag, which fill <paramref name="body"/> exactly.</summary>
+    public void Encrypt(ReadOnlySpan<byte> plaintext, ReadOnlySpan<byte> associated, Span<byte> body)
+    {
+        var cipher = _idle.TryTake(out var idle) ? idle : NewCipher();
+        cipher.Salt.CopyTo(body);
+        var nonce = body.Slice(SaltLength, NonceLength);
+        RandomNumberGenerator.Fill(nonce);
+        cipher.Aes.Encrypt(nonce, plaintext, body[(SaltLength + NonceLength)..^TagLength], body[^TagLength..], associated);
+        if (++cipher.Uses < MaximumUses)
+            _idle.Add(cipher);
+        else
+            cipher.Aes.Dispose();
+    }
+
+    /// <summary>Reverses <see cref="Encrypt"/>.</summary>
+    /// <returns><see langword="null"/> if the tag is wrong.</returns>
+    public byte[]? TryDecrypt(ReadOnlySpan<byte> body, ReadOnlySpan<byte> associated)
+    {
+        using var aes = NewAes(body[..SaltLength]);
+        var ciphertext = body[(SaltLength + NonceLength)..^TagLength];
+        var plaintext = GC.AllocateUninitializedArray<byte>(ciphertext.Length);
+        try
+        {
+            aes.Decrypt(body.Slice(SaltLength, NonceLength), ciphertext, body[^TagLength..], plaintext, associated);
+            return plaintext;
+        }
+        catch (AuthenticationTagMismatchException)
+        {
+            return null;
+        }
+    }
+
+    private Cipher NewCipher()
+    {
+        var salt = RandomNumberGenerator.GetBytes(SaltLength);
+        return new Cipher(salt, NewAes(salt));
+    }
+
+    private AesGcm NewAes(ReadOnlySpan<byte> salt)
+    {
+        Span<byte> subkey = stackalloc byte[Length];
+        HMACSHA256.HashData(secret, salt, subkey);
+        return new AesGcm(subkey, TagLength);
+    }
+
+    private sealed record Cipher(byte[] Salt, AesGcm Aes)
+    {
+        public int Uses { get; set; }
+    }
+}

@@ -1,0 +1,134 @@
+using Google.Protobuf;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Seals.Wire;
+
+namespace OrleansPim.Replication.Seals.Encryption;
+
+/// <summary>The data keys of a deployment, each wrapped (encrypted) under other keys. The ring is part of its configuration.</summary>
+/// <remarks>
+/// A data key that has ever been active is wrapped under its successor, and that wrap is never removed (rule K1). So the active key opens all others. It is
+/// derived from an integrity key, and also wrapped under the secrets of each pair of regions. Methods that change nothing return this instance.
+/// </remarks>
+/// <param name="Active">The key of new writes; <see langword="null"/> while encryption is requested but has not begun.</param>
+/// <param name="Wraps">The wrapped keys.</param>
+internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps)
+{
+    /// <summary>A ring without keys. It already keeps older versions out (rule K4).</summary>
+    public static KeyRing Requested { get; } = new(Active: null, []);
+
+    /// <summary>A ring without keys, in place of one that was lost.</summary>
+    public static KeyRing Recreated { get; } = Requested with { MayLackKeys = true };
+
+    /// <summary>Whether blobs may be under keys that the ring does not name, because it replaces a lost one.</summary>
+    public bool MayLackKeys { get; init; }
+
+    /// <summary>How often the active key has changed.</summary>
+    public long Generation { get; init; }
+
+    /// <summary>Whether all blobs were found or rewritten under the active key.</summary>
+    public bool IsConverted { get; init; }
+
+    /// <summary>Identifies this use of the active key in the progress of a conversion. Never 0.</summary>
+    public ulong Stamp => Math.Max(1, unchecked(Active.GetValueOrDefault().Value + (ulong)Generation));
+
+    /// <summary>Whether blobs may have been written under a key.</summary>
+    public bool HasUsed(RecordKeyId key) => Active == key || Wraps.Any(wrap => wrap.Key == key);
+
+    /// <summary>Lets one data key open another.</summary>
+    public KeyRing Wrapping(DataKey key, DataKey opener) =>
+        key.Id == opener.Id || Wraps.Any(wrap => wrap.Key == key.Id && wrap.Opener == opener.Id)
+            ? this
+            : this with { Wraps = [.. Wraps, KeyWrap.Of(key, opener, pair: null)] };
+
+    /// <summary>Changes the active key. <see cref="Wrapping"/> of the former must precede, and <see cref="Rewrapped"/> must follow in the same write.</summary>
+    public KeyRing Activating(RecordKeyId next) =>
+        this with { Active = next, Wraps = [.. Wraps.Where(wrap => wrap.Pair is null)], Generation = Generation + 1, IsConverted = false };
+
+    /// <summary>Drops the pair wraps of regions whose secrets may have changed.</summary>
+    public KeyRing Without(IReadOnlyCollection<string> regions) =>
+        this with { Wraps = [.. Wraps.Where(wrap => wrap.Pair is not { } pair || !(regions.Contains(pair.First) || regions.Contains(pair.Second)))] };
+
+    /// <summary>Wraps the active key for every pair of regions whose secrets are known, and drops the wraps of regions that have left.</summary>
+    /// <param name="active">The active key.</param>
+    /// <param name="regions">The names of the deployment's regions.</param>
+    /// <param name="secrets">The secrets of their present incarnations. A pair with an unknown secret keeps the wrap that it has.</param>
+    public KeyRing Rewrapped(DataKey active, IEnumerable<string> regions, IReadOnlyDictionary<string, ByteString> secrets)
+    {
+        var wraps = Wraps.Where(wrap => wrap.Pair is null).ToList();
+        foreach (var pair in RegionPair.Of(regions))
+        {
+            var wrap = Wraps.FirstOrDefault(wrap => wrap.Pair == pair);
+            if (pair.FindKey(secrets) is { } opener && wrap?.Opener != opener.Id)
+                wrap = KeyWrap.Of(active, opener, pair);
+            if (wrap is not null)
+                wraps.Add(wrap);
+        }
+
+        return wraps.Count == Wraps.Count && wraps.TrueForAll(Wraps.Contains) ? this : this with { Wraps = wraps };
+    }
+
+    public KeyRingMessage ToMessage() => new()
+    {
+        ActiveKey = Active.GetValueOrDefault().Value,
+        Generation = Generation,
+        IsConverted = IsConverted,
+        MayLackKeys = MayLackKeys,
+        Wraps =
+        {
+            Wraps.Select(wrap => new KeyWrapMessage
+            {
+                Key = wrap.Key.Value,
+                Envelope = wrap.Envelope,
+                Regions = { wrap.Pair is { } pair ? (string[])[pair.First, pair.Second] : [] },
+            }),
+        },
+    };
+
+    /// <exception cref="CorruptReplicasException">The message is no valid ring.</exception>
+    public static KeyRing Read(KeyRingMessage message) =>
+        new(message.ActiveKey == 0 ? null : new RecordKeyId(message.ActiveKey), [.. message.Wraps.Select(ReadWrap)])
+        {
+            Generation = message.Generation,
+            IsConverted = message.IsConverted,
+            MayLackKeys = message.MayLackKeys,
+        };
+
+    private static KeyWrap ReadWrap(KeyWrapMessage wrap) =>
+        wrap.Envelope.Length == DataKey.Length + BlobEnvelope.Overhead && BlobEnvelope.KeyOf(wrap.Envelope.Span) is not null && wrap.Regions.Count is 0 or 2
+            ? new KeyWrap(new RecordKeyId(wrap.Key), wrap.Envelope, wrap.Regions is [var first, var second] ? new(first, second) : null)
+            : throw new CorruptReplicasException("The configuration contains an invalid key ring.");
+}
+
+/// <summary>One data key, encrypted under another key.</summary>
+/// <param name="Key">The data key's id.</param>
+/// <param name="Envelope">The data key's bytes, in a <see cref="BlobEnvelope"/>.</param>
+/// <param name="Pair">The regions whose secrets open it; <see langword="null"/> if another data key does.</param>
+internal sealed record KeyWrap(RecordKeyId Key, ByteString Envelope, RegionPair? Pair)
+{
+    /// <summary>The id of the key that opens it.</summary>
+    public RecordKeyId Opener => BlobEnvelope.KeyOf(Envelope.Span).GetValueOrDefault();
+
+    public static KeyWrap Of(DataKey key, DataKey opener, RegionPair? pair) =>
+        new(key.Id, ByteString.CopyFrom(BlobEnvelope.Of(opener, NameOf(key.Id), key.Secret)), pair);
+
+    /// <summary>Returns the data key, or <see langword="null"/> if <paramref name="opener"/> is the wrong key.</summary>
+    public DataKey? TryOpen(DataKey opener) => BlobEnvelope.TryOpen(opener, NameOf(Key), Envelope.Span) is { } secret ? new DataKey(Key, secret) : null;
+
+    // No blob's name has a space, so a wrap that is stored as a blob never opens.
+    private static string NameOf(RecordKeyId key) => $"key {key}";
+}
+
+/// <summary>Two regions, in the ordinal order of their names.</summary>
+internal readonly record struct RegionPair(string First, string Second)
+{
+    /// <summary>Returns all pairs.</summary>
+    public static IEnumerable<RegionPair> Of(IEnumerable<string> regions)
+    {
+        var ordered = regions.Order(StringComparer.Ordinal).ToList();
+        return ordered.SelectMany((first, index) => ordered.Skip(index + 1).Select(second => new RegionPair(first, second)));
+    }
+
+    /// <summary>Returns the pair's key, or <see langword="null"/> if one of the two secrets is unknown.</summary>
+    public DataKey? FindKey(IReadOnlyDictionary<string, ByteString> secrets) =>
+        secrets.TryGetValue(First, out var first) && secrets.TryGetValue(Second, out var second) ? DataKey.OfPair(first.Span, second.Span) : null;
+}

@@ -1,0 +1,34 @@
+using OrleansPim.Client.Administration;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Seals.Encryption;
+
+namespace OrleansPim.Silo.Monitoring;
+
+/// <summary>Describes the encryption of the regions for operators.</summary>
+internal static class EncryptionReporter
+{
+    private const string OpenVault =
+        "The vault is less protected than the regions: without a recovery key, anyone who can read it can decrypt the backups. Run pim vault key.";
+
+    /// <summary>Describes a configuration's key ring.</summary>
+    /// <param name="configuration">The configuration.</param>
+    /// <param name="share">The share of the blobs that are converted.</param>
+    public static EncryptionReport Describe(ClusterConfiguration configuration, double share)
+    {
+        if (configuration.KeyRing is not { Active: { } key } ring)
+            return new EncryptionReport(configuration.KeyRing is null ? EncryptionReport.Off : EncryptionReport.Waiting, 0);
+        var unwrapped = RegionPair.Of(configuration.Voters.Select(name => name.Value)).Where(pair => !ring.Wraps.Any(wrap => wrap.Pair == pair));
+        return new EncryptionReport(ring.IsConverted ? EncryptionReport.Encrypted : EncryptionReport.Converting, ring.IsConverted ? 1 : share)
+        {
+            Key = key.ToString(),
+            Warnings = [.. unwrapped.Select(pair => $"Regions {pair.First} and {pair.Second} alone could not recover from a lost integrity key. "
+                + "This is corrected as soon as both are healthy.")],
+        };
+    }
+
+    /// <summary>Adds the warning about a vault without a recovery key.</summary>
+    /// <param name="report">The report about the regions.</param>
+    /// <param name="isLocked">Whether the vault has a recovery key; <see langword="null"/> if that is unknown.</param>
+    public static EncryptionReport? WithVault(EncryptionReport? report, bool? isLocked) =>
+        report is { Key: not null } && isLocked == false ? report with { Warnings = [.. report.Warnings, OpenVault] } : report;
+}
