@@ -8,6 +8,7 @@ using OrleansPim.Benchmarks.GrainStorages;
 using OrleansPim.Benchmarks.Growth;
 using OrleansPim.Benchmarks.Layers;
 using OrleansPim.Benchmarks.Memory;
+using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Benchmarks.Pages;
 using OrleansPim.Benchmarks.Phones;
 using OrleansPim.Benchmarks.Push;
@@ -60,6 +61,12 @@ if (args is ["commit", "--store", "azurite" or "s3"])
 if (args is ["commit", "--beside", var folder])
 {
     await BuildComparison.RunAsync(folder, CancellationToken.None);
+    return 0;
+}
+
+if (args is ["rebuild", "--beside", OtherNode.Plaintext])
+{
+    await RebuildBenchmark.CompareAsync(CancellationToken.None);
     return 0;
 }
 

@@ -14,14 +14,15 @@ internal static class BuildComparison
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(2);
 
     /// <summary>Compares.</summary>
-    /// <param name="folder">Where the other build's <c>OrleansPim.Silo.dll</c> lies.</param>
+    /// <param name="folder">See <see cref="OtherNode.Parse"/>.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public static async Task RunAsync(string folder, CancellationToken cancellationToken)
     {
         AnsiConsole.MarkupLineInterpolated($"[bold]commit[/]: this build and that in {folder}, {Turns} turns each; ratios are medians of neighbouring turns");
+        var beside = OtherNode.Parse(folder);
         var table = new Table().AddColumns("concurrency", "what", "a second", "p50 ms", "p99 ms", "node CPU us");
         await using (var own = await BenchmarkNode.StartAsync(cancellationToken))
-        await using (var other = await BenchmarkNode.StartAsync(cancellationToken, Path.GetFullPath(Path.Combine(folder, "OrleansPim.Silo.dll"))))
+        await using (var other = await BenchmarkNode.StartAsync(cancellationToken, beside.Program, beside.Settings))
         {
             var measureOwnAsync = await PrepareAsync(own, cancellationToken);
             var measureOtherAsync = await PrepareAsync(other, cancellationToken);

@@ -36,9 +36,10 @@ internal sealed class PhoneNode : IAsyncDisposable
 
     /// <param name="program">The node's program; <see langword="null"/> for that of this build.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public static async Task<PhoneNode> StartAsync(string? program, CancellationToken cancellationToken)
+    /// <param name="more">Variables that it gets besides the usual ones.</param>
+    public static async Task<PhoneNode> StartAsync(string? program, CancellationToken cancellationToken, params (string Name, string Value)[] more)
     {
-        var node = await BenchmarkNode.StartAsync(cancellationToken, program, Settings);
+        var node = await BenchmarkNode.StartAsync(cancellationToken, program, [.. Settings, .. more]);
         return new PhoneNode(node, await BenchmarkNode.ConnectAsync(node.SiloGatewayPort, cancellationToken));
     }
 

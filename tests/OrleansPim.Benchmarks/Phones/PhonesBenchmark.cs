@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Drills.Workload.Phones;
 using Spectre.Console;
 
@@ -39,8 +40,8 @@ internal static class PhonesBenchmark
     private static async Task CompareColdAsync(PhoneNode own, PhonesOptions options, CancellationToken cancellationToken)
     {
         var count = Math.Min(ColdSubscribers, options.Subscribers);
-        await using var other = options.Beside is { } folder
-            ? await PhoneNode.StartAsync(Path.GetFullPath(Path.Combine(folder, "OrleansPim.Silo.dll")), cancellationToken)
+        await using var other = options.Beside is { } argument && OtherNode.Parse(argument) is var beside
+            ? await PhoneNode.StartAsync(beside.Program, cancellationToken, beside.Settings)
             : null;
         if (other is not null)
             await other.FillAsync(count, options.Shape, cancellationToken);

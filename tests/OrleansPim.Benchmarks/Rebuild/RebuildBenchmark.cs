@@ -25,7 +25,7 @@ internal static class RebuildBenchmark
         AnsiConsole.MarkupLineInterpolated(
             $"[bold]rebuild[/]: {Subscribers} subscribers (existence 100 B, head 2 KiB) in three embedded regions, one deleted while {Writers} writers commit 4 KiB");
         AnsiConsole.WriteLine("filling three regions ...");
-        await using var regions = await RebuiltRegions.CreateAsync(Subscribers, cancellationToken);
+        await using var regions = await RebuiltRegions.CreateAsync(Subscribers, isEncrypted: true, cancellationToken);
 
         // What the filling left behind is no part of what is measured: the first collection after it stops everything for 60 ms.
         GC.Collect();
@@ -51,6 +51,33 @@ internal static class RebuildBenchmark
             return;
         var scrub = await regions.ScrubAsync(cancellationToken);
         AnsiConsole.WriteLine($"scrub {scrub.Done / scrub.Elapsed.TotalSeconds:0} replicas/s, {scrub.Stage}, {scrub.Damaged} damaged");
+    }
+
+    /// <summary>Rebuilds encrypted and unencrypted regions in turns, without commits.</summary>
+    public static async Task CompareAsync(CancellationToken cancellationToken)
+    {
+        AnsiConsole.MarkupLineInterpolated($"[bold]rebuild[/]: {Subscribers} subscribers, encrypted and in plaintext; the first turn is not counted");
+        await using var encrypted = await RebuiltRegions.CreateAsync(Subscribers, isEncrypted: true, cancellationToken);
+        await using var plaintext = await RebuiltRegions.CreateAsync(Subscribers, isEncrypted: false, cancellationToken);
+        var ratios = new List<double>();
+        for (var turn = 0; turn <= Rounds; turn++)
+        {
+            var results = new Dictionary<RebuiltRegions, (double Rate, long Requests)>();
+            foreach (var regions in turn % 2 == 0 ? new[] { encrypted, plaintext } : [plaintext, encrypted])
+            {
+                await regions.DeleteOneAsync(cancellationToken);
+                var before = regions.Requests;
+                var rebuild = await RebuildAsync(regions, null, new Latencies(), cancellationToken);
+                await regions.WaitUntilQuietAsync();
+                results[regions] = (rebuild.Rate, regions.Requests - before);
+            }
+
+            var (own, other) = (results[encrypted], results[plaintext]);
+            ratios.Add(own.Rate / other.Rate);
+            AnsiConsole.WriteLine($"  {own.Rate:0} and {other.Rate:0} subscribers/s: {ratios[^1]:0.00}; {own.Requests:N0} and {other.Requests:N0} requests");
+        }
+
+        AnsiConsole.WriteLine($"median ratio of the rates: {ratios.Skip(1).Order().ElementAt(Rounds / 2):0.00}");
     }
 
     private static async Task<RebuildRound> RunRoundAsync(RebuiltRegions regions, ForegroundWriters writers, CancellationToken cancellationToken)

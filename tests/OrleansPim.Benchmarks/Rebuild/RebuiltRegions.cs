@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Benchmarks.Commit;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Sqlite;
 
@@ -22,21 +24,28 @@ internal sealed class RebuiltRegions : IAsyncDisposable
     private readonly RandomIdSource _ids = new();
     private readonly RegisterOptions _options = new();
     private readonly SqliteRegionStore[] _stores;
+    private readonly MeasuredStore[] _counted;
     private readonly RegionSet _regions;
     private readonly RegionSupervisor _supervisor;
 
-    private RebuiltRegions()
+    private RebuiltRegions(bool isEncrypted)
     {
         _stores = [.. Enumerable.Range(0, 3).Select(index => new SqliteRegionStore(
             new SqliteRegionStoreOptions { Folder = FolderOf(index) }, _ids, NullLogger<SqliteRegionStore>.Instance))];
-        _regions = new RegionSet([.. _stores.Select((store, index) => new Region(new RegionName($"r{index}"), store))]);
-        _supervisor = new RegionSupervisor(_regions, _ids, TimeProvider.System, _options, new SupervisorOptions { RebuildsByItself = false }, NullLogger.Instance);
+        _counted = [.. _stores.Select(store => new MeasuredStore(store))];
+        var seals = new RecordSeals([new RecordKey("the integrity key of the rebuild benchmark")]);
+        _regions = new RegionSet([.. _counted.Select((store, index) => new Region(new RegionName($"r{index}"), store, seals))]);
+        var supervision = new SupervisorOptions { RebuildsByItself = false, FormsEncrypted = isEncrypted };
+        _supervisor = new RegionSupervisor(_regions, _ids, TimeProvider.System, _options, supervision, NullLogger.Instance);
     }
 
+    /// <summary>The reads, writes and listings of all regions so far.</summary>
+    public long Requests => _counted.Sum(store => (long)store.Counts.Heads + store.Counts.Others + store.Counts.Reads);
+
     /// <summary>Makes the regions and fills them with small subscribers.</summary>
-    public static async Task<RebuiltRegions> CreateAsync(int subscribers, CancellationToken cancellationToken)
+    public static async Task<RebuiltRegions> CreateAsync(int subscribers, bool isEncrypted, CancellationToken cancellationToken)
     {
-        var regions = new RebuiltRegions();
+        var regions = new RebuiltRegions(isEncrypted);
         await regions._supervisor.FormAsync(cancellationToken);
         var names = Enumerable.Range(0, subscribers).SelectMany(index => new[] { ($"existence/s{index:00000}", ExistenceLength), ($"heads/s{index:00000}", HeadLength) });
         await Parallel.ForEachAsync(
