@@ -35,7 +35,8 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         using var replay = await subscriber.StartRestoreAsync(ledger);
         return await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is var (past, scope)
             ? await BringBackAsync(
-                ledger, past, scope with { NeedsDeletedAccount = needsDeletedAccount }, condemnationsSeen, RestoreIdentity.Of(request), cancellationToken)
+                ledger, past, needsDeletedAccount ? scope with { NeedsDeletedAccount = true, BeforeDeletion = request.Sequence } : scope,
+                condemnationsSeen, RestoreIdentity.Of(request), cancellationToken)
             : new RestoreResult(ledger.Committed.Sequence, ledger.Committed.Sequence, 0, 0);
     }
 
@@ -274,6 +275,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     private static Decision<long>? FindRefusal(SubscriberState state, RestoreScope scope, RestoreIdentity identity) =>
         identity.Share?.IsValidIn(state) == false ? Refuse("The share ended or changed during the undo, which may be incomplete.")
         : scope.NeedsDeletedAccount && state.Stored.Deletion is null ? Refuse("Another request has restored the account meanwhile, and it is not deleted now.")
+        : scope.BeforeDeletion is { } before && state.Stored.Deletion?.BeforeSequence != before ? Refuse("The account was restored and deleted again.")
         : null;
 
     // Earlier entries of the same restore may have committed.

@@ -35,6 +35,9 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>Whether each entry may be committed only while the account is deleted.</summary>
     public bool NeedsDeletedAccount { get; init; }
 
+    /// <summary>The last entry before the deletion that this restore undoes; <see langword="null"/> if it undoes none.</summary>
+    public long? BeforeDeletion { get; init; }
+
     /// <summary>Everything as it was, or only what is missing: as the caller asked.</summary>
     public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing);
 

@@ -154,8 +154,8 @@ public sealed class AccountRemovalTests
         Assert.Equal((false, 0), await ReadAccountAsync());
     });
 
-    [Fact]
-    public Task Restore_of_a_slow_return_removes_nothing_that_a_phone_added_after_another_return() => GrainScheduler.RunAsync(async () =>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Restore_of_a_slow_return_changes_nothing_after_another_return(bool isDeletedAgain) => GrainScheduler.RunAsync(async () =>
     {
         await FillAsync();
         await _removal.DeleteAsync(Stop);
@@ -175,10 +175,12 @@ public sealed class AccountRemovalTests
         await hasRead.Task;
         await _removal.ReturnAsync(Stop);
         await _world.ChangeAsync(StateWorld.NewContact("new"));
+        if (isDeletedAgain)
+            await _removal.DeleteAsync(Stop);
 
         var failure = await _world.Cluster.DriveAsync(paused);
 
-        Assert.Equal((true, 3), await ReadAccountAsync());
+        Assert.Equal(isDeletedAgain ? (false, 0) : (true, 3), await ReadAccountAsync());
         Assert.IsType<UnknownOutcomeException>(failure);
 
         static Region NewView(Region region, FaultyRegionStore store)
