@@ -52,8 +52,11 @@ internal sealed class LeftoverGarbage(RegionSet regions, RepairContext context)
         using var deadline = new ReplicaDeadline(context.Time, Timeout, cancellationToken);
         try
         {
+            var began = context.Clock.Timestamp;
             var live = await regions.FindLiveBlobsAsync!(question.Ledger.Value, question.IsOfContent, deadline.Token);
-            return new Answer(question, live, context.Clock.Timestamp, HasTimedOut: false);
+
+            // A call to a grain gives up by itself, before this deadline.
+            return new Answer(question, live, context.Clock.Timestamp, HasTimedOut: live is null && context.Clock.ElapsedSince(began) >= Timeout / 6);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -40,6 +40,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>A region that leaves, and may have the last good copy of a blob; <see langword="null"/> if none does.</summary>
     public Region? Leaving { get; init; }
 
+    /// <summary>The regions that are asked for an immutable blob, if they vote. By default all.</summary>
+    public IReadOnlyList<Region> Sources { get; init; } = regions.Regions;
+
     /// <summary>Puts what the other stores hold under one key into the store, and reads it back.</summary>
     /// <exception cref="ReplicationException">The other stores do not suffice now, or another proposer won the race for the register.</exception>
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
@@ -302,7 +305,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         var (damaged, hasUnreadable) = (0, false);
         string? failure = null;
         string? archived = null;
-        var holders = regions.Regions.Where(region => region.Standing.HasVote).OrderBy(region => (_silent.ContainsKey(region), region == target));
+        var holders = Sources.Where(region => region.Standing.HasVote).OrderBy(region => (_silent.ContainsKey(region), region == target));
         foreach (var region in Leaving is null ? holders : holders.Append(Leaving))
         {
             try

@@ -18,23 +18,29 @@ namespace OrleansPim.Replication.Repair.Resizing;
 /// </remarks>
 internal sealed class BlobHandover(RegionSet voters, IReadOnlyList<Region> staying, RepairContext context)
 {
-    private readonly List<BlobRefill> _refills = [.. staying.Select(region => new BlobRefill(region, voters, context, RepairReason.Scrub))];
+    private IReadOnlyList<Region> _listed = [];
+    private List<BlobRefill> _refills = [];
     private BlobKey? _after;
 
     /// <summary>Copies what the staying regions lack.</summary>
-    /// <param name="listed">The voters to list, which include all that stay.</param>
+    /// <param name="listed">The voters that respond, which include all that stay. The others may be gone for good, and are not asked.</param>
     /// <param name="cancellationToken">Stops the work.</param>
     /// <exception cref="ReplicationException">Too few regions work now, or a blob that may be intact cannot be read.</exception>
     /// <exception cref="RegionUnavailableException">A region that stays does not respond.</exception>
     public async Task RunAsync(IReadOnlyList<Region> listed, CancellationToken cancellationToken)
     {
+        // A region that has come back may have blobs in the part that is done.
+        if (listed.Except(_listed).Any())
+            _after = null;
+        _listed = listed;
+        _refills = [.. staying.Select(region => new BlobRefill(region, voters, context, RepairReason.Scrub) { Sources = listed })];
         var walk = new KeyWalk(voters, context) { Stores = listed, Range = new KeyRange(_after, null) };
         var leftovers = new LeftoverGarbage(voters, context);
         using var pace = new RebuildPace();
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
             var held = stretch.KeysByRegion();
-            if (staying.FirstOrDefault(region => !held.ContainsKey(region)) is { } silent)
+            if (listed.FirstOrDefault(region => !held.ContainsKey(region)) is { } silent)
                 throw new QuorumUnavailableException($"Region {silent.Name} could not be listed.");
             var blobs = stretch.Keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable)
                 .ToLookup(key => staying.All(region => held[region].Contains(key)));

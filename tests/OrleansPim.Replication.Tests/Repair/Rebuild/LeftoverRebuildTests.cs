@@ -51,8 +51,8 @@ public sealed class LeftoverRebuildTests
         Assert.Equal(0, questions);
     }
 
-    [Fact]
-    public async Task Ledgers_that_never_answer_delay_each_pass_by_one_timeout_and_their_blobs_are_copied()
+    [Theory, InlineData(30), InlineData(3_600)]
+    public async Task Ledgers_that_never_answer_delay_each_pass_by_one_timeout_and_their_blobs_are_copied(int secondsUntilCallFails)
     {
         var (world, questions) = (await RebuildWorld.CreateAsync(subscribers: 3 * LeftoverGarbage.Lanes, photos: 0), 0);
         var segments = BlobsOf(world);
@@ -60,7 +60,9 @@ public sealed class LeftoverRebuildTests
         var silo = world.Start(findLive: (_, _, stop) =>
         {
             questions++;
-            return new TaskCompletionSource<IReadOnlySet<BlobKey>?>().Task.WaitAsync(stop);
+            var call = new TaskCompletionSource<IReadOnlySet<BlobKey>?>();
+            world.Scheduler.Schedule(TimeSpan.FromSeconds(secondsUntilCallFails), () => call.SetResult(null));
+            return call.Task.WaitAsync(stop);
         });
         world.RunUntil(() => silo.Regions.AllVote);
 

@@ -1,4 +1,8 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Resizing;
 using OrleansPim.Replication.Stores;
 using static OrleansPim.Tests.Replication.Repair.Resizing.ResizeWorld;
 
@@ -45,6 +49,35 @@ public sealed class LeavingCopyTests
     }
 
     [Fact]
+    public void Handover_does_not_pass_a_leaving_region_that_fails_while_it_is_listed()
+    {
+        var world = new ResizeWorld(Five);
+        Array.ForEach([0, 1, 2, 3], region => world.Stores[region].Lose(Photo));
+        var process = world.StartOutdated(Five);
+        var handover = NewHandover(process);
+        world.Fail(4);
+
+        Assert.Throws<QuorumUnavailableException>(() => world.Run(() => handover.RunAsync(process.Regions.Regions, Stop)));
+
+        world.Fail();
+        world.Run(() => handover.RunAsync(process.Regions.Regions, Stop));
+        Assert.All(Three, region => Assert.True(world.HasIntactPhoto(region)));
+    }
+
+    [Fact]
+    public void Damaged_photo_does_not_make_a_shrink_wait_for_a_leaving_region_that_is_gone()
+    {
+        var world = new ResizeWorld(Five);
+        Array.ForEach(Five, region => world.Stores[region].Damage(Photo, bytes => bytes[1..]));
+        var process = world.Start(Five);
+        world.Fail(4);
+
+        world.Resize(process, Three);
+
+        Assert.All(Three, region => Assert.NotNull(world.Stores[region].Peek(Photo)));
+    }
+
+    [Fact]
     public void Shrink_does_not_copy_erased_data_back_from_a_region_that_leaves()
     {
         var world = new ResizeWorld(Five);
@@ -72,5 +105,12 @@ public sealed class LeavingCopyTests
         world.Fail();
         world.Run(replacer.WaitAsync);
         Assert.Equal((ReplacementStage.Done, null, true), (replacer.Status.Stage, replacer.Status.Failure, world.HasIntactPhoto(3)));
+    }
+
+    private static BlobHandover NewHandover(Process process)
+    {
+        var (ids, options) = (process.Ledgers.Ids, process.Ledgers.RegisterOptions);
+        var context = new RepairContext(ids, process.Clock, options, new ReplicaClock(process.Clock, options.ReplicaTimeout), NullLogger.Instance);
+        return new BlobHandover(process.Regions.Voters.Current, [.. process.Regions.Regions.Take(3)], context);
     }
 }
