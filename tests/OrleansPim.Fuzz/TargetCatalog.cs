@@ -40,6 +40,8 @@ internal static class TargetCatalog
                 (random, head) => SpecimenLedger.Keys.Snapshot(BlobHash.Of(random.Pick(ReadSnapshot(ledger, head).Chunks))),
                 (head, key, blob, damaged) => RenameChunk(ledger, head, key, blob, damaged)),
             new ContentTarget(),
+            new EnvelopeTarget(),
+            KeyRingTarget.Create(),
         ];
     }
 

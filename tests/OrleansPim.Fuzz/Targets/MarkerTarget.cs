@@ -5,6 +5,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Standing;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Simulation;
 
@@ -17,6 +18,10 @@ internal sealed class MarkerTarget : IFuzzTarget
     public static readonly StoreMarker Marker =
         new(SpecimenStore.Deployment, SpecimenStore.RegionAt(0), SpecimenStore.Incarnation, new StoreIncarnation(SpecimenStore.Deployment), Since: 3);
 
+    // Formats 2 and 7.
+    private static readonly (StoreMarker Marker, byte[] Bytes)[] Originals =
+        [(Marker, Marker.ToBytes()), (SpecimenKeys.Markers[0], SpecimenKeys.Markers[0].ToBytes(new RecordSealer(SpecimenKeys.Active, isDemanded: true)))];
+
     private readonly SpecimenStore _store = new();
     private readonly Region _region;
 
@@ -27,9 +32,9 @@ internal sealed class MarkerTarget : IFuzzTarget
     public FuzzCase Next(SeededRandom random)
     {
         var isResealed = random.Chance(0.6);
-        var original = Marker.ToBytes();
+        var (stored, original) = random.Pick(Originals);
         var bytes = isResealed ? Checksums.Reseal(ByteMutation.Apply(random, original, out var damage)) : ByteMutation.Apply(random, original, out damage);
-        return new FuzzCase(bytes, damage, Digest(Marker), isResealed, async () =>
+        return new FuzzCase(bytes, damage, Digest(stored), isResealed, async () =>
         {
             _store.Damage(new Dictionary<BlobKey, ReadOnlyMemory<byte>> { [StoreMarker.Key] = bytes });
             var finding = await MarkerReader.ReadAsync(_region, Clock, CancellationToken.None);
@@ -37,5 +42,6 @@ internal sealed class MarkerTarget : IFuzzTarget
         });
     }
 
-    private static ulong Digest(StoreMarker marker) => XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes(marker.ToString()));
+    private static ulong Digest(StoreMarker marker) =>
+        XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes($"{marker} {marker.ConfigurationId} {marker.Secret?.ToBase64()}"));
 }

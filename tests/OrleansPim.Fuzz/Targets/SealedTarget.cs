@@ -30,6 +30,7 @@ internal sealed class SealedTarget : IFuzzTarget
         _blobs =
         [
             (StoreMarker.Key, MarkerTarget.Marker.ToBytes(_seals.Sealer)),
+            (StoreMarker.Key, SpecimenKeys.Markers[0].ToBytes(_seals.Sealer)),
             (WitnessRecord.Key, WitnessTarget.Record.ToBytes(_seals.Sealer)),
             (Register.Key, SpecimenRecords.Write(Register, new byte[300], _seals.Sealer)),
         ];
