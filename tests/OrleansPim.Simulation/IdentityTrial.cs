@@ -32,8 +32,10 @@ internal static class IdentityTrial
     {
         var (equal, different) = (0, 0);
 
-        // The vault's keys and file names are random in every run, which must not matter either.
-        ulong[] added = settings.FirstSeed < BackupScenario.FirstSeed ? [BackupScenario.FirstSeed + settings.FirstSeed] : [];
+        // The vault's keys and file names, the regions' secrets and all ciphertext are random in every run, which must not matter either.
+        ulong[] added = settings.FirstSeed < Background.BackgroundScenario.FirstSeed
+            ? [Encryption.EncryptionScenario.FirstSeed + settings.FirstSeed, BackupScenario.FirstSeed + settings.FirstSeed]
+            : [];
         foreach (var seed in Enumerable.Range(0, settings.Seeds).Select(index => settings.FirstSeed + (ulong)index).Concat(added))
         {
             var traces = Surroundings.Select(surroundings => Trace(seed, surroundings)).ToList();

@@ -3,6 +3,7 @@ using OrleansPim.Simulation.Backups;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Crowded;
 using OrleansPim.Simulation.Directed;
+using OrleansPim.Simulation.Encryption;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Resizing;
 using OrleansPim.Simulation.Scenarios;
@@ -29,12 +30,14 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <see cref="BusyRebuildScenario.FirstSeed"/> on, they rebuild a region beside a busy subscriber, and from
     /// <see cref="BusyGarbageScenario.FirstSeed"/> on, they collect its garbage. From <see cref="CrowdedScenario.FirstSeed"/> on, they play crowded silos. From
     /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore. From <see cref="ResizeScenario.FirstSeed"/> on, they change
-    /// the number of regions.
+    /// the number of regions. From <see cref="EncryptionScenario.FirstSeed"/> on, they convert a deployment and rotate its keys.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
         if (seed >= BackupScenario.FirstSeed)
             return Run(seed, new BackupScenario(seed, isTraced));
+        if (seed >= EncryptionScenario.FirstSeed)
+            return Run(seed, new EncryptionScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
         if (seed >= BusyGarbageScenario.FirstSeed)

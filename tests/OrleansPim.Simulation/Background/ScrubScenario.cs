@@ -179,5 +179,5 @@ internal sealed class ScrubScenario(ulong seed, bool isTraced) : BackgroundScena
 
     private void FlipBit(int region, BlobKey key) => World.Stores[region].Damage(key, bytes => [.. bytes[..^1], (byte)(bytes[^1] ^ 1)]);
 
-    private bool IsIntact(int region, BlobKey key) => World.Stores[region].Peek(key) is { } blob && BlobRefill.IsIntact(key, blob.Content.Span);
+    private bool IsIntact(int region, BlobKey key) => World.Blobs.Content(region, key) is { } content && BlobRefill.IsIntact(key, content.Span);
 }

@@ -129,7 +129,7 @@ internal sealed class SharedRebuildScenario(ulong seed, bool isTraced) : Backgro
     private bool Observe(NetworkRequest request)
     {
         if (request.Key == ProgressKey && request.Verb == "write" && World.Stores[1].Peek(ProgressKey) is { } progress)
-            _olderProgress.Add(progress);
+            _olderProgress.Add(progress with { Content = World.Blobs.Decrypt(ProgressKey, progress.Content) });
         if (request.Verb == "write" && request.Region == Target && request.Key != _body && World.Stores[Target].Peek(_body) is null
             && request.Key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal))
             throw new Violation("order", "A photo is copied before a long contact.");

@@ -137,7 +137,8 @@ internal sealed class Performance(Stage stage)
         "read configuration" => Is("read", ConfigurationRegister.Name.Key),
         "write configuration" => Is("write", ConfigurationRegister.Name.Key),
         "write admission" => request => request.Key == ConfigurationRegister.Name.Key && request.Record is { Accepted.Version: > 1 },
-        "write relabelled head" => request => request.Key == stage.Head && request.Record is { } record && record.Incarnation != stage.RecordAt(request.Region)?.Incarnation,
+        "write relabelled head" => request => request.Key == stage.Head && stage.RecordIn(request) is { } record
+            && record.Incarnation != stage.RecordAt(request.Region)?.Incarnation,
         _ => throw Unknown([what]),
     };
 

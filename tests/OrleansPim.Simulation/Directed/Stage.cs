@@ -236,6 +236,9 @@ internal sealed class Stage
     /// <summary>What a store holds of the register; <see langword="null"/> if nothing or nothing whole.</summary>
     public RegisterRecord? RecordAt(int region) => _world.Record(region, _world.Histories[0].Name);
 
+    /// <summary>The record that a request writes, decrypted.</summary>
+    public RegisterRecord? RecordIn(NetworkRequest request) => (request with { Content = _world.Blobs.Decrypt(request.Key, request.Content) }).Record;
+
     /// <summary>Lets some time pass, at most so much.</summary>
     public Task PauseAsync(TimeSpan most) => Task.Delay(most, _clock);
 

@@ -32,6 +32,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on changes of the number of regions.</summary>
     public bool IsOfResizes { get; init; }
 
+    /// <summary>Whether it is tried on conversions and key rotations.</summary>
+    public bool IsOfEncryption { get; init; }
+
     /// <summary>Whether it is tried on runs of crowded silos.</summary>
     public bool IsOfCrowdedSilos { get; init; }
 
@@ -53,6 +56,6 @@ internal static class MutantCatalog
     [
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
         .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All, .. BackupMutants.All,
-        .. ResizeMutants.All,
+        .. ResizeMutants.All, .. EncryptionMutants.All,
     ];
 }

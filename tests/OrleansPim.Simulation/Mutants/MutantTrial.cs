@@ -51,6 +51,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     {
         if (mutant.IsOfBackups)
             return SeedResult.Run(BackupScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfEncryption)
+            return SeedResult.Run(Encryption.EncryptionScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)
             return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)
@@ -100,8 +102,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
         }
     }
 
-    private int SeedsOf(Mutant mutant) =>
-        mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds : mutant.IsOfBackups ? Math.Min(MaximumSeedsForBackups, settings.Seeds) : settings.Seeds;
+    private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds
+        : mutant.IsOfBackups || mutant.IsOfEncryption ? Math.Min(MaximumSeedsForBackups, settings.Seeds) : settings.Seeds;
 
     private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced) =>
         RunScenarioOf(mutant, settings.FirstSeed + (ulong)index, limits, isTraced);

@@ -29,7 +29,8 @@ internal sealed class FaultInjector(RegisterWorld world)
         world.Scheduler.Schedule(_random.Duration(TimeSpan.FromMilliseconds(20), world.Profile.FaultInterval * 2), Next);
     }
 
-    private void Inject(FaultKind kind)
+    /// <summary>Injects one fault, unless it would exceed what the protocol survives.</summary>
+    public void Inject(FaultKind kind)
     {
         var region = _random.Next(world.Stores.Length);
         switch (kind)

@@ -14,6 +14,8 @@ namespace OrleansPim.Simulation.Registers;
 /// <summary>The simulated stores, network and processes of one run.</summary>
 internal sealed class RegisterWorld
 {
+    private const double EncryptedShare = 0.7;
+
     private readonly SeededRandom _random;
     private readonly HashSet<(RegionName Region, StoreIncarnation Incarnation)> _forgotten = [];
     private bool _hasForgedWitness;
@@ -28,7 +30,8 @@ internal sealed class RegisterWorld
         _random = new SeededRandom(seed);
         Scheduler = new SimulationScheduler(_random.Split());
         Profile = directed is { } stores ? new RunProfile(stores.Regions, stores.Spares) : new RunProfile(_random.Split(), limits);
-        _seals = NewSeals();
+        NewSeals = () => new RecordSeals(Profile.IsSealed ? [Key] : []);
+        _seals = new RecordSeals(Profile.IsSealed ? StoredBlobs.IntegrityKeys : []);
         if (Profile.IsSealed)
             _seals.Raise(SealStage.Demanded);
         SharesRebuilds = directed is null && seed % 3 == 0;
@@ -37,6 +40,17 @@ internal sealed class RegisterWorld
         if (isTraced)
             Network.Trace = line => Trace.Add(line);
         Stores = [.. Enumerable.Range(0, Profile.Regions + Profile.Spares).Select(_ => new SimulatedRegionStore { KeepsVersions = directed is null && seed % 4 == 0 })];
+        Blobs = new StoredBlobs(this, _seals);
+        Network.Decrypt = Blobs.Decrypt;
+
+        // From a generator of its own, so that all other choices of a seed are the same with and without encryption.
+        IsEncrypted = Profile.IsSealed && !limits.StartsUnfinalized && !limits.StartsUnencrypted && new SeededRandom(~seed).Chance(EncryptedShare);
+        if (IsEncrypted)
+        {
+            Reach("encrypted from the start");
+            Network.OnWriting = Blobs.RequireEnvelope;
+        }
+
         Histories = [.. Enumerable.Range(0, Profile.Registers).Select(index => new RegisterHistory(
             nameOf?.Invoke(index) ?? new RegisterName(new BlobKey($"heads/{index}"))))];
     }
@@ -45,10 +59,16 @@ internal sealed class RegisterWorld
     private readonly RecordSeals _seals;
 
     /// <summary>What one process judges and makes seals with.</summary>
-    public RecordSeals NewSeals() => new(Profile.IsSealed ? [Key] : []);
+    public Func<RecordSeals> NewSeals { get; set; }
 
     /// <summary>What every process seals with, and no region knows.</summary>
-    public RecordKey Key { get; } = new("the record key of simulated worlds, for all");
+    public RecordKey Key { get; } = StoredBlobs.IntegrityKeys[0];
+
+    /// <summary>Whether the deployment is encrypted from its first blob.</summary>
+    public bool IsEncrypted { get; }
+
+    /// <summary>The stores' contents, decrypted.</summary>
+    public StoredBlobs Blobs { get; }
 
     public SimulationScheduler Scheduler { get; }
 
@@ -94,6 +114,9 @@ internal sealed class RegisterWorld
 
     /// <summary>A state was reached.</summary>
     public void Reach(string state) => States[state] = States.GetValueOrDefault(state) + 1;
+
+    /// <summary>Fails the run from inside a call of the product, which might catch an exception.</summary>
+    public void Fail(string checker, string message) => Scheduler.Post(_ => throw new Checks.Violation(checker, message), null);
 
     /// <summary>Choices for one part of the world.</summary>
     public SeededRandom SplitRandom() => _random.Split();
@@ -154,8 +177,7 @@ internal sealed class RegisterWorld
     }
 
     /// <summary>The incarnation that a store's own marker names.</summary>
-    public StoreIncarnation? LifeOf(int region) =>
-        Stores[region].Peek(StoreMarker.Key) is { } blob ? StoreMarker.TryRead(blob.Content.Span, _seals)?.Incarnation : null;
+    public StoreIncarnation? LifeOf(int region) => Blobs.Marker(region)?.Incarnation;
 
     /// <summary>Whether a store lost what it held, or was put back, in this incarnation: then it may be accused of it.</summary>
     public bool HasForgotten(RegionName region, StoreIncarnation incarnation) => _forgotten.Contains((region, incarnation));
@@ -241,9 +263,7 @@ internal sealed class RegisterWorld
         region != Hostile && !IsRolledBack(region) && LifeOf(region) is { } incarnation && Configuration() is { } known && known.Incarnations.TryGetValue(new RegionName($"r{region}"), out var named) && named == incarnation;
 
     /// <summary>The whole record that a store holds, of whatever incarnation.</summary>
-    public RegisterRecord? Record(int region, RegisterName name) =>
-        Stores[region].Peek(name.Key) is { } blob && RegisterRecordCodec.TryRead(blob.Content, name, _seals, out var record) == RecordDamage.None
-            ? record : null;
+    public RegisterRecord? Record(int region, RegisterName name) => Blobs.Record(region, name);
 
     /// <summary>The record that a store holds, if it is a vote.</summary>
     public RegisterRecord? Vote(int region, RegisterName name) =>

@@ -83,7 +83,7 @@ internal sealed class RunProfile
         Spares = limits.Without.Contains(FaultKind.RegionReplaced) ? 0 : Spares;
         HasFailingDisks = random.Chance(0.3) && !limits.Without.Contains(FaultKind.FsyncFailed) && !limits.HasMuchGarbage;
         DiskSeed = random.NextBits();
-        IsSealed = Array.Exists(HostileFaults, Faults.Contains) || random.Chance(0.5);
+        IsSealed = Array.Exists(HostileFaults, Faults.Contains) || random.Chance(0.5) || limits.StartsUnencrypted;
 
         // Who does not seal believes whoever writes there.
         HasStrangeRegion = random.Chance(0.5) && IsSealed && !limits.Without.Contains(FaultKind.StrangeBlob);
@@ -172,6 +172,9 @@ internal sealed record RunLimits(IReadOnlyList<FaultKind> Without, double Second
 
     /// <summary>Whether the deployment starts like one whose upgrade is not finalized yet.</summary>
     public bool StartsUnfinalized { get; init; }
+
+    /// <summary>Whether the deployment starts sealed and unencrypted, for a scenario that converts it.</summary>
+    public bool StartsUnencrypted { get; init; }
 
     /// <summary>So many registers there are at least.</summary>
     public int FewestRegisters { get; init; }

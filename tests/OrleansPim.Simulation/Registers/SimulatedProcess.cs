@@ -8,6 +8,7 @@ using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Resizing;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Simulation;
 
@@ -18,14 +19,15 @@ internal sealed class SimulatedProcess
 {
     private readonly RegisterWorld _world;
 
-    public SimulatedProcess(RegisterWorld world, string name, int cluster, bool isNew, IReadOnlyList<int>? named = null, PaceStore? pace = null)
+    public SimulatedProcess(
+        RegisterWorld world, string name, int cluster, bool isNew, IReadOnlyList<int>? named = null, PaceStore? pace = null, RecordSeals? seals = null)
     {
         (_world, Cluster) = (world, cluster);
         Options = new RegisterOptions { ReplicaTimeout = world.Profile.ReplicaTimeout, MaximumAcquireAttempts = 4 };
         Options = pace is null ? Options : RegionPacing.Paced(Options);
         Gate = new ProcessGate(world.Scheduler, name);
         Clock = new ProcessClock(Gate);
-        var seals = world.NewSeals();
+        seals ??= world.NewSeals();
         var stores = world.Stores.Select((store, index) =>
         {
             var (region, remote) = (new RegionName($"r{index}"), new SimulatedNetworkStore(Gate, world.Network, index, store));
@@ -34,6 +36,7 @@ internal sealed class SimulatedProcess
         IsNew = isNew;
         Regions = new RegionSet(named is not null ? [.. named.Select(index => stores[index])] : [isNew ? stores[^1] : stores[0], .. stores.Skip(1).Take(world.Profile.Regions - 1)]);
         var supervision = new SupervisorOptions { WitnessInterval = world.Profile.WitnessInterval, FormsFinalized = !world.Profile.StartsUnfinalized };
+        (Supervision, supervision.FormsEncrypted) = (supervision, world.IsEncrypted);
         Supervisor = new RegionSupervisor(Regions, world.Ids, Clock, Options, supervision, Logger, world.SharesRebuilds ? NewRebuildHost() : null);
         Replacer = new RegionReplacer(
             Regions, Supervisor, isNew || world.Profile.Spares == 0 ? null : stores[^1], world.Ids, Clock, Options, Logger, CancellationToken.None);
@@ -67,6 +70,8 @@ internal sealed class SimulatedProcess
     public RegionSet Regions { get; }
 
     public RegionSupervisor Supervisor { get; }
+
+    public SupervisorOptions Supervision { get; }
 
     public RegisterOptions Options { get; }
 

@@ -176,10 +176,10 @@ internal sealed class StoreFaults(RegisterWorld world)
         if (keys.Count == 0)
             return;
         var key = _random.Pick(keys);
-        var content = world.Stores[region].Peek(key)!.Value.Content.ToArray();
+        var content = world.Blobs.Content(region, key)!.Value.ToArray();
         var others = Enumerable.Range(0, world.Stores.Length).Count(
             other => other != region && world.IsGood(other) && world.Stores[other].IsDurable(key)
-                && world.Stores[other].Peek(key) is { } copy && copy.Content.Span.SequenceEqual(content));
+                && world.Blobs.Content(other, key) is { } copy && copy.Span.SequenceEqual(content));
         if (others < world.Quorum)
             return;
         if (kind == FaultKind.BlobDeleted)
@@ -203,7 +203,7 @@ internal sealed class StoreFaults(RegisterWorld world)
     // What no other store holds any more was collected as garbage: nobody misses it.
     private bool IsMended(int region, BlobKey key, byte[] content) =>
         !world.IsGood(region)
-        || (world.Stores[region].Peek(key) is { } found && found.Content.Span.SequenceEqual(content))
+        || (world.Blobs.Content(region, key) is { } found && found.Span.SequenceEqual(content))
         || !Array.Exists(world.Stores, store => store.Peek(key) is not null);
 
     private byte[] Flip(byte[] bytes)

@@ -115,7 +115,7 @@ internal sealed class NetworkCall<T>(
         {
             null when verb == "read" => "absent",
             null => "lost the race",
-            Blob blob => $"{blob.Version} {RecordText.Of(_key, blob.Content)}",
+            Blob blob => $"{blob.Version} {RecordText.Of(_key, network.Decrypt(_key, blob.Content))}",
             BlobVersion version => $"is {version}",
             BlobPage page => $"{page.Blobs.Count} lines",
             _ => $"{result}",

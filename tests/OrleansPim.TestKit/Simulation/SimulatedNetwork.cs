@@ -1,3 +1,5 @@
+using OrleansPim.Replication.Stores;
+
 namespace OrleansPim.TestKit.Simulation;
 
 /// <summary>What lies between simulated processes and region stores: delays, losses, partitions, outages.</summary>
@@ -37,6 +39,15 @@ public sealed class SimulatedNetwork(SimulationScheduler scheduler, SeededRandom
 
     /// <summary>Where a person can read what happened; <see langword="null"/> when nobody looks.</summary>
     public Action<string>? Trace { get; set; }
+
+    /// <summary>Decrypts a blob for the trace.</summary>
+    public Func<BlobKey, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Decrypt { get; set; } = static (_, content) => content;
+
+    /// <summary>Observes each write when a process issues it.</summary>
+    public Action<NetworkRequest>? OnWriting { get; set; }
+
+    /// <summary>Observes each write or delete that a store has applied, with the blob that was there before.</summary>
+    public Action<NetworkRequest, Blob?>? OnChanged { get; set; }
 
     /// <summary>Counts a fault.</summary>
     public void Count(FaultKind kind)

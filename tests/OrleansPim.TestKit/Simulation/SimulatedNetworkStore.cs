@@ -23,14 +23,19 @@ public sealed class SimulatedNetworkStore(ProcessGate gate, SimulatedNetwork net
     {
         // What left is what arrives, whatever the caller does with its buffer after it gave up.
         var copy = content.ToArray();
-        var what = network.Trace is null ? string.Empty : $" if {expected?.Token ?? "absent"} {RecordText.Of(key, copy)}";
+        var what = network.Trace is null ? string.Empty : $" if {expected?.Token ?? "absent"} {RecordText.Of(key, network.Decrypt(key, copy))}";
+        var request = new NetworkRequest(gate.Name, region, "write", key, expected, copy);
+        network.OnWriting?.Invoke(request);
         return CallAsync(
-            new NetworkRequest(gate.Name, region, "write", key, expected, copy), $"write{what}", () => Now(store.TryWriteAsync(key, copy, expected, CancellationToken.None)), cancellationToken);
+            request, $"write{what}", () => Change(request, () => store.TryWriteAsync(key, copy, expected, CancellationToken.None)), cancellationToken);
     }
 
     /// <inheritdoc/>
-    public ValueTask<bool> TryDeleteAsync(BlobKey key, BlobVersion expected, CancellationToken cancellationToken) =>
-        CallAsync(NewRequest("delete", key), "delete", () => Now(store.TryDeleteAsync(key, expected, CancellationToken.None)), cancellationToken);
+    public ValueTask<bool> TryDeleteAsync(BlobKey key, BlobVersion expected, CancellationToken cancellationToken)
+    {
+        var request = NewRequest("delete", key);
+        return CallAsync(request, "delete", () => Change(request, () => store.TryDeleteAsync(key, expected, CancellationToken.None)), cancellationToken);
+    }
 
     /// <inheritdoc/>
     public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) =>
@@ -54,6 +59,21 @@ public sealed class SimulatedNetworkStore(ProcessGate gate, SimulatedNetwork net
         var call = new NetworkCall<T>(gate, network, request, verb, apply);
         gate.Send(call.Depart);
         return new ValueTask<T>(call.WaitAsync(cancellationToken));
+    }
+
+    // A store with a failing disk applies a change and then throws.
+    private T Change<T>(NetworkRequest request, Func<ValueTask<T>> change)
+    {
+        var before = network.OnChanged is null ? null : store.Peek(request.Key);
+        try
+        {
+            return Now(change());
+        }
+        finally
+        {
+            if (network.OnChanged is { } observe && store.Peek(request.Key)?.Version != before?.Version)
+                observe(request, before);
+        }
     }
 
     // The store in memory has always answered when it returns.

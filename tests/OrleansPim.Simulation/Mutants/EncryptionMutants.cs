@@ -1,0 +1,44 @@
+namespace OrleansPim.Simulation.Mutants;
+
+/// <summary>Violations of the rules K1 to K4.</summary>
+internal static class EncryptionMutants
+{
+    private const string Store = "Regions/EncryptedRegionStore.cs";
+    private const string Keys = "Seals/Encryption/DataKeys.cs";
+    private const string Configuration = "Repair/Standing/ConfigurationRegister.cs";
+
+    /// <summary>All of them.</summary>
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        Of("K1: the end of a conversion drops the earlier keys", "Repair/Encryption/KeyRingKeeper.cs",
+            "ring with { IsConverted = true",
+            "ring with { Wraps = [.. ring.Wraps.Where(wrap => !MUTANT || wrap.Pair is not null)], IsConverted = true"),
+        Of("K1: plaintext is damage after the conversion", Store,
+            "            return read;",
+            "            return MUTANT && read is { } plain && Keys.Ring is { IsConverted: true } ? plain with { Content = new byte[1] } : read;"),
+        Of("K2: a key is used before its ring is stored", Configuration,
+            "var bytes = after.ToBytes();",
+            "var bytes = after.ToBytes();\n            if (MUTANT)\n                _voters.Seals.DataKeys.Learn(after.Keys);"),
+        Of("K2: a key is activated before all secrets are known", "Repair/Encryption/KeyRingChanges.cs",
+            "isEverySecretKnown ? ring",
+            "isEverySecretKnown || MUTANT ? ring"),
+        Of("K2: an admission does not wrap the key", Configuration,
+            "after = KeyChanges.Rewrap(",
+            "after = MUTANT ? after : KeyChanges.Rewrap("),
+        Of("K2: an admission ignores a silent region", Configuration,
+            "silent.Contains(marker.Region)",
+            "silent.Contains(marker.Region) && !MUTANT"),
+        Of("K3: a key that the known ring lacks is damage", Keys,
+            "Ring?.HasUsed(id) == true ? _known",
+            "MUTANT || Ring?.HasUsed(id) == true ? _known"),
+        Of("K3: a key that cannot be obtained is damage", Keys,
+            "return Find(id) ?? (",
+            "return MUTANT ? Find(id) : Find(id) ?? ("),
+        Of("K4: older versions can read a configuration with a ring", "Regions/ClusterConfiguration.cs",
+            "MinimumReader = KeyRing is not null ||",
+            "MinimumReader = (KeyRing is not null && !MUTANT) ||"),
+    ];
+
+    private static Mutant Of(string name, string file, string original, string changed) =>
+        new($"encryption {name}", new MutantEdit(file, original, changed)) { IsOfEncryption = true };
+}
