@@ -22,18 +22,14 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
     {
         var fresh = regions.With(regions.Regions.Select(region => region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock))));
         var register = new ConfigurationRegister(fresh, context.Ids, context.Time, context.Options, context.Logger);
-        var findings = await register.LookAsync(cancellationToken);
-        if (await TryReadAsync(register, cancellationToken) is { } chosen && findings.Count(finding => Votes(finding, chosen)) >= register.Voters.Quorum.Size)
-        {
-            throw new RecoveryRefusedException(
-                "A quorum of regions can vote, so no forced recovery is needed: the other regions are rebuilt from that quorum. "
-                + "Restart any process that reports otherwise.");
-        }
-
+        var findings = await RequireNoQuorumAsync(register, cancellationToken);
         var configurations = new List<(AcceptedAt Accepted, ClusterConfiguration Configuration)>();
         var stores = new List<SurvivingStore>();
         for (var index = 0; index < findings.Count; index++)
             stores.Add(await LookAsync(fresh.Regions[index], findings[index], configurations, cancellationToken));
+
+        // Another recovery may have finished meanwhile. Its incarnations would then look like the lost ones, and this one would end them.
+        await RequireNoQuorumAsync(register, cancellationToken);
 
         // All that a recovery needs of a configuration is whose the regions are, and which there are: each store's witness says so as well.
         if (configurations.Count == 0)
@@ -65,6 +61,19 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
             ? newest.ConfigurationId
             : Math.Max(marked, RegionResize.IdAfter(newest.Version, RegionResize.Stores));
         return newest with { Resize = null, ConfigurationId = id };
+    }
+
+    private static async Task<IReadOnlyList<MarkerFinding>> RequireNoQuorumAsync(ConfigurationRegister register, CancellationToken cancellationToken)
+    {
+        var findings = await register.LookAsync(cancellationToken);
+        if (await TryReadAsync(register, cancellationToken) is { } chosen && findings.Count(finding => Votes(finding, chosen)) >= register.Voters.Quorum.Size)
+        {
+            throw new RecoveryRefusedException(
+                "A quorum of regions can vote, so no forced recovery is needed: the other regions are rebuilt from that quorum. "
+                + "Restart any process that reports otherwise.");
+        }
+
+        return findings;
     }
 
     private static async Task<ClusterConfiguration?> TryReadAsync(ConfigurationRegister register, CancellationToken cancellationToken)
