@@ -100,7 +100,13 @@ internal sealed class ConfigurationRegister
                 findings = await Witness.LookAsync(_voters, Known, cancellationToken);
         }
 
-        _markers = [.. findings.Where(finding => finding.State is MarkerState.Found or MarkerState.Behind).Select(finding => finding.Marker!)];
+        // A silent store keeps its last marker. Otherwise an admission would not wrap the key for it and the admitted store, although the two are a quorum.
+        var silent = _voters.Regions.Where((_, index) => findings[index].State == MarkerState.Unavailable).Select(region => region.Name).ToList();
+        _markers =
+        [
+            .. findings.Where(finding => finding.State is MarkerState.Found or MarkerState.Behind).Select(finding => finding.Marker!),
+            .. _markers.Where(marker => marker.Secret is not null && silent.Contains(marker.Region)),
+        ];
         if (known is not null)
             _voters.Seals.DataKeys.Open(known.Keys, known.SecretsIn(_markers));
         for (var index = 0; index < findings.Count; index++)
