@@ -130,11 +130,14 @@ internal sealed class EncryptedWorld
 
     /// <summary>Runs a forced recovery.</summary>
     /// <returns>Why it was refused or has failed.</returns>
-    public string? Recover(Process process)
+    public string? Recover(Process process) => Run(() => RecoverAsync(process));
+
+    /// <inheritdoc cref="Recover"/>
+    public async Task<string?> RecoverAsync(Process process)
     {
         var recoverer = new RegionRecoverer(process.Regions, process.Supervisor, Cluster.Ids, process.Context.Time, Cluster.Options, NullLogger.Instance, Stop);
-        var refusal = Run(() => recoverer.BeginAsync(RecoveryCause.Declared, Stop));
-        Run(recoverer.WaitAsync);
+        var refusal = await recoverer.BeginAsync(RecoveryCause.Declared, Stop);
+        await recoverer.WaitAsync();
         return refusal ?? recoverer.Work?.Failure;
     }
 
