@@ -41,6 +41,13 @@ internal static class StatusTable
             Print(printer, processes);
         foreach (var region in report.Regions)
             Explain(printer, region);
+        if (report.Replacement is { Running: true } replacement)
+        {
+            printer.Line(string.Create(
+                CultureInfo.InvariantCulture,
+                $"Region {replacement.New} is replacing {replacement.Old}: stage {replacement.Stage}, {replacement.Done:N0} of {replacement.Total:N0}."));
+        }
+
         if (report.Resize is { } resize)
             printer.Line(ResizeText.Describe(resize));
         if (report.Seals is { Stage: not SealReport.Sealed } seals)

@@ -42,11 +42,17 @@ internal static class ResizeEndpoint
     private static async Task<string?> FindUnpreparedAsync(IGrainFactory grains, CancellationToken cancellationToken)
     {
         var seen = await grains.GetGrain<IProcessListGrain>(0).GetAsync(cancellationToken);
-        var unprepared = seen
-            .Where(one => !one.HasEnded && one.Silence.TotalSeconds <= Client.Administration.ProcessFigures.MaximumSilence && one.Process.Regions is null or 3)
-            .Select(one => $"the {one.Process.Role} at {one.Process.Administration ?? one.Process.Host}").ToList();
-        return unprepared.Count == 0 ? null
-            : $"These processes list only three regions, or run a version before 0.5.0, and would stop serving: {string.Join(", ", unprepared)}. "
-                + "List all five regions in their settings, and restart them one at a time.";
+        var live = seen.Where(one => !one.HasEnded && one.Silence.TotalSeconds <= Client.Administration.ProcessFigures.MaximumSilence)
+            .Select(one => one.Process).ToList();
+
+        // An older silo that keeps this list drops the number of regions of all processes.
+        if (live.FindAll(process => process.BlobFormat < RegionSet.NewestBlobFormat) is { Count: > 0 } older)
+            return $"These processes run a version before 0.5.0, and would stop serving: {Name(older)}. Upgrade them first, and only then list five regions.";
+        return live.FindAll(process => process.Regions is null or 3) is { Count: > 0 } unprepared
+            ? $"These processes list only three regions, and would stop serving: {Name(unprepared)}. "
+                + "List all five regions in their settings, and restart them one at a time."
+            : null;
+
+        static string Name(List<ProcessNote> processes) => string.Join(", ", processes.Select(one => $"the {one.Role} at {one.Administration ?? one.Host}"));
     }
 }

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Silo.Diagnoses;
@@ -52,6 +53,8 @@ internal static class NextStep
             DiagnosisKind.Behind when region.Pace >= Physician.LongAnswer =>
                 $"Check the storage behind region {name}'s {place} for load, locks or failures; the region catches up automatically once it accepts writes.",
             DiagnosisKind.Behind => $"Wait: region {name}'s {place} is catching up automatically; do not take another region down until it is done.",
+            DiagnosisKind.Rebuilding when region.Reason.Contains(RebuildQueue.Interrupted, StringComparison.Ordinal) =>
+                $"If the reported error lasts, fix it: the rebuild of region {name}'s {place} then resumes. Do not take another region down until it is done.",
             DiagnosisKind.Rebuilding =>
                 $"Wait: region {name}'s {place} is being rebuilt from the other regions; do not take another region down until it is done.",
             DiagnosisKind.Unreachable =>

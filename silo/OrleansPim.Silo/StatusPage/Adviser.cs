@@ -115,6 +115,7 @@ internal static class Adviser
 
     private static Advice? JudgeRegion(RegionView region) => region.Condition switch
     {
+        DiagnosisKind.Rebuilding when region.HasVote => Soon("PimUnderReplicated", $"Region {region.Name} votes, but its photos are still being copied."),
         DiagnosisKind.Quarantined or DiagnosisKind.Rebuilding =>
             Now("PimRegionQuarantined", $"Region {region.Name} is quarantined and has no vote until it is rebuilt."),
         DiagnosisKind.Unreachable or DiagnosisKind.Missing => Soon("PimRegionUnavailable", $"Region {region.Name} does not answer."),

@@ -25,4 +25,7 @@ internal sealed record RegionView(
 {
     /// <summary>What to do next; empty of a healthy one.</summary>
     public string Step { get; init; } = string.Empty;
+
+    /// <summary>Whether it votes. During a rebuild, it does so before its photos have arrived.</summary>
+    public bool HasVote { get; init; }
 }

@@ -147,6 +147,7 @@ internal sealed class StatusReader(
             report.Rebuild?.Total)
         {
             Step = diagnosis.Step,
+            HasVote = report.HasVote,
         };
     }
 

@@ -16,6 +16,9 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 internal sealed class RebuildQueue(
     RegionSet regions, ConfigurationRegister configurationRegister, RegionOrders orders, RebuildHost? host, RepairContext context)
 {
+    /// <summary>Precedes the failure in <see cref="FailureOf"/>.</summary>
+    public const string Interrupted = "Its rebuild was interrupted and will resume:";
+
     /// <summary>The pause after a failure of work that no vote waits for. A second region may be away for days.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -34,7 +37,7 @@ internal sealed class RebuildQueue(
 
     /// <summary>Why the last rebuild of a region broke off, to be put behind another sentence; <see langword="null"/> if it did not.</summary>
     public string? FailureOf(Region region) =>
-        _brokeOff.TryGetValue(region, out var failure) ? $" Its rebuild was interrupted and will resume: {failure.Reason}" : null;
+        _brokeOff.TryGetValue(region, out var failure) ? $" {Interrupted} {failure.Reason}" : null;
 
     /// <summary>Starts the work that is due and not running; only while a quorum votes.</summary>
     /// <param name="findings">From the last look.</param>

@@ -16,7 +16,9 @@ internal static class NewStoreCheck
             return $"The store of region {region.Name} is not responding: {finding.Reason}";
         if (finding.State is not MarkerState.Absent)
             return $"The store of region {region.Name} must be new: "
-                + (finding.Marker is { } other ? $"it belongs to region {other.Region}." : finding.Reason);
+                + (finding.Marker is not { } other ? finding.Reason
+                    : other.Region == region.Name ? "it has a marker from an earlier use. If that data is no longer needed, delete the store."
+                    : $"it belongs to region {other.Region}.");
         try
         {
             // A store may return empty pages before the first blob.

@@ -7,8 +7,8 @@ namespace OrleansPim.Replication.Repair.Standing;
 internal sealed class RegionJudge(ConfigurationRegister configurationRegister, RegionOrders orders, RepairContext context)
 {
     /// <summary>Why a region that the configuration does not list has no vote.</summary>
-    public const string Unlisted = "It is no longer, or not yet, one of the deployment's regions. Configure the correct regions in the settings and restart, "
-        + "or add it with `pim region resize`.";
+    public const string Unlisted = "It is no longer, or not yet, one of the deployment's regions. If it was replaced or has left, remove it from the settings "
+        + "and restart. If it is to join, run `pim region resize`.";
 
     private const string Spare = "The number of regions is changing, and this region is waiting to join or has left.";
 

@@ -38,6 +38,16 @@ public sealed class AdviserTests
         Assert.Equal(pages, Adviser.Judge(StatusViews.All[state]).Select(advice => advice.Runbook));
 
     [Fact]
+    public void Region_that_votes_before_its_photos_have_arrived_is_not_called_quarantined()
+    {
+        var rebuilding = StatusViews.All["quarantined"];
+
+        var advice = Adviser.Judge(rebuilding with { Voting = 3, Regions = [.. rebuilding.Regions.Select(region => region with { HasVote = true })] });
+
+        Assert.Equal("Region gamma votes, but its photos are still being copied.", Assert.Single(advice).Finding);
+    }
+
+    [Fact]
     public void What_happened_before_the_history_began_is_no_news()
     {
         var old = StatusViews.Healthy.History.Select(sample => sample with { Violations = 2, GuardTrips = 1 }).ToList();
