@@ -49,7 +49,7 @@ internal sealed class RegionReporter(
             // Who has not read the configuration does not know of seals, which is not to say that there are none.
             Seals = supervisor.Configuration is null || supervisor.KeyObstacle is not null ? null : ReportSeals(),
             Encryption = supervisor is { Configuration: { } known, KeyObstacle: null } && options.Value.Role.HoldsLedgers()
-                ? EncryptionReporter.Describe(known, scrubber.EncryptedShare)
+                ? EncryptionReporter.Describe(known, scrubber.EncryptedShare, hasSecondKey: regions.Seals.KeyIds.Count > 1)
                 : null,
             SettingsFault = supervisor.SettingsFault ?? supervisor.KeyObstacle,
             RecoveringSince = regions.Recovery?.Since,

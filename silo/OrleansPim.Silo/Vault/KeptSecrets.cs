@@ -15,8 +15,14 @@ internal static class KeptSecrets
         var node = settings.Node;
         if (node.Role != NodeRole.Vault)
         {
-            return new[] { NodeFiles.RecordKey(node), NodeFiles.SyncTokenKey(node), NodeFiles.AdministrationToken(node) }
+            var files = new[] { NodeFiles.RecordKey(node), NodeFiles.SyncTokenKey(node), NodeFiles.AdministrationToken(node) }
                 .Where(File.Exists).ToDictionary(path => Path.GetFileName(path), File.ReadAllBytes);
+
+            // After a rotation in the settings, the file has the retired key, under which a full restore would encrypt everything.
+            var name = Path.GetFileName(NodeFiles.RecordKey(node));
+            if (settings.Replication.RecordKeys is [var first, ..] && (isLocked || files.ContainsKey(name)))
+                files[name] = Encoding.UTF8.GetBytes($"{first}\n");
+            return files;
         }
 
         return new[] { (Path: NodeFiles.RecordKey(node), Text: settings.Replication.RecordKeys.FirstOrDefault()), (Path: NodeFiles.SyncTokenKey(node), Text: settings.Gateway.SyncTokenKey) }

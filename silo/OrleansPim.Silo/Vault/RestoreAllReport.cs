@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.Client.Administration;
+using OrleansPim.Replication.Seals.Encryption;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
@@ -41,6 +42,11 @@ internal sealed class RestoreAllReport(TextWriter console)
         $"The result is INCOMPLETE. Subscribers with data that this vault cannot supply: {Count(subscribers)}. "
         + "If another vault or a copy may have it, run pim vault repair with that one. "
         + "pim vault missing lists what the regions lack, and pim vault give-up accepts its loss.";
+
+    /// <summary>Warns if the regions were to be encrypted, and are not.</summary>
+    public static string[] DescribePlaintext(KeyRing? ring) => ring is { Active: null }
+        ? ["The regions are NOT encrypted, because neither the vault nor the settings had an integrity key. Set one, and run pim region seal."]
+        : [];
 
     /// <summary>Why nobody would come back.</summary>
     public static string DescribeEmpty(PackFindings findings, bool hasSubscribers) =>

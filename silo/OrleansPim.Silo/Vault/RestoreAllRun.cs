@@ -82,7 +82,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
                 _folder.Release();
             }
 
-            await report.TellEndAsync(state, shard, audit, _forks.Count, [.. access, .. trust]);
+            var plaintext = RestoreAllReport.DescribePlaintext(node.GetRequiredService<RegionSet>().Seals.DataKeys.Ring);
+            await report.TellEndAsync(state, shard, audit, _forks.Count, [.. access, .. trust, .. plaintext]);
             var lacks = RestoreAllReport.DescribeLacks(audit, state, _folder.ReadLacks(), settings.Node);
             if (state.Gaps.Sum(gap => gap.Subscribers) is > 0 and var pending)
                 lacks = $"{lacks}{Environment.NewLine}{RestoreAllReport.DescribePending(pending)}".Trim();

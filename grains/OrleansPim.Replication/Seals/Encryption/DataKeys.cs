@@ -51,7 +51,8 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
     /// <summary>Says which key is missing, and how to get it.</summary>
     public static string DescribeMissing(RecordKeyId key) =>
         $"The data is encrypted with the data key of integrity key {key}, which this process cannot obtain. Restore that integrity key (record.key, or "
-        + "Pim:Replication:RecordKeys), or bring two intact regions online (docs/disaster-recovery.md, \"Lost integrity key\").";
+        + "Pim:Replication:RecordKeys), or bring two intact regions online (docs/disaster-recovery.md, \"Lost integrity key\"). "
+        + "If neither is possible, run a full restore from the vault.";
 
     /// <summary>Returns <see cref="Ring"/>, if it is that of this deployment.</summary>
     public KeyRing? RingOf(Guid deployment) => _known is { } known && known.Deployment == deployment ? known.Ring : null;

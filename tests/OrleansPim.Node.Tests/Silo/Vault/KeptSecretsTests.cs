@@ -28,4 +28,19 @@ public sealed class KeptSecretsTests
 
         Assert.Equal([("record.key", $"{record}\n"), ("sync-token.key", $"{token}\n")], kept.Select(file => (file.Key, Encoding.ASCII.GetString(file.Value))).Order());
     }
+
+    [Fact]
+    public void Single_node_that_has_rotated_its_key_in_the_settings_keeps_the_new_key_and_not_its_file()
+    {
+        using var folder = new TemporaryFolder();
+        var (old, rotated) = (new string('o', 32), new string('n', 32));
+        var configuration = new ConfigurationBuilder()
+            .AddCommandLine([$"--Pim:DataPath={folder.Path}", $"--Pim:Replication:RecordKeys:0={rotated}", $"--Pim:Replication:RecordKeys:1={old}"]).Build();
+        var settings = NodeSettings.Read(configuration);
+        Assert.Empty(KeptSecrets.Read(settings, isLocked: false));
+
+        File.WriteAllText(Path.Combine(folder.Path, "record.key"), old);
+
+        Assert.Equal($"{rotated}\n", Encoding.ASCII.GetString(KeptSecrets.Read(settings, isLocked: false)["record.key"]));
+    }
 }
