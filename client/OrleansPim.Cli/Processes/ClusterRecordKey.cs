@@ -15,6 +15,10 @@ internal static class ClusterRecordKey
     /// <param name="folder">The cluster's folder.</param>
     public static void EnsureIn(string folder)
     {
+        if (OperatingSystem.IsWindows())
+            Directory.CreateDirectory(folder);
+        else
+            Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var path = Path.Combine(folder, Name);
         if (!File.Exists(path))
             AtomicFile.CreateSecretIfAbsent(path, Encoding.ASCII.GetBytes($"{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(Length))}\n"));
