@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Output;
@@ -5,6 +6,9 @@ namespace OrleansPim.Cli.Output;
 /// <summary>Prints what became of the replacement of a region, and what is left for an operator to do.</summary>
 internal static class ReplacementText
 {
+    public static string DescribeProgress(ReplacementReport running) => string.Create(
+        CultureInfo.InvariantCulture, $"Region {running.New} is replacing {running.Old}: stage {running.Stage}, {running.Done:N0} of {running.Total:N0}.");
+
     public static void Print(Printer printer, RegionsReport report)
     {
         StatusTable.Print(printer, report);

@@ -41,21 +41,7 @@ internal static class StatusTable
             Print(printer, processes);
         foreach (var region in report.Regions)
             Explain(printer, region);
-        if (report.Replacement is { Running: true } replacement)
-        {
-            printer.Line(string.Create(
-                CultureInfo.InvariantCulture,
-                $"Region {replacement.New} is replacing {replacement.Old}: stage {replacement.Stage}, {replacement.Done:N0} of {replacement.Total:N0}."));
-        }
-
-        if (report.Resize is { } resize)
-            printer.Line(ResizeText.Describe(resize));
-        if (report.Seals is { Stage: not SealReport.Sealed } seals)
-            printer.Line(Describe(seals));
-        if (report.Encryption is { } encryption)
-            printer.Line(string.Join(' ', [encryption.Describe(), .. encryption.Warnings]));
-        if (report.Upgrade is { Finalized: false } upgrade)
-            printer.Line(upgrade.Describe());
+        PrintChanges(printer, report);
         if (report.Rollout is { } rollout)
             printer.Line($"{rollout} See pim rollout status.");
         if (report.Silos is { IsComplete: false } silos)
@@ -75,6 +61,20 @@ internal static class StatusTable
         if (report.VaultElsewhere is { } elsewhere)
             printer.Line(elsewhere.IsWell ? elsewhere.Describe() : $"{elsewhere.Describe()} {elsewhere.Step}");
         printer.Line($"{report.Voting} of {report.Replicas} regions have a vote; the quorum is {report.Quorum}. {Verdict(report)}");
+    }
+
+    private static void PrintChanges(Printer printer, RegionsReport report)
+    {
+        if (report.Replacement is { Running: true } replacement)
+            printer.Line(ReplacementText.DescribeProgress(replacement));
+        if (report.Resize is { } resize)
+            printer.Line(ResizeText.Describe(resize));
+        if (report.Seals is { Stage: not SealReport.Sealed } seals)
+            printer.Line(Describe(seals));
+        if (report.Encryption is { } encryption)
+            printer.Line(string.Join(' ', [encryption.Describe(), .. encryption.Warnings]));
+        if (report.Upgrade is { Finalized: false } upgrade)
+            printer.Line(upgrade.Describe());
     }
 
     private static void Print(Printer printer, IReadOnlyList<ProcessFigures> processes)

@@ -34,8 +34,11 @@ public sealed class KeptSecretsTests
     {
         using var folder = new TemporaryFolder();
         var (old, rotated) = (new string('o', 32), new string('n', 32));
-        var configuration = new ConfigurationBuilder()
-            .AddCommandLine([$"--Pim:DataPath={folder.Path}", $"--Pim:Replication:RecordKeys:0={rotated}", $"--Pim:Replication:RecordKeys:1={old}"]).Build();
+        var configuration = new ConfigurationBuilder().AddCommandLine(
+        [
+            $"--Pim:DataPath={folder.Path}", $"--Pim:Replication:RecordKeys:0={rotated}", $"--Pim:Replication:RecordKeys:1={old}",
+            "--Pim:Regions:0:Name=alpha", "--Pim:Regions:1:Name=beta", "--Pim:Regions:2:Name=gamma",
+        ]).Build();
         var settings = NodeSettings.Read(configuration);
         Assert.Empty(KeptSecrets.Read(settings, isLocked: false));
 
