@@ -73,6 +73,7 @@ internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : Backgroun
         World.IsHealing = true;
         Await(() => _writers == 0, "the upload ends");
         Complete(CheckNothingIsLostAsync, "the subscriber is read by a new process");
+        Complete(CheckReusedReadAsync, "a cold request follows another process's change");
     }
 
     private async Task StartWritersAsync(SimulatedProcess leader)
@@ -134,5 +135,25 @@ internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : Backgroun
         var sequence = (await grain.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
         if (sequence < _sequenceBefore + _acknowledged)
             throw new Violation("durability", $"{_acknowledged} changes were acknowledged, but the ledger has {sequence - _sequenceBefore} new entries.");
+    }
+
+    // The opening of a cold subscriber reuses the read of its summary. A linearizable read must still see a change that came in between (rule L1).
+    private async Task CheckReusedReadAsync()
+    {
+        var (writing, reading) = (World.StartProcess(), World.StartProcess());
+        writing.Watch();
+        reading.Watch();
+        while (!writing.Regions.AllVote || !reading.Regions.AllVote)
+            await Task.Delay(TimeSpan.FromSeconds(1), reading.Clock);
+        await using var writer = SubscriberBook.NewGrain(writing, 0);
+        await using var reader = SubscriberBook.NewLedger(reading, SubscriberBook.IdOf(0));
+        var item = new PutItem { Collection = CollectionId.Contacts, Name = new ItemName("early.vcf"), Body = [1], ContentType = "text/vcard", Uid = "early" };
+        await PutAsync(writer, item);
+        await reader.ReadSummaryAsync(ReadConsistency.Bounded, CancellationToken.None);
+        await PutAsync(writer, item with { Body = [2] });
+        var acknowledged = (await writer.GetInfoAsync(ReadConsistency.Bounded, CancellationToken.None)).Sequence;
+        await Task.Delay(TimeSpan.FromMilliseconds(1), reading.Clock);
+        if ((await reader.OpenFreshAsync(ReadConsistency.Linearizable, CancellationToken.None)).Head.Sequence < acknowledged)
+            throw new Violation("linearizability", "A linearizable read missed a change that was acknowledged before it began.");
     }
 }

@@ -109,9 +109,11 @@ internal static class SubscriberMutants
         new("summary never read again", new MutantEdit(Grains + "Ledger/HeadSummaries.cs",
             "(newest.Number > startedBefore || ",
             "(MUTANT || newest.Number > startedBefore || ")) { IsOfSubscribers = true },
+
+        // A real clock advances between the call's arrival and the opening. The simulated one does not, so the mutant adds that tick.
         new("earlier read of the head taken for a fresh one", new MutantEdit("Ledger/Ledger.cs",
             "var confirmedAt = reused is null ?",
-            "var confirmedAt = reused is null || MUTANT ?")) { IsOfSubscribers = true },
+            "var confirmedAt = MUTANT && reused is not null ? settings.Time.GetTimestamp() + 1 : reused is null ?")) { IsOfBusyRebuilds = true },
         new("changed token answered as unchanged", new MutantEdit(Grains + "State/CollectionState.cs",
             "=> sequence < Stored.Sequence;",
             "=> sequence < Stored.Sequence - (MUTANT && SummarizedCount is not null ? 3 : 0);")) { IsOfSubscribers = true },
