@@ -22,7 +22,7 @@ internal sealed class SurvivingKeys(RecordSeals seals, IReadOnlyList<SurvivingSt
 
         // The ring is lost. The integrity key yields the data key without it, and the recovery must not copy the data in plaintext.
         if (ring?.Active is null && seals.KeyIds is [var first, ..] && _markers.Exists(marker => marker.Secret is not null))
-            ring = KeyRing.Recreated.Activating(first);
+            ring = keys.Activate(newest.Deployment, KeyRing.Recreated, first);
         if (ring?.Active is { } active && keys.Find(newest.Deployment, active) is null)
             throw new RecoveryRefusedException($"{DataKeys.DescribeMissing(active)} Nothing was changed.");
         return newest with { KeyRing = ring };

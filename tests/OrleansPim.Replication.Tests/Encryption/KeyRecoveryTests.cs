@@ -181,6 +181,20 @@ public sealed class KeyRecoveryTests
     }
 
     [Fact]
+    public void Recreated_ring_does_not_let_its_key_open_a_successor()
+    {
+        _world.Start(new RecordSeals([First])).Gate.Kill();
+        foreach (var region in (int[])[0, 1, 2])
+            _world.Cluster.Delete(region, Configuration);
+        Assert.Null(_world.Recover(_world.StartIdle(new RecordSeals([First]))));
+
+        var prepared = _world.Start(new RecordSeals([First, Second]));
+
+        Assert.True(prepared.Ring!.MayLackKeys);
+        Assert.False(prepared.Ring.HasUsed(Second.Id));
+    }
+
+    [Fact]
     public void Survivor_that_shows_its_marker_and_configuration_from_before_the_encryption_gets_no_plaintext()
     {
         var world = new EncryptedWorld(isEncrypted: false);

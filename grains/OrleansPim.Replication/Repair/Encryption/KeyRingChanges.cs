@@ -19,10 +19,6 @@ internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarke
             return after;
         if (before is not null && after.Incarnations.Except(before.Incarnations).Select(line => line.Key.Value).ToList() is { Count: > 0 } renewed)
             ring = ring.Without(renewed);
-
-        // The lost ring may have had the key of any of these, and an operator may remove them before the conversion has ended (rule K1).
-        foreach (var key in ring.MayLackKeys ? seals.KeyIds : [])
-            ring = ring.Wrapping(seals.DataKeys.Find(after.Deployment, key)!, active);
         return With(after, ring.Rewrapped(active, after.Incarnations.Keys.Select(name => name.Value), SecretsOf(after)));
     }
 
@@ -46,7 +42,7 @@ internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarke
         }
 
         var isEverySecretKnown = SecretsOf(configuration).Count == configuration.Incarnations.Count;
-        return Rewrap(With(configuration, isEverySecretKnown ? ring.Activating(first) : ring));
+        return Rewrap(With(configuration, isEverySecretKnown ? seals.DataKeys.Activate(configuration.Deployment, ring, first) : ring));
     }
 
     /// <summary>Returns the markers of the incarnations that the configuration lists.</summary>

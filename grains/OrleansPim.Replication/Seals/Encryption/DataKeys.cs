@@ -66,6 +66,15 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
         : integrityKeys.FirstOrDefault(integrity => integrity.Id == id) is { } source ? _keys.GetOrAdd((deployment, id), source.DeriveDataKey(deployment))
         : null;
 
+    /// <summary>Returns a ring in which the data key of one of the process's integrity keys is active.</summary>
+    /// <remarks>
+    /// The first key of a recreated ring wraps the process's other keys, because the lost ring may have had them (rule K1). That happens only once: a key that
+    /// is added later is a successor, which the active key must not open.
+    /// </remarks>
+    public KeyRing Activate(Guid deployment, KeyRing ring, RecordKeyId key) => ring is { MayLackKeys: true, Active: null }
+        ? integrityKeys.Aggregate(ring.Activating(key), (wrapping, other) => wrapping.Wrapping(Find(deployment, other.Id)!, Find(deployment, key)!))
+        : ring.Activating(key);
+
     /// <summary>Takes over a ring, unless a later one is known. Writes use its active key from then on, so <see cref="Open"/> must precede.</summary>
     /// <param name="chosen">The ring of a configuration that a quorum has stored (rule K2), or the one from which a forced recovery continues.</param>
     public void Learn(DeploymentKeys chosen)
