@@ -27,7 +27,9 @@ internal sealed class LineHeader
             }
             else if (isQuoted || unit is not ((byte)';' or (byte)':'))
             {
-                isQuoted = unit == '"' ? !isQuoted && part[^1] is (byte)'=' or (byte)',' : isQuoted;
+                // A quote opens only at the start of a value, as in ContentLineReader.
+                if (unit == '"')
+                    isQuoted = !isQuoted && (part[^1] == ',' || part.IndexOf((byte)'=') == part.Count - 1);
                 part.Add(unit);
             }
             else

@@ -24,16 +24,22 @@ internal static class SeriesInstances
             return null;
         if (series.NameOf(component) == name)
             return body.ToArray();
-        var copy = new BodyEdit(body);
+        var edit = new BodyEdit(body);
+        edit.AddBefore(series.Calendar.Root.End!, OverrideOf(body, series, instance, name));
+        return edit.ToArray();
+    }
+
+    /// <summary>The component that <see cref="SetApart"/> adds for an instance of the series that was read from <paramref name="body"/>.</summary>
+    public static byte[] OverrideOf(ReadOnlyMemory<byte> body, EventSeries series, Occurrence instance, DateTime name)
+    {
+        var (copy, component) = (new BodyEdit(body), instance.Component);
         var dates = new DateLines(series, copy);
         component.Lines.FindAll(RuleEdit.IsOfSeries).ForEach(copy.Remove);
         dates.Add(component, "RECURRENCE-ID", series.Anchor!.Value with { Local = name });
         dates.Advance(component, instance);
         if (component.Find("DTEND") is null && instance.HasOwnEnd)
             dates.SetEnd(component, instance.End!.Value);
-        var edit = new BodyEdit(body);
-        edit.AddBefore(series.Calendar.Root.End!, copy.ToArray(component));
-        return edit.ToArray();
+        return copy.ToArray(component);
     }
 
     /// <summary>Deletes an instance; nothing changes if the series has none of that name.</summary>

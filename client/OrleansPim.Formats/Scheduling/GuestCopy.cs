@@ -1,0 +1,77 @@
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Rfc5545ICalendar;
+
+namespace OrleansPim.Formats.Scheduling;
+
+/// <summary>Writes a guest's copy of an event from the organizer's message and from what belongs to the guest in the stored copy.</summary>
+/// <remarks>The guest owns the alarms, <c>TRANSP</c>, private <c>X-</c> properties, a stricter <c>CLASS</c>, and their own answer.</remarks>
+internal static class GuestCopy
+{
+    /// <exception cref="ContentFormatException">The result is no valid event.</exception>
+    /// <exception cref="ItemTooLargeException">The result is too large.</exception>
+    public static ScheduledEvent Write(ScheduledEvent? stored, ScheduledEvent message)
+    {
+        var writer = new MessageWriter();
+        writer.Begin(method: null, message);
+        foreach (var part in message.Parts.DistinctBy(part => part.Key))
+            WritePart(writer, stored, message, part);
+        return ScheduledEvent.Read(writer.End(), message.Own);
+    }
+
+    /// <summary>Writes only some components, for insertion into the stored copy.</summary>
+    public static byte[] WriteParts(ScheduledEvent stored, ScheduledEvent message, IEnumerable<EventPart> parts)
+    {
+        var writer = new MessageWriter();
+        foreach (var part in parts)
+            WritePart(writer, stored, message, part);
+        return writer.ToArray();
+    }
+
+    private static void WritePart(MessageWriter writer, ScheduledEvent? stored, ScheduledEvent message, EventPart part)
+    {
+        var old = stored?.PartOf(part.Key) ?? stored?.Master;
+        var keepsClass = old is not null
+            && ReadersView.StrictnessOf(old.Component.Find("CLASS")) > ReadersView.StrictnessOf(part.Component.Find("CLASS"));
+        writer.Write("BEGIN:VEVENT");
+        foreach (var line in part.Component.Lines.Where(line => line.Name is not ("ORGANIZER" or "ATTENDEE") && !IsOwn(line)))
+            writer.Write(line);
+        foreach (var line in old?.Component.Lines.Where(line => IsOwn(line) && line.Name != ReceivedVersion.Property) ?? [])
+            writer.Write(line);
+        writer.Write($"{ReceivedVersion.Property}:{ReceivedVersion.OfMessage(part)}");
+        WritePeople(writer, stored, message, part);
+        foreach (var alarm in old?.Component.Components.Where(inner => inner.Name == "VALARM") ?? [])
+            writer.Write(alarm);
+        writer.Write("END:VEVENT");
+
+        // The guest's alarms are repeated in every new override.
+        if (writer.Length > BodyEdit.MaximumBytes)
+            throw new ItemTooLargeException(BodyEdit.MaximumBytes);
+
+        bool IsOwn(ContentLine line) => MessageWriter.IsPrivate(line) || (line.Name == "TRANSP" && old is not null) || (line.Name == "CLASS" && keepsClass);
+    }
+
+    private static void WritePeople(MessageWriter writer, ScheduledEvent? stored, ScheduledEvent message, EventPart part)
+    {
+        if (message.Organizer is { IsValid: true } organizer)
+        {
+            var header = MessageWriter.PublicHeaderOf(organizer);
+            foreach (var name in (string[])["SCHEDULE-AGENT", "SCHEDULE-STATUS"])
+                header = stored?.Organizer?.Copy(name).Value is { } value ? header.With($"{name}={LineHeader.Quote(value)}") : header;
+            writer.Write(header, organizer.Key);
+        }
+
+        foreach (var guest in part.Guests.Where(guest => guest.IsValid).DistinctBy(guest => guest.Key))
+        {
+            var header = MessageWriter.PublicHeaderOf(guest);
+            var answer = guest.Key == message.OwnAddress ? OwnAnswer(stored, message, part, guest) : null;
+            var isAsSent = answer is null || answer == guest.Line.Parameter("PARTSTAT");
+            writer.Write(isAsSent ? header : header.Without("PARTSTAT").With($"PARTSTAT={answer}"), guest.Key);
+        }
+    }
+
+    /// <summary>The stored answer if the time is the same. Otherwise the message can say that the guest has declined, but never accept for them.</summary>
+    private static string OwnAnswer(ScheduledEvent? stored, ScheduledEvent message, EventPart part, Guest sent) =>
+        stored?.PartAt(part.Key) is { } old && stored.IsActive(old) && old.Find(sent.Key) is { } own && !message.IsRescheduled(part.Key, stored) ? own.Answer
+        : sent.Answer == Guest.Declined ? Guest.Declined
+        : Guest.NeedsAction;
+}

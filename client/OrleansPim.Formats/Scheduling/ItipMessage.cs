@@ -1,0 +1,92 @@
+using OrleansPim.Formats.Fields;
+
+namespace OrleansPim.Formats.Scheduling;
+
+/// <summary>What a mail text or an inbox shows of an iTIP message. The details are those of the master, or else of the first instance.</summary>
+/// <param name="Method">In upper case.</param>
+/// <param name="Uid">The UID of the event.</param>
+/// <param name="Component">Such as <c>VEVENT</c>.</param>
+/// <param name="Organizer">The normalized address; <see langword="null"/> if there is none or it is no mail address.</param>
+internal sealed record ItipMessage(string Method, string Uid, string Component, string? Organizer)
+{
+    public string OrganizerName { get; init; } = string.Empty;
+
+    /// <summary>Unescaped, so it may contain line breaks, like the other texts. Empty if there is none.</summary>
+    public string Summary { get; init; } = string.Empty;
+
+    public string Location { get; init; } = string.Empty;
+
+    public string Description { get; init; } = string.Empty;
+
+    /// <summary>With the offset of the event's own zone. A day or a floating time has the offset zero.</summary>
+    public DateTimeOffset? Start { get; init; }
+
+    /// <summary>Exclusive: for whole days, the day after the last.</summary>
+    public DateTimeOffset? End { get; init; }
+
+    /// <summary>The <c>TZID</c> of the start, or <c>UTC</c>; <see langword="null"/> for a day or a floating time.</summary>
+    public string? Zone { get; init; }
+
+    public bool IsAllDay { get; init; }
+
+    public bool IsRecurring { get; init; }
+
+    /// <summary>Whether the message names only single instances of a series.</summary>
+    public bool IsAboutInstances { get; init; }
+
+    public int Sequence { get; init; }
+
+    public DateTimeOffset? Stamp { get; init; }
+
+    /// <summary>The guests with their answers; a valid address is normalized. A reply has one.</summary>
+    public IReadOnlyList<Participant> Attendees { get; init; } = [];
+
+    /// <returns><see langword="null"/> unless the bytes are an iCalendar object with a <c>METHOD</c> and one UID.</returns>
+    public static ItipMessage? TryRead(byte[] message)
+    {
+        try
+        {
+            var read = ScheduledEvent.ReadMessage(message, own: null);
+            return MethodOf(read) is { } method ? Describe(read, method) : null;
+        }
+        catch (Exception exception) when (ScheduledEvent.IsBadInput(exception))
+        {
+            return null;
+        }
+    }
+
+    public static string? MethodOf(ScheduledEvent message) =>
+        message.Calendar.Root.Single("METHOD")?.Value.Trim().ToUpperInvariant() is { Length: > 0 } method ? method : null;
+
+    private static ItipMessage Describe(ScheduledEvent message, string method)
+    {
+        var part = message.Master ?? message.Parts[0];
+        var instance = part.Timing.At(part.Timing.Start?.Local ?? default);
+        return new(method, message.Calendar.Uid, message.Calendar.ComponentName, message.Organizer is { IsValid: true } valid ? valid.Key : null)
+        {
+            OrganizerName = message.Organizer is { } organizer ? Participant.Of(organizer.Line).Name : string.Empty,
+            Summary = LineText.Of(part.Component.Find("SUMMARY")),
+            Location = LineText.Of(part.Component.Find("LOCATION")),
+            Description = LineText.Of(part.Component.Find("DESCRIPTION")),
+            Start = InZone(instance.StartUtc),
+            End = InZone(instance.EndUtc),
+            Zone = instance.Start is { IsUtc: true } ? "UTC" : instance.Start?.ZoneId,
+            IsAllDay = instance.Start is { IsDate: true },
+            IsRecurring = part.Timing.IsRecurring,
+            IsAboutInstances = message.Master is null,
+            Sequence = part.Sequence,
+            Stamp = part.Stamp is { } stamp ? new DateTimeOffset(stamp.Ticks, TimeSpan.Zero) : null,
+            Attendees = [.. part.Guests.Select(guest => Participant.Of(guest.Line) with { Address = guest.Key })],
+        };
+
+        DateTimeOffset? InZone(DateTime? utc)
+        {
+            if (utc is not { } moment)
+                return null;
+            var minutes = instance.Start is { ZoneId: not null } form && moment.Year is > 1 and < 9999
+                ? (long)(message.Clocks.WallTimeAt(moment, form) - moment).TotalMinutes
+                : 0;
+            return new DateTimeOffset(moment.Ticks, TimeSpan.Zero).ToOffset(TimeSpan.FromMinutes(Math.Abs(minutes) <= 14 * 60 ? minutes : 0));
+        }
+    }
+}

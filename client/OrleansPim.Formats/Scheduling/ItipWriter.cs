@@ -1,0 +1,149 @@
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
+
+namespace OrleansPim.Formats.Scheduling;
+
+/// <summary>Writes the iTIP message that one recipient gets (RFC 5546 section 3.2). Pure.</summary>
+internal static class ItipWriter
+{
+    /// <summary>The most components of a reply, which keeps it within the lines that a reader accepts.</summary>
+    private const int MaximumAnswers = 1_000;
+
+    /// <summary>A reply or a cancellation repeats texts and names for every instance, so it cuts them.</summary>
+    private const int MaximumRepeatedLength = 500;
+
+    /// <param name="message">From a plan.</param>
+    /// <param name="recipient">One of its recipients.</param>
+    /// <param name="sender">The person whose change was planned.</param>
+    /// <param name="stamp">The <c>DTSTAMP</c>.</param>
+    /// <param name="organizerAddress">Replaces the organizer's address, except in a reply, where the organizer is the recipient.</param>
+    /// <exception cref="ContentFormatException">The source is damaged.</exception>
+    public static byte[] Render(PlannedMessage message, string recipient, CalendarUser sender, DateTimeOffset stamp, string? organizerAddress)
+    {
+        var (guest, time) = (CalendarAddress.Normalize(recipient) ?? string.Empty, MessageWriter.TextOf(stamp.UtcDateTime));
+        if (message.Method == ItipMethod.Reply)
+            return StampReply(ScheduledEvent.ReadMessage(message.Source, sender), sender, time);
+        var (current, next) = message.Method == ItipMethod.Cancel
+            ? CancelSource.Read(message.Source, sender)
+            : (ScheduledEvent.Read(message.Source, sender), null);
+        var organizer = OrganizerOf(current, sender, organizerAddress);
+        var writer = new MessageWriter();
+        writer.Begin(message.Method == ItipMethod.Cancel ? "CANCEL" : "REQUEST", current);
+        if (message.Method == ItipMethod.Cancel)
+            WriteCancellations(writer, current, next, guest, [organizer, $"DTSTAMP:{time}", "STATUS:CANCELLED"]);
+        else
+            WriteInvitations(writer, current, guest, [organizer, $"DTSTAMP:{time}"]);
+        return writer.End();
+    }
+
+    /// <summary>Writes a guest's reply (RFC 5546 section 3.2.3). Without a stamp it is the source of a planned message.</summary>
+    public static byte[] WriteReply(ScheduledEvent scheduled, string guest, IReadOnlyList<InstanceAnswer> answers, DateTime? stamp)
+    {
+        var writer = new MessageWriter();
+        writer.Begin("REPLY", answers.Select(answer => answer.Event).Prepend(scheduled).Distinct());
+        List<string> common = stamp is { } time ? [$"DTSTAMP:{MessageWriter.TextOf(time)}"] : [];
+        if (scheduled.Organizer is { IsValid: true } organizer)
+            common.Add($"{NamedHeader("ORGANIZER", organizer)}:mailto:{organizer.Key}");
+        foreach (var (version, key, answer) in answers.Take(MaximumAnswers))
+        {
+            var attendee = $"{NamedHeader("ATTENDEE", version.PartAt(key)!.Find(guest)).With($"PARTSTAT={answer}")}:mailto:{guest}";
+            WriteOutline(writer, version, key, version.SequenceAt(key), [.. common, attendee]);
+        }
+
+        return writer.End();
+    }
+
+    private static byte[] StampReply(ScheduledEvent reply, CalendarUser sender, string time)
+    {
+        var edit = new BodyEdit(reply.Body);
+        foreach (var part in reply.Parts)
+        {
+            edit.Set(part.Component, "DTSTAMP", time);
+            foreach (var guest in part.Guests.Where(guest => guest.Line.Parameter("CN") is null))
+                edit.Replace(guest.Line, MessageWriter.WithName(LineHeader.Of(guest.Line), sender.Name));
+        }
+
+        return edit.ToArray();
+    }
+
+    private static string OrganizerOf(ScheduledEvent scheduled, CalendarUser sender, string? replacement)
+    {
+        var address = CalendarAddress.Normalize(replacement ?? string.Empty) ?? scheduled.OwnAddress ?? scheduled.Organizer?.Key;
+        var header = NamedHeader("ORGANIZER", scheduled.Organizer);
+        var keepsName = replacement is null && scheduled.Organizer?.Line.Parameter("CN") is not null;
+        return $"{(keepsName ? header : MessageWriter.WithName(header, sender.Name))}:mailto:{address}";
+    }
+
+    private static LineHeader NamedHeader(string name, Guest? person) =>
+        MessageWriter.WithName(LineHeader.Of(name), person is null ? string.Empty : Participant.Of(person.Line).Name);
+
+    /// <summary>Writes the components that name the guest; the others become exceptions of the master (RFC 6638 section 3.2.6).</summary>
+    private static void WriteInvitations(MessageWriter writer, ScheduledEvent scheduled, string guest, List<string> common)
+    {
+        foreach (var part in scheduled.Overrides.Values.Prepend(scheduled.Master).OfType<EventPart>().Where(part => scheduled.Invites(part, guest)))
+        {
+            writer.Write("BEGIN:VEVENT");
+            foreach (var line in part.Component.Lines.Where(IsCopied))
+                writer.Write(line);
+            writer.Write($"SEQUENCE:{part.Sequence}");
+            common.ForEach(writer.Write);
+            foreach (var other in part.Guests.Where(other => other.IsValid).DistinctBy(other => other.Key))
+            {
+                // Outlook sends no reply unless one is asked for.
+                var header = MessageWriter.PublicHeaderOf(other);
+                writer.Write(other.Key == guest && other.Line.Parameter("RSVP") is null ? header.With("RSVP=TRUE") : header, other.Key);
+            }
+
+            var hidden = part.Key is null ? scheduled.Overrides.Where(one => !scheduled.Invites(one.Value, guest)).Select(one => one.Key) : [];
+            foreach (var key in hidden.Where(key => !scheduled.Excluded.Contains(key)))
+                writer.Write(MessageWriter.LineOf("EXDATE", scheduled.DateOf(key)));
+            writer.Write("END:VEVENT");
+        }
+
+        static bool IsCopied(ContentLine line) =>
+            line.Name is not ("ORGANIZER" or "ATTENDEE" or "DTSTAMP" or "SEQUENCE" or "REQUEST-STATUS") && !MessageWriter.IsPrivate(line);
+    }
+
+    private static void WriteCancellations(MessageWriter writer, ScheduledEvent before, ScheduledEvent? after, string guest, List<string> common)
+    {
+        // A forced message repeats the cancellation of an event that is cancelled already.
+        var keys = new GuestChanges(before, after).Of(guest).Cancelled;
+        if (keys.Count == 0)
+            keys = before.Master?.Find(guest) is null ? [.. before.Overrides.Where(one => one.Value.Find(guest) is not null).Select(one => one.Key)] : [null];
+        foreach (var key in keys)
+        {
+            var sequence = key is null
+                ? Math.Max(before.Sequence + 1L, after?.Sequence ?? 0)
+                : Math.Max(before.SequenceAt(key) + 1L, after?.SequenceAt(key) ?? 0);
+            var attendee = $"{NamedHeader("ATTENDEE", before.PartAt(key)!.Find(guest))}:mailto:{guest}";
+            WriteOutline(writer, before, key, (int)Math.Min(sequence, int.MaxValue), [.. common, attendee]);
+        }
+    }
+
+    /// <summary>Writes a component that identifies an instance, with the times and texts that mail programs need to show it.</summary>
+    private static void WriteOutline(MessageWriter writer, ScheduledEvent scheduled, DateTime? key, int sequence, List<string> more)
+    {
+        var part = scheduled.PartAt(key)!;
+        var start = part.Key == key ? part.Timing.Start!.Value : scheduled.DateOf(key!.Value);
+        writer.Write("BEGIN:VEVENT");
+        writer.Write($"UID:{scheduled.Calendar.Uid}");
+        writer.Write($"SEQUENCE:{sequence}");
+        if (part.Key is not null)
+            writer.Write(part.Component.Find("RECURRENCE-ID")!);
+        else if (key is not null)
+            writer.Write(MessageWriter.LineOf("RECURRENCE-ID", start));
+        writer.Write(MessageWriter.LineOf("DTSTART", start));
+        if (part.Timing.At(start.Local).End is { } end && end != start)
+            writer.Write(MessageWriter.LineOf("DTEND", end));
+        foreach (var rule in part.Component.Lines.Where(line => key is null && line.Name is "RRULE" or "EXRULE"))
+            writer.Write(rule);
+        foreach (var name in (string[])["SUMMARY", "LOCATION"])
+        {
+            if (part.Component.Find(name)?.Text is { Length: > 0 } text)
+                writer.Write($"{name}:{LineText.Escape(text[..Math.Min(text.Length, MaximumRepeatedLength)])}");
+        }
+
+        more.ForEach(writer.Write);
+        writer.Write("END:VEVENT");
+    }
+}

@@ -1,0 +1,28 @@
+using System.Globalization;
+
+namespace OrleansPim.Formats.Scheduling;
+
+/// <summary>The <c>SEQUENCE</c> and <c>DTSTAMP</c> that order an organizer's messages (RFC 5546 section 2.1.5).</summary>
+/// <remarks>A guest's client may rewrite both properties, so the guest's copy keeps the organizer's values in a property of its own.</remarks>
+internal readonly record struct ReceivedVersion(int Sequence, DateTime? Stamp)
+{
+    public const string Property = "X-PIM-RECEIVED";
+
+    public static ReceivedVersion OfMessage(EventPart part) => new(part.Sequence, part.Stamp);
+
+    /// <summary>The version of a guest's component. If the client has dropped the property, the stamp is unknown and does not hold a message back.</summary>
+    public static ReceivedVersion OfCopy(EventPart part) =>
+        part.Component.Find(Property)?.Value.Trim().Split('/') is [var number, var time]
+        && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence)
+            ? new(sequence, ICalendarDate.TryParse(time, null, out var stamp) ? stamp.Local : null)
+            : new(part.Sequence, null);
+
+    /// <summary>Whether this message is older than a component. Two messages may share a second; the later delivery then wins.</summary>
+    public bool IsOlderThan(EventPart copy) =>
+        OfCopy(copy) is var known && (Sequence < known.Sequence || (Sequence == known.Sequence && Stamp < known.Stamp));
+
+    /// <summary>Whether this invitation was sent after a cancellation. It then wins with any sequence, because a restore can set the organizer's back.</summary>
+    public bool Revives(EventPart copy) => copy.IsCancelled && Stamp > OfCopy(copy).Stamp;
+
+    public override string ToString() => $"{Sequence}/{(Stamp is { } stamp ? MessageWriter.TextOf(stamp) : null)}";
+}

@@ -1,0 +1,100 @@
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
+
+namespace OrleansPim.Formats.Scheduling;
+
+/// <summary>Applies an authorized <c>REQUEST</c> or <c>ADD</c> to a guest's copy. Each method returns the copy itself if the message changes nothing.</summary>
+internal static class RequestReceiver
+{
+    public static ScheduledEvent Apply(ScheduledEvent stored, ScheduledEvent message, bool addsInstances)
+    {
+        var result = message.Master is null ? ReplaceInstances(stored, message, addsInstances)
+            : IsOutdated(stored, message, message.Master) ? stored
+            : ReplaceAll(stored, message);
+        return result == stored || LinesOf(result).SetEquals(LinesOf(stored)) ? stored : result;
+    }
+
+    /// <summary>Takes the other guests' answers from a quiet update, and nothing else.</summary>
+    public static ScheduledEvent UpdateAnswers(ScheduledEvent stored, ScheduledEvent message) => stored.Edit(edit =>
+    {
+        foreach (var part in stored.Parts)
+        {
+            if (message.PartAt(part.Key) is not { } source || ReceivedVersion.OfMessage(source).IsOlderThan(part))
+                continue;
+            foreach (var guest in part.Guests.Where(guest => guest.Key != stored.OwnAddress))
+            {
+                if (source.Find(guest.Key) is { } known)
+                    guest.Set(edit, KeptAnswers.AnswerFor(guest, known));
+            }
+        }
+    });
+
+    /// <summary>Gives the component of an <c>ADD</c> the <c>RECURRENCE-ID</c> of the instance that it adds (RFC 5546 section 3.2.4).</summary>
+    public static ScheduledEvent AsInstances(ScheduledEvent message)
+    {
+        var edit = new BodyEdit(message.Body);
+        foreach (var part in message.Parts.Where(part => part.Key is null))
+        {
+            part.Component.Lines.FindAll(RuleEdit.IsOfSeries).ForEach(edit.Remove);
+            edit.Add(part.Component, MessageWriter.LineOf("RECURRENCE-ID", part.Timing.Start ?? throw new ContentFormatException("An ADD has no DTSTART.")));
+        }
+
+        return ScheduledEvent.ReadMessage(edit.ToArray(), message.Own);
+    }
+
+    private static bool IsOutdated(ScheduledEvent stored, ScheduledEvent message, EventPart master)
+    {
+        var version = ReceivedVersion.OfMessage(master);
+        if (stored.Parts.All(version.Revives))
+            return false;
+        if (stored.Master is { } known && ReceivedVersion.OfCopy(known).Sequence is var sequence && sequence != version.Sequence)
+            return version.Sequence < sequence;
+        var pairs = stored.Parts.Where(part => message.PartAt(part.Key) is not null)
+            .Select(part => (Copy: part, Version: ReceivedVersion.OfMessage(message.PartAt(part.Key)!))).ToList();
+        return pairs.Exists(pair => pair.Version.IsOlderThan(pair.Copy) && !pair.Version.Revives(pair.Copy))
+            && !pairs.Exists(pair => pair.Version.Sequence > ReceivedVersion.OfCopy(pair.Copy).Sequence);
+    }
+
+    /// <summary>Replaces the set of instances. An answer for one instance stays, because its reply may not have reached the organizer yet.</summary>
+    private static ScheduledEvent ReplaceAll(ScheduledEvent stored, ScheduledEvent message)
+    {
+        var copy = GuestCopy.Write(stored, message);
+        var complete = KeptAnswers.WithAnsweredInstances(stored, copy, guest => guest.Key == stored.OwnAddress);
+        return complete == copy ? copy : GuestCopy.Write(stored, complete);
+    }
+
+    private static ScheduledEvent ReplaceInstances(ScheduledEvent stored, ScheduledEvent message, bool addsInstances)
+    {
+        var parts = message.Overrides.Values.Where(IsCurrent).ToDictionary(part => part.Key!.Value);
+        if (parts.Count == 0)
+            return stored;
+        var writer = new MessageWriter();
+        var root = stored.Calendar.Root;
+        writer.WriteZones(message, [.. root.Components.Where(zone => zone.Name == "VTIMEZONE").Select(zone => LineText.Of(zone.Find("TZID")))]);
+        var zones = writer.ToArray();
+        var instances = GuestCopy.WriteParts(stored, message, parts.Values);
+        return stored.Edit(edit =>
+        {
+            // A cancelled master would hide the instances to which the guest is invited again.
+            foreach (var part in stored.Parts.Where(part => part.Key is { } key ? parts.ContainsKey(key) : part.IsCancelled))
+                edit.Remove(part.Component);
+            edit.AddBefore(root.Components[0].Begin, zones);
+            edit.AddBefore(root.End!, instances);
+            foreach (var key in parts.Keys.Where(key => addsInstances && stored.Master is { IsCancelled: false } && !stored.HasInstance(key)))
+                edit.Add(stored.Master!.Component, MessageWriter.LineOf("RDATE", stored.DateOf(key)));
+        });
+
+        bool IsCurrent(EventPart part) => (stored.PartOf(part.Key) ?? stored.Master) is not { } copy
+            || (ReceivedVersion.OfMessage(part) is var version && (!version.IsOlderThan(copy) || version.Revives(copy)));
+    }
+
+    /// <summary>The content of a copy, without the order of its lines and parameters, and without the stamps that a client rewrites.</summary>
+    private static HashSet<(DateTime?, string)> LinesOf(ScheduledEvent copy) =>
+    [
+        .. copy.Parts.SelectMany(part => part.Component.Lines.Where(line => line.Name is not ("DTSTAMP" or "LAST-MODIFIED")).Select(line =>
+        {
+            var parameters = line.Parameters.Select(parameter => $"{parameter.Name}={string.Join(',', parameter.Values)}").Order(StringComparer.Ordinal);
+            return (part.Key, $"{line.Name}\n{string.Join('\n', parameters)}\n{line.Value}");
+        })),
+    ];
+}

@@ -1,0 +1,150 @@
+namespace OrleansPim.Formats.Scheduling;
+
+/// <summary>Decides which messages a person's change of an event causes (RFC 6638 section 3.2). Pure.</summary>
+internal static class SchedulePlanner
+{
+    private static readonly SchedulePlan Nothing = new(null, [], null);
+
+    /// <summary>Whether a line of a body starts with <c>ORGANIZER</c>, however it is folded. Allocates nothing.</summary>
+    public static bool MayHaveOrganizer(ReadOnlySpan<byte> body)
+    {
+        while (body.IndexOf((byte)'\n') is >= 0 and var end)
+        {
+            body = body[(end + 1)..];
+            if (body is [(byte)'O' or (byte)'o', ..] && StartsWithOrganizer(body))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Plans a change. Tasks, journal entries and events in which the person has no part plan nothing.</summary>
+    public static SchedulePlan Plan(ScheduleChange change)
+    {
+        var (before, after) = (ScheduledEvent.TryRead(change.Before, change.Own), ScheduledEvent.TryRead(change.After, change.Own));
+
+        // A body that cannot be read is no deletion.
+        if (after is null && change.After is not null)
+            return Nothing;
+        try
+        {
+            if (before is null || after is null || before.Calendar.Uid == after.Calendar.Uid)
+                return Plan(before, after, change);
+            var (deletion, creation) = (Plan(before, null, change), Plan(null, after, change));
+            return creation.Violation is null ? creation with { Messages = [.. deletion.Messages, .. creation.Messages] } : creation;
+        }
+        catch (Exception exception) when (ScheduledEvent.IsBadInput(exception))
+        {
+            // A person can always delete an event.
+            return after is null ? Nothing : Nothing with { Violation = ScheduleViolation.BeyondLimits };
+        }
+    }
+
+    private static SchedulePlan Plan(ScheduledEvent? before, ScheduledEvent? after, ScheduleChange change)
+    {
+        if (!HasPart(before) && !HasPart(after))
+            return Nothing;
+        if (FindViolation(before, after) is { } violation)
+            return Nothing with { Violation = violation };
+        if ((after ?? before)!.HasDifferentOrganizers)
+            return Nothing;
+        var merged = change.KeepsOtherAnswers && before is not null && after is not null ? KeptAnswers.OfOthers(before, after) : after;
+        var plan = before is { IsOrganizedByOwn: true } || after is { IsOrganizedByOwn: true }
+            ? new OrganizerPlanner(before, merged, change).Plan()
+            : new AttendeePlanner(before, merged, change).Plan();
+        return ReferenceEquals(plan.Rewritten, change.After) ? plan with { Rewritten = null } : plan;
+    }
+
+    private static bool HasPart(ScheduledEvent? version) => version?.Organizer is not null
+        && (version.HasOwnAsGuest || version.Parts.Any(part => part.Organizers.Any(organizer => organizer.Key == version.OwnAddress)));
+
+    private static ScheduleViolation? FindViolation(ScheduledEvent? before, ScheduledEvent? after)
+    {
+        // An event that was stored with different organizers stays editable.
+        if (after is null || before is { HasDifferentOrganizers: true })
+            return null;
+        if (after.HasDifferentOrganizers)
+            return ScheduleViolation.DifferentOrganizers;
+        if (before is null || !HasPart(before) || before.Organizer!.Key == after.Organizer?.Key)
+            return null;
+
+        // Clients remove the organizer together with the last guest.
+        var isAllowed = before.IsOrganizedByOwn
+            && (after.Organizer is null || before.Parts.All(part => part.Guests.All(guest => guest.Key == before.OwnAddress)));
+        return isAllowed ? null : ScheduleViolation.OrganizerChanged;
+    }
+
+    private static bool StartsWithOrganizer(ReadOnlySpan<byte> line)
+    {
+        var rest = "organizer"u8;
+        foreach (var unit in line)
+        {
+            if (unit is (byte)'\r' or (byte)'\n' or (byte)' ' or (byte)'\t')
+                continue;
+            if ((unit | 0x20) != rest[0])
+                return false;
+            rest = rest[1..];
+            if (rest.IsEmpty)
+                return true;
+        }
+
+        return false;
+    }
+}
+
+/// <summary>A person's change of one item.</summary>
+/// <param name="Before">The stored body; <see langword="null"/> if absent. One that cannot be parsed counts as absent.</param>
+/// <param name="After">The new body; <see langword="null"/> for a deletion.</param>
+/// <param name="Own">The owner of the calendar.</param>
+/// <param name="Now">An event that has ended by then, both before and after the change, sends nothing.</param>
+internal sealed record ScheduleChange(byte[]? Before, byte[]? After, CalendarUser Own, DateTimeOffset Now)
+{
+    /// <summary>Whether the other guests' answers are taken from the stored body, as <c>If-Schedule-Tag-Match</c> asks.</summary>
+    public bool KeepsOtherAnswers { get; init; }
+
+    /// <summary>Whether a guest's change may send a reply (<c>Schedule-Reply</c>).</summary>
+    public bool SendsReply { get; init; } = true;
+
+    /// <summary>Whether to notify every guest, with a higher <c>SEQUENCE</c>, even if nothing has changed.</summary>
+    public bool IsForced { get; init; }
+}
+
+/// <summary>What a change causes.</summary>
+/// <param name="Rewritten">The body to store; <see langword="null"/> to store the new body as it is.</param>
+/// <param name="Messages">In the order of delivery. One recipient can get a cancellation and then a request.</param>
+/// <param name="Violation">Why the change must be refused, if it must.</param>
+internal sealed record SchedulePlan(byte[]? Rewritten, IReadOnlyList<PlannedMessage> Messages, ScheduleViolation? Violation)
+{
+    /// <summary>The raw values of people who should get a message but have no mail address. <see cref="ScheduleEdit.SetStatus"/> accepts them.</summary>
+    public IReadOnlyList<string> InvalidAddresses { get; init; } = [];
+}
+
+/// <summary>One message for several recipients, which <see cref="ItipWriter.Render"/> writes for each of them.</summary>
+/// <param name="Method">The kind of message.</param>
+/// <param name="Source">Opaque, and stored in the outbox. It may contain what a recipient must not see.</param>
+/// <param name="Recipients">Normalized and distinct, and never the sender.</param>
+internal sealed record PlannedMessage(ItipMethod Method, byte[] Source, IReadOnlyList<string> Recipients);
+
+/// <summary>The kind of a planned message. The numbers are stored.</summary>
+internal enum ItipMethod
+{
+    Request = 1,
+    Cancel = 2,
+    Reply = 3,
+
+    /// <summary>The quiet update of other guests' answers, rendered as <c>METHOD:REQUEST</c>.</summary>
+    Update = 4,
+}
+
+/// <summary>Why a change is refused.</summary>
+internal enum ScheduleViolation
+{
+    /// <summary>The components name different organizers (RFC 6638 section 3.2.4.2).</summary>
+    DifferentOrganizers = 1,
+
+    /// <summary>The organizer of an event with guests was replaced (RFC 6638 sections 3.2.4.3 and 3.2.4.4).</summary>
+    OrganizerChanged = 2,
+
+    /// <summary>The required rewrite would exceed the limits of an item, or a date is at the very end of the calendar.</summary>
+    BeyondLimits = 3,
+}
