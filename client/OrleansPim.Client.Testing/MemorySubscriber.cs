@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Push;
+using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
@@ -178,6 +179,27 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken) => RunAsync(grain => grain.WriteChunkAsync(chunk, cancellationToken));
 
     public Task<Immutable<byte[]>?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken) => RunAsync(grain => grain.ReadChunkAsync(chunk, cancellationToken));
+
+    public Task<SchedulingInfo> GetSchedulingAsync(CancellationToken cancellationToken) => RunAsync(grain => grain.GetSchedulingAsync(cancellationToken));
+
+    public Task<SchedulingInbox> GetInboxAsync(CancellationToken cancellationToken) => RunAsync(grain => grain.GetInboxAsync(cancellationToken));
+
+    public Task<RefusalReason?> ChangeSchedulingAsync(RequestId requestId, DeviceId device, SchedulingChange change, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ChangeSchedulingAsync(requestId, device, change, cancellationToken));
+
+    public Task<SubscriberId?> FindByAddressAsync(string address, CancellationToken cancellationToken) =>
+        RunAsync(grain => grain.FindByAddressAsync(address, cancellationToken));
+
+    public Task<DeliveryStatus> ReceiveAsync(IncomingMessage message, CancellationToken cancellationToken) =>
+        RunAsync(grain => grain.ReceiveAsync(message, cancellationToken));
+
+    public Task<GuestInvitation?> OpenInvitationAsync(GuestToken token, CancellationToken cancellationToken) =>
+        RunAsync(grain => grain.OpenInvitationAsync(token, cancellationToken));
+
+    public Task<GuestResponseOutcome> RespondAsync(RequestId requestId, GuestToken token, GuestResponse response, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.RespondAsync(requestId, token, response, cancellationToken));
+
+    public Task<TimeSpan?> DeliverAsync(long round, CancellationToken cancellationToken) => RunAsync(grain => grain.DeliverAsync(round, cancellationToken));
 
     private async Task<T> CommitAsync<T>(Func<SubscriberGrain, Task<T>> call)
     {

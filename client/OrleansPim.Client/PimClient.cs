@@ -17,6 +17,9 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     /// <summary>Returns a client for the collections shared by and with a subscriber. Makes no remote call.</summary>
     public SubscriberShares Shares(SubscriberId id) => new(this, Subscriber(id), requestIds, policy.Time);
 
+    /// <summary>Returns a client for a subscriber's invitations. Makes no remote call.</summary>
+    public SubscriberScheduling Scheduling(SubscriberId id) => new(Subscriber(id), GrainOf(id), policy, requestIds);
+
     ISubscriberClient IPimClient.Subscriber(SubscriberId id) => Subscriber(id);
 
     /// <summary>Gets the admin actions performed on a subscriber's account, oldest first.</summary>

@@ -13,7 +13,7 @@ public sealed class ProjectRules
     {
         ["Contracts"] = [],
         ["Replication"] = [],
-        ["Grains"] = ["Contracts", "Replication"],
+        ["Grains"] = ["Contracts", "Formats", "Replication"],
         ["Clustering"] = ["Replication"],
         ["Moving"] = ["Clustering"],
         ["Vault"] = ["Grains", "Replication"],

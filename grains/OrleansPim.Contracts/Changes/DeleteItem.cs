@@ -11,4 +11,8 @@ public sealed record DeleteItem : Change
     /// <summary>Gets the ETag that the item must have for the change to commit.</summary>
     [Id(1)]
     public ETag? IfMatch { get; init; }
+
+    /// <inheritdoc cref="PutItem.Scheduling"/>
+    [Id(2)]
+    public SchedulingIntent? Scheduling { get; init; }
 }

@@ -54,4 +54,8 @@ public sealed record PutItem : Change
     /// <summary>Gets the modification time of the client's file, as in <see cref="ItemInfo.FileModifiedAt"/>. Silos before 0.5.0 ignore it.</summary>
     [Id(11)]
     public DateTimeOffset? FileModifiedAt { get; init; }
+
+    /// <summary>Gets the mark of a person's change of an event, or <see langword="null"/> if the change sends no invitations or replies.</summary>
+    [Id(12)]
+    public SchedulingIntent? Scheduling { get; init; }
 }

@@ -39,4 +39,10 @@ public enum RefusalReason
 
     /// <summary>The subscriber's silo runs a version that does not know the access level. The client library reports this. Retry after the upgrade.</summary>
     UpgradePending = 12,
+
+    /// <summary>The components of an event name different organizers.</summary>
+    DifferentOrganizers = 13,
+
+    /// <summary>A guest changed the organizer of an event.</summary>
+    OrganizerChanged = 14,
 }

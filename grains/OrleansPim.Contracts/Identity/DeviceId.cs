@@ -19,6 +19,9 @@ public readonly record struct DeviceId([property: Id(0)] string Value)
     /// <summary>Gets the id of a caller that uses the admin credential.</summary>
     public static DeviceId Administration { get; } = new("administration");
 
+    /// <summary>Gets the author of the changes that invitations, replies and delivery statuses make.</summary>
+    public static DeviceId Scheduling { get; } = new("service.scheduling");
+
     /// <summary>Returns the id under which changes are recorded when this device's password is used to sign in to the web portal.</summary>
     public DeviceId InBrowser() => new((Browser + Value)[..Math.Min(Browser.Length + Value.Length, MaximumLength)]);
 

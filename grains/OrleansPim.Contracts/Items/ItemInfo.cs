@@ -69,5 +69,12 @@ public sealed record ItemInfo
     [Id(13)]
     public DateTimeOffset? FileModifiedAt { get; init; }
 
+    /// <summary>
+    /// Gets the tag that changes with the body, except when a reply or a delivery status arrives (RFC 6638 section 3.2.10). It is <see langword="null"/>
+    /// unless the item has an organizer and was stored with scheduling.
+    /// </summary>
+    [Id(14)]
+    public ETag? ScheduleTag { get; init; }
+
     private static readonly IReadOnlyDictionary<string, string> EmptyProperties = new Dictionary<string, string>();
 }

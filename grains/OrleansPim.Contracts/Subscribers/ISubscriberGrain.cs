@@ -17,7 +17,7 @@ namespace OrleansPim.Contracts.Subscribers;
 /// and retries.
 /// </remarks>
 [Alias("pim.ISubscriberGrain")]
-public interface ISubscriberGrain : IGrainWithStringKey
+public interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain
 {
     /// <summary>Creates the subscriber with the four default collections and a first device.</summary>
     /// <returns>A result that indicates whether the subscriber was created. An existing subscriber is left unchanged.</returns>

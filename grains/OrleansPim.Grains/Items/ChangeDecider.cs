@@ -14,11 +14,13 @@ internal static class ChangeDecider
     /// <param name="mayStore">Whether the device has write allowance left. Without it, only deletions are allowed.</param>
     /// <param name="denial">Why the author may change nothing; <see langword="null"/> if the author is authorized.</param>
     /// <param name="maximumLength">The longest <see cref="SubscriberState.StoredLength"/> that a change may grow the state to.</param>
+    /// <param name="amend">Adds to the entry of a request that is not refused. It receives <paramref name="state"/>, and may still refuse.</param>
     /// <exception cref="InvalidException">The request id was used for something else, or the entry would be too long.</exception>
     public static Decision<ChangeResult> Decide(
         SubscriberState state, ChangeRequest request, DateTimeOffset time, bool mayStore = true, RefusalReason? denial = null,
-        long? maximumLength = null)
+        long? maximumLength = null, Func<SubscriberState, EntryContent, RefusalReason?>? amend = null)
     {
+        var before = state;
         if (state.Requests.Find(request.RequestId) is { } done)
             return Decision<ChangeResult>.Nothing(Repeat(request, done.Sequence, done.Result));
 
@@ -43,6 +45,8 @@ internal static class ChangeDecider
                 state = After(state, step, stamp);
         }
 
+        if (amend?.Invoke(before, content) is { } objection)
+            return Refuse(request, new StoredRefusal { Reason = (int)objection });
         content.Result.Targets = RequestTargets.Of(request.Changes);
         return Decision<ChangeResult>.Commit(content, sequence => Answer(sequence, content.Result));
     }
@@ -169,10 +173,12 @@ internal static class RequestAgreement
 
     private static bool Agree(Change change, StoredOutcome outcome) => change switch
     {
-        PutItem put => outcome.Tag is { } tag && ItemTag.Of(tag) == ItemTag.Of(put),
+        PutItem put => Is(outcome.Tag, put) || Is(outcome.SentTag, put),
         DeleteItem => outcome.Tag is null,
         _ => true,
     };
+
+    private static bool Is(StoredTag? tag, PutItem put) => tag is not null && ItemTag.Of(tag) == ItemTag.Of(put);
 }
 
 /// <summary>Checks a change against the subscriber's quota. Pure.</summary>

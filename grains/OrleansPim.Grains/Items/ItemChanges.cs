@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Items;
 
@@ -20,10 +21,16 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     /// <param name="request">The request.</param>
     /// <param name="authorize">Returns why the author may not make the changes. It sees the same state as the decision, so a revocation cannot race.</param>
     /// <param name="cancellationToken">Stops the wait, not the commit.</param>
-    public async Task<ChangeResult> RunAsync(ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken)
+    public Task<ChangeResult> RunAsync(ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken) =>
+        RunAsync(request, authorize, null, cancellationToken);
+
+    /// <summary>Runs a request whose entry gets further mutations.</summary>
+    /// <inheritdoc cref="RunAsync(ChangeRequest, Func{SubscriberState, RefusalReason?}?, CancellationToken)"/>
+    public async Task<ChangeResult> RunAsync(
+        ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, Amendment? amendment, CancellationToken cancellationToken)
     {
         ChangeRules.Check(request);
-        var arrivedAt = subscriber.Settings.Time.GetTimestamp();
+        var arrivedAt = amendment?.ArrivedAt ?? subscriber.Settings.Time.GetTimestamp();
         var isDeletion = request.Changes.All(change => change is DeleteItem or DeleteCollection);
         if (isDeletion)
             CallPurposes.Announce(CallPurpose.Deletion);
@@ -33,13 +40,13 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         if (bodies.LengthToMoveOut(ledger, request) is > 0 and var length)
             CountUpload(length, null);
         request = await bodies.KeepLimitAsync(ledger, request, cancellationToken);
-        long? condemnationsSeen = null;
+        var condemnationsSeen = amendment?.CondemnationsSeen;
         if (ContentChunks.IsNamedBy(request))
         {
             ChangeRules.CheckLongContent(request, subscriber.Settings.Regions.IsUpgradeFinalized);
 
             // The count is read before the content is checked. The ledger refuses the entry if the collector condemns any blob after this line.
-            condemnationsSeen = ledger.Condemnations;
+            condemnationsSeen ??= ledger.Condemnations;
             await chunks.EnsureAsync(request, condemnationsSeen.Value, cancellationToken);
         }
 
@@ -52,15 +59,16 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)
         {
-            var decision = DecideWithLimits(state, request, time, authorize?.Invoke(state));
+            var decision = DecideWithLimits(state, request, time, authorize?.Invoke(state), amendment);
             stored = decision.Content is { } entry ? entry.Length + ContentChunks.LengthIn(request) : 0;
             return request.Release is { Length: > 0 and <= ChangeRequest.MaximumReleaseLength } release ? decision with { SenderRelease = release } : decision;
         }
     }
 
     /// <summary>Decides a request under the device's write allowance and the silo's limit of a subscriber's size.</summary>
-    public Decision<ChangeResult> DecideWithLimits(SubscriberState state, ChangeRequest request, DateTimeOffset time, RefusalReason? denial) =>
-        ChangeDecider.Decide(state, request, time, !_allowance.IsSpent(request.Device, request.Quota), denial, Capacity?.MaximumStateLength);
+    public Decision<ChangeResult> DecideWithLimits(
+        SubscriberState state, ChangeRequest request, DateTimeOffset time, RefusalReason? denial, Amendment? amendment = null) => ChangeDecider.Decide(
+        state, request, time, !_allowance.IsSpent(request.Device, request.Quota), denial, Capacity?.MaximumStateLength, amendment?.Amend);
 
     /// <inheritdoc cref="ISubscriberGrain.WriteChunkAsync"/>
     public async Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken)
@@ -78,3 +86,9 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
             throw UploadAllowance.Refuse();
     }
 }
+
+/// <summary>What another feature adds to the entry of a <see cref="ChangeRequest"/>.</summary>
+/// <param name="Amend">Receives the state before the entry and the entry, which it may modify. It returns a reason to refuse the request instead.</param>
+/// <param name="ArrivedAt">The timestamp of the request's arrival.</param>
+/// <param name="CondemnationsSeen">The count of condemnations before the added content was written; <see langword="null"/> if there is none.</param>
+internal sealed record Amendment(Func<SubscriberState, EntryContent, RefusalReason?> Amend, long ArrivedAt, long? CondemnationsSeen);

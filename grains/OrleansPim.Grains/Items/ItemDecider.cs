@@ -12,7 +12,7 @@ internal static class ItemDecider
     {
         var name = change.Name.Value;
         var existing = collection.Items.Find(name);
-        if (!Holds(change, existing))
+        if (!Holds(change, existing) || !Holds(change.Scheduling, existing))
             return Step.Refuse(RefusalReason.PreconditionFailed);
         if (Placement.Check(state, collection, name, change.Component, existing) is { } refusal)
             return refusal;
@@ -50,7 +50,7 @@ internal static class ItemDecider
     {
         if (collection.Items.Find(change.Name.Value) is not { } item)
             return Step.Refuse(RefusalReason.ItemMissing);
-        if (change.IfMatch is { } tag && ItemTag.Of(item).ToETag() != tag)
+        if ((change.IfMatch is { } tag && ItemTag.Of(item).ToETag() != tag) || !Holds(change.Scheduling, item))
             return Step.Refuse(RefusalReason.PreconditionFailed);
         var delete = new Mutation { ItemDeleted = new ItemDeleted { Key = collection.Stored.Key, Name = item.Name } };
         return Step.Do([delete, .. TombstoneLimit.Keep(collection)], created: false);
@@ -76,6 +76,9 @@ internal static class ItemDecider
             return change.IfMatch is null && !change.MustExist;
         return !change.MustNotExist && (change.IfMatch is not { } tag || ItemTag.Of(existing).ToETag() == tag);
     }
+
+    private static bool Holds(SchedulingIntent? intent, StoredItem? existing) =>
+        intent?.IfScheduleTagMatch is not { } tag || (existing is not null && ItemTag.OfVersion(existing).ToETag() == tag);
 
     private static StoredContent ToStored(ContentReference content)
     {

@@ -34,8 +34,12 @@ internal sealed class GrainInstruments
         _summaryMisses = meter.CreateCounter<long>("pim.poll_misses", description: "Polls that loaded a ledger because its head had no usable summary.");
         _itemsOverwritten = meter.CreateCounter<long>("pim.items.overwritten", description: "Existing items that committed entries replaced.");
         _itemsDeleted = meter.CreateCounter<long>("pim.items.deleted", description: "Items that committed entries deleted, alone or with their collection.");
+        Scheduling = new SchedulingInstruments(meter);
         BeginAtZero();
     }
+
+    /// <summary>Counts invitations and replies.</summary>
+    public SchedulingInstruments Scheduling { get; }
 
     /// <summary>A device deleted much of a collection.</summary>
     public void MassDeletion() => _massDeletions.Add(1);

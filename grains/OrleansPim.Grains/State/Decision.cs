@@ -35,7 +35,7 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
             ? new Decision<TResult>(bytes, answer)
             {
                 Mutations = content.Mutations,
-                ReferencesContent = content.Mutations.Any(mutation => mutation.ItemPut?.Item?.Content is not null),
+                ReferencesContent = content.Mutations.Any(mutation => SubscriberState.ChunksOf(mutation).Any()),
             }
             : throw new InvalidException(
                 InvalidReason.TooLarge,

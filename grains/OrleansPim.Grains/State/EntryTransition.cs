@@ -38,6 +38,7 @@ internal static class EntryTransition
         Mutation.KindOneofCase.ItemPropertiesSet => ItemTransition.SetProperties(state, mutation.ItemPropertiesSet, stamp),
         Mutation.KindOneofCase.TombstonesForgotten => CollectionTransition.ForgetTombstones(state, mutation.TombstonesForgotten),
         Mutation.KindOneofCase.CollectionTransferred => CollectionTransition.Transfer(state, mutation.CollectionTransferred, stamp),
+        Mutation.KindOneofCase.SchedulingChanged => state with { Scheduling = SchedulingState.Apply(state.Scheduling, mutation.SchedulingChanged, stamp) },
         _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 

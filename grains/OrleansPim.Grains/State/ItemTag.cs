@@ -23,7 +23,7 @@ internal readonly record struct ItemTag(ulong High, ulong Low)
 
     public static ItemTag Of(StoredItem item) => new(item.TagHigh, item.TagLow);
 
-    /// <summary>The tag of an item's body before any restore raised its <c>SEQUENCE</c>. It identifies the version in the history.</summary>
+    /// <summary>The tag of an item's body as a person stored it, before a restore or scheduling edited it. It identifies the version in the history.</summary>
     public static ItemTag OfVersion(StoredItem item) => item.Version is { } version ? Of(version) : Of(item);
 
     public static ItemTag Of(StoredTag tag) => new(tag.High, tag.Low);

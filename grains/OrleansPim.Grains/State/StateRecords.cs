@@ -22,6 +22,8 @@ internal static class StateRecords
             yield return PackedRecord.Plain(request);
         foreach (var window in state.Deletions.All)
             yield return Write(new StateRecord { DeletionWindow = window });
+        if (state.SchedulingSummary is not null)
+            yield return Write(new StateRecord { Scheduling = state.Scheduling });
         foreach (var collection in state.Collections.Values)
         {
             yield return Write(new StateRecord { Collection = collection.Stored });

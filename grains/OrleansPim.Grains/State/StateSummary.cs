@@ -70,6 +70,7 @@ internal static class StateSummary
             Bytes = state.Size.Bytes,
             PropertyBytes = state.Size.PropertyBytes,
             InlineBytes = state.Size.InlineBytes,
+            Scheduling = state.SchedulingSummary,
         };
         foreach (var (_, device) in state.Devices)
             summary.Devices.Add(device);
@@ -121,6 +122,7 @@ internal static class StateSummary
             Collections = collections.ToImmutable(),
             Devices = devices.ToImmutable(),
             Size = new StateSize((int)items, summary.Bytes, summary.PropertyBytes, summary.InlineBytes),
+            SchedulingSummary = summary.Scheduling,
             SummarizedDeletions = [.. summary.MassDeletions.Select(ToContract)],
         };
     }

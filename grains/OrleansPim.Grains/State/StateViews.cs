@@ -37,10 +37,11 @@ internal static class StateViews
         Sequence = item.Sequence,
         CreatedAt = ToTime(item.CreatedUnixMs),
         ModifiedAt = ToTime(item.ModifiedUnixMs),
-        Content = item.Content is null ? null : ToReference(item),
+        Content = item.Content is null ? null : item.Content.ToReference(item.Length),
         Properties = PropertyList.ToDictionary(item.Properties),
         TakenAt = item.TakenAt.Length == 0 ? null : item.TakenAt,
         FileModifiedAt = item.HasFileModifiedUnixMs ? ToTime(item.FileModifiedUnixMs) : null,
+        ScheduleTag = item.HasOrganizer ? ItemTag.OfVersion(item).ToETag() : null,
     };
 
     public static Item ToItem(this StoredItem item, CollectionId collection, bool withBody) => new()
@@ -72,10 +73,10 @@ internal static class StateViews
             ? segment.Array
             : item.Body.ToByteArray();
 
-    private static ContentReference ToReference(StoredItem item) => new()
+    public static ContentReference ToReference(this StoredContent content, long length) => new()
     {
-        Sha256 = BlobHash.Of(item.Content.Sha256).ToString(),
-        Length = item.Length,
-        Chunks = [.. item.Content.Chunks.Select(chunk => new ChunkId(BlobHash.Of(chunk).ToString()))],
+        Sha256 = BlobHash.Of(content.Sha256).ToString(),
+        Length = length,
+        Chunks = [.. content.Chunks.Select(chunk => new ChunkId(BlobHash.Of(chunk).ToString()))],
     };
 }

@@ -49,6 +49,12 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>What devices deleted lately, and mass deletions.</summary>
     public DeletionWindows Deletions { get => IsSummary ? throw NotLoaded() : field; init; } = DeletionWindows.Empty;
 
+    /// <summary>The outbox, the inbox and the options of scheduling. Never modify it.</summary>
+    public StoredScheduling Scheduling { get => IsSummary ? throw NotLoaded() : field; init; } = SchedulingState.Empty;
+
+    /// <summary>The part of <see cref="Scheduling"/> that a summary has too; <see langword="null"/> if the subscriber never used scheduling.</summary>
+    public SummarizedScheduling? SchedulingSummary { get => IsSummary ? field : SchedulingState.Summarize(Scheduling); init; }
+
     /// <summary>The mass deletions of a state that was read from a summary; <see langword="null"/> in a whole state.</summary>
     public IReadOnlyList<MassDeletion>? SummarizedDeletions { get; init; }
 
@@ -60,6 +66,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
 
     /// <summary>The heap that a state with items keeps, in bytes, to within about 30 %.</summary>
     public long EstimatedMemory => Bodies.EstimatedMemory + Requests.EstimatedMemory + (sizeof(char) * PropertyBytes)
+        + SchedulingState.EstimateMemory(Scheduling)
         + Collections.Values.Sum(collection => 700 + collection.Items.EstimatedMemory);
 
     /// <inheritdoc/>
@@ -94,10 +101,15 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
 
     /// <inheritdoc/>
     public static IEnumerable<BlobHash> ContentOf(Entry entry) =>
-        EntryContent.Parser.ParseFrom(entry.Content).Mutations.SelectMany(mutation => ChunksOf(mutation.ItemPut?.Item?.Content));
+        EntryContent.Parser.ParseFrom(entry.Content).Mutations.SelectMany(ChunksOf);
 
-    /// <summary>All content that the items of this state name.</summary>
-    public IEnumerable<BlobHash> Chunks() => Collections.Values.SelectMany(ChunksOf);
+    /// <summary>The content that a mutation names.</summary>
+    public static IEnumerable<BlobHash> ChunksOf(Mutation mutation) => mutation.SchedulingChanged is { } change
+        ? SchedulingState.ChunksOf(change.Jobs, change.Messages)
+        : ChunksOf(mutation.ItemPut?.Item?.Content);
+
+    /// <summary>All content that the items, the outbox and the inbox of this state name.</summary>
+    public IEnumerable<BlobHash> Chunks() => Collections.Values.SelectMany(ChunksOf).Concat(SchedulingState.ChunksOf(Scheduling.Jobs, Scheduling.Messages));
 
     /// <summary>The content that the items of a collection name.</summary>
     public static IEnumerable<BlobHash> ChunksOf(CollectionState collection) => collection.Items.WithContent.SelectMany(item => ChunksOf(item.Content));

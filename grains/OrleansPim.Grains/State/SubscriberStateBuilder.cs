@@ -56,6 +56,9 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
             case StateRecord.KindOneofCase.DeletionWindow:
                 _state = _state with { Deletions = _state.Deletions.Add(StoredShape.Check(parsed.DeletionWindow)) };
                 break;
+            case StateRecord.KindOneofCase.Scheduling:
+                _state = _state with { Scheduling = SchedulingState.Check(parsed.Scheduling) };
+                break;
             default:
                 _unknown.Add(record.ToArray());
                 break;

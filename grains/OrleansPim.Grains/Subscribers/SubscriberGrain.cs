@@ -14,6 +14,7 @@ using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Push;
+using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.Sync;
 using OrleansPim.Replication.Errors;
@@ -41,6 +42,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     private readonly InlineBodies _bodies;
     private readonly InlineOffload _offload;
     private readonly ItemChanges _items;
+    private readonly SubscriberScheduler _scheduler;
     private readonly ItemReads _reads;
     private readonly HistoryRestore _historyRestore;
     private readonly RestoreQueue _restores;
@@ -65,6 +67,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
         _hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
         _changes.OnCommitted = _hints is null ? null : _hints.Give;
+        SchedulingOutlet = context.ActivationServices.GetService<ISchedulingOutlet>();
         FindSubscriber = other => GrainFactory.GetGrain<ISubscriberGrain>(other.Value);
     }
 
@@ -81,6 +84,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         _bodies = new InlineBodies(chunks);
         _offload = new InlineOffload(_ledger, _changes, _bodies);
         _items = new ItemChanges(_ledger, _changes, chunks, _bodies);
+        _scheduler = new SubscriberScheduler(new SchedulingContext(_ledger, _changes, chunks), _items);
         _reads = new ItemReads(_ledger, chunks, _bodies);
         _historyRestore = new HistoryRestore(_ledger, _changes, chunks);
         _restores = new RestoreQueue(_ledger, _historyRestore);
@@ -105,6 +109,9 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         set => _changes.FindSubscriber = value;
     }
 
+    /// <inheritdoc cref="SchedulingContext.Outlet"/>
+    internal ISchedulingOutlet? SchedulingOutlet { get => _scheduler.Context.Outlet; set => _scheduler.Context.Outlet = value; }
+
     private Pin Pin => _ledger.Hold is { IsProven: true } hold
         ? (_ledger.Marks.HasOnlyCopy(hold) ? Pin.Mark : Pin.Hold)
         : (_wait.Waiting > 0 ? Pin.LongPoll : Pin.None);
@@ -113,7 +120,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
 
     private PushRequests PushRequests => field ??= new PushRequests(_ledger, _changes, _wait, _hints);
 
-    private ShareRequests ShareRequests => field ??= new(_ledger, _changes, _items, new(_ledger, _bodies, _syncs), new(_ledger, _history, _undoing), _wait);
+    private ShareRequests ShareRequests => field ??= new(
+        _ledger, _changes, _items, _scheduler.Changes, new(_ledger, _bodies, _syncs), new(_ledger, _history, _undoing), _wait);
 
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)
@@ -179,6 +187,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     {
         _offload.End();
         _restores.End();
+        _scheduler.End();
         return _ledger.FinishAsync(FlushTimeout);
     }
 
@@ -196,6 +205,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     public ValueTask DisposeAsync()
     {
         _restores.Dispose();
+        _scheduler.End();
         return _ledger.DisposeAsync();
     }
 

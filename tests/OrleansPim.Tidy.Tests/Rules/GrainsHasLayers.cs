@@ -4,8 +4,8 @@ namespace OrleansPim.Tests.Tidy.Rules;
 internal sealed class GrainsHasLayers() : LayerRule(
     Project,
     [
-        "State", "Capacity", "Metering", "Holds", "Ledger", "Verification", "Items", "Sync", "Push", "Access", "Feeds", "History", "Sharing", "Accounts",
-        "Loss", "Subscribers", "Hosting",
+        "State", "Capacity", "Metering", "Holds", "Ledger", "Verification", "Items", "Sync", "Push", "Access", "Scheduling", "Feeds", "History", "Sharing",
+        "Accounts", "Loss", "Subscribers", "Hosting",
     ])
 {
     private const string Project = "grains/OrleansPim.Grains/";

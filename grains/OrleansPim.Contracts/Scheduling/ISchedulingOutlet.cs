@@ -1,0 +1,24 @@
+namespace OrleansPim.Contracts.Scheduling;
+
+/// <summary>Gives a silo's grains the operator's settings for scheduling, the directory of addresses, and the mail server.</summary>
+/// <remarks>Thread-safe. A silo without a registered implementation schedules nothing.</remarks>
+public interface ISchedulingOutlet
+{
+    /// <summary>Gets a value indicating whether scheduling is enabled. It must be false while a version before 0.5.0 may run.</summary>
+    bool IsEnabled { get; }
+
+    /// <summary>Gets a value indicating whether guests who are not subscribers get mail.</summary>
+    bool IsMailEnabled { get; }
+
+    /// <summary>Gets the most mails that one subscriber sends in a UTC day. Further ones wait for the next day.</summary>
+    int DailyMails { get; }
+
+    /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
+    Task<IReadOnlyList<SubscriberId>> FindCandidatesAsync(string address, CancellationToken cancellationToken);
+
+    /// <summary>Returns the address at which the service reads a guest's replies, or <see langword="null"/> if it has no mailbox.</summary>
+    string? GetReplyAddress(GuestToken token);
+
+    /// <summary>Makes one attempt to send a mail, which takes at most <see cref="InvitationMail.Timeout"/>. It reports failures by its result.</summary>
+    Task<MailOutcome> SendAsync(InvitationMail mail, CancellationToken cancellationToken);
+}

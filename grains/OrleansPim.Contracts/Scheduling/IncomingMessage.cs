@@ -1,0 +1,30 @@
+namespace OrleansPim.Contracts.Scheduling;
+
+/// <summary>An iTIP message from one subscriber to another.</summary>
+[GenerateSerializer, Immutable, Alias("pim.IncomingMessage")]
+public sealed record IncomingMessage
+{
+    /// <summary>Gets the id, which is the same in every attempt.</summary>
+    [Id(0)]
+    public required Guid Id { get; init; }
+
+    /// <summary>Gets the sending subscriber.</summary>
+    [Id(1)]
+    public required SubscriberId From { get; init; }
+
+    /// <summary>Gets the sender's proved address.</summary>
+    [Id(2)]
+    public required string Sender { get; init; }
+
+    /// <summary>Gets the address that the message is for.</summary>
+    [Id(3)]
+    public required string Recipient { get; init; }
+
+    /// <summary>Gets the iCalendar text, with its <c>METHOD</c>.</summary>
+    [Id(4)]
+    public required byte[] Body { get; init; }
+
+    /// <summary>Gets a value indicating whether the message only updates the replies of other guests. It then does not appear in the inbox.</summary>
+    [Id(5)]
+    public bool IsQuiet { get; init; }
+}

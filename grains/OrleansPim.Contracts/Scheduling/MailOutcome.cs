@@ -1,0 +1,17 @@
+namespace OrleansPim.Contracts.Scheduling;
+
+/// <summary>Specifies the result of one attempt to send an <see cref="InvitationMail"/>.</summary>
+public enum MailOutcome
+{
+    /// <summary>The mail server accepted the mail.</summary>
+    Accepted = 1,
+
+    /// <summary>The mail server refused this recipient or this mail for good.</summary>
+    Refused = 2,
+
+    /// <summary>The mail server refused this recipient or this mail for now.</summary>
+    Deferred = 3,
+
+    /// <summary>The mail server cannot be used, for any mail. It may have accepted this one.</summary>
+    Unavailable = 4,
+}

@@ -1,0 +1,32 @@
+namespace OrleansPim.Contracts.Scheduling;
+
+/// <summary>The limits of invitations and replies.</summary>
+public static class SchedulingLimits
+{
+    /// <summary>The most recipients of one change. A change with more is stored, and its guests get <see cref="DeliveryStatus.NotAllowed"/>.</summary>
+    public const int Recipients = 200;
+
+    /// <summary>The longest event or message that is scheduled, in bytes (1 MiB). A longer event is stored, and sends nothing.</summary>
+    public const int BodyLength = 1024 * 1024;
+
+    /// <summary>The most changes whose messages wait in one outbox. A further change that would send is refused as unavailable.</summary>
+    public const int OutboxJobs = 500;
+
+    /// <summary>The most messages that one subscriber sends to other subscribers in a UTC day. Further ones wait for the next day.</summary>
+    public const int DailyMessages = 2_000;
+
+    /// <summary>The most processed messages in an inbox. A further one displaces the oldest.</summary>
+    public const int InboxMessages = 50;
+
+    /// <summary>The most invitations of strangers that wait in an inbox.</summary>
+    public const int WaitingInvitations = 50;
+
+    /// <summary>The most waiting invitations of one stranger.</summary>
+    public const int WaitingInvitationsOfSender = 5;
+
+    /// <summary>The most blocked senders.</summary>
+    public const int BlockedSenders = 200;
+
+    /// <summary>Gets the time after which an undelivered message is given up: 3 days.</summary>
+    public static TimeSpan DeliveryPeriod { get; } = TimeSpan.FromDays(3);
+}

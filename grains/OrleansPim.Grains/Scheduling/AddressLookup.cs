@@ -1,0 +1,57 @@
+using OrleansPim.Formats.Scheduling;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Describes the subscriber to others, and finds the subscriber whom an address identifies.</summary>
+internal sealed class AddressLookup(SchedulingContext context)
+{
+    /// <inheritdoc cref="ISchedulingGrain.GetSchedulingAsync"/>
+    public async Task<SchedulingInfo> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var state = await context.Subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
+        var summary = state.SchedulingSummary;
+        return new SchedulingInfo
+        {
+            IsEnabled = context.IsEnabled,
+            IsMailEnabled = context.Outlet is { IsEnabled: true, IsMailEnabled: true },
+            Address = OwnAddress.Find(state, context.Subscriber.Id)?.Address,
+            Proof = OwnAddress.ProofOf(state),
+            SendsNothing = summary?.Options?.SendsNothing ?? false,
+            SharesBusyTime = summary?.Options?.SharesBusyTime ?? false,
+            InboxSequence = summary?.InboxSequence ?? 0,
+            WaitingInvitations = summary?.WaitingInvitations ?? 0,
+        };
+    }
+
+    /// <inheritdoc cref="ISchedulingGrain.FindByAddressAsync"/>
+    /// <remarks>The directory only proposes candidates. Each candidate's own ledger decides, and one that cannot be read fails the lookup.</remarks>
+    public async Task<SubscriberId?> FindAsync(string address, CancellationToken cancellationToken)
+    {
+        if (context.Outlet is not { IsEnabled: true } outlet || CalendarAddress.Normalize(address) is not { } normalized)
+            return null;
+        var (best, proof) = ((SubscriberId?)null, AddressProof.None);
+        foreach (var candidate in (await outlet.FindCandidatesAsync(normalized, cancellationToken)).Distinct())
+        {
+            if (await TryDescribeAsync(candidate, cancellationToken) is { } info && info.Address == normalized && info.Proof >= proof)
+                (best, proof) = (info.Proof == proof ? null : candidate, info.Proof);
+        }
+
+        return best;
+    }
+
+    /// <summary>Returns another subscriber's grain.</summary>
+    public ISubscriberGrain GrainOf(SubscriberId other) =>
+        context.Changes.FindSubscriber?.Invoke(other) ?? throw new UnavailableException("Other subscribers cannot be reached.");
+
+    private async Task<SchedulingInfo?> TryDescribeAsync(SubscriberId candidate, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await (candidate == context.Subscriber.Id ? DescribeAsync(cancellationToken) : GrainOf(candidate).GetSchedulingAsync(cancellationToken));
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Blobs;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Reads and stores the bodies of events and messages, whether they are inline or content.</summary>
+internal sealed class EventBodies(SubscriberLedger subscriber, ContentChunks chunks)
+{
+    /// <summary>Returns the body of an event, and loads the ledger's bodies if necessary.</summary>
+    /// <param name="state">The state that has the event.</param>
+    /// <param name="stored">The event.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns><see langword="null"/> if the body exceeds <see cref="SchedulingLimits.BodyLength"/>.</returns>
+    /// <exception cref="UnavailableException">The event changed while the bodies were loaded, or its content is missing.</exception>
+    public async Task<byte[]?> ReadAsync(SubscriberState state, CalendarEvent stored, CancellationToken cancellationToken)
+    {
+        if (stored.Item.Length > SchedulingLimits.BodyLength)
+            return null;
+        if (stored.Item.Content is { } content)
+            return await ReadAsync(content, cancellationToken);
+
+        // Packing leaves an event with this flag alone, so it has its body in every state.
+        if (!state.IsPartial || stored.Item.HasOrganizer)
+            return stored.Item.Body.ToByteArray();
+        var loaded = (await subscriber.OpenAsync(cancellationToken)).Decided;
+        return !loaded.IsPartial && CalendarEvent.At(loaded, stored.Calendar, stored.Item.Name) is { Item.Content: null } same && same.Tag == stored.Tag
+            ? same.Item.Body.ToByteArray()
+            : throw SchedulingContext.Contended();
+    }
+
+    /// <summary>Returns the body of a put; <see langword="null"/> if it exceeds <see cref="SchedulingLimits.BodyLength"/>.</summary>
+    public async Task<byte[]?> ReadAsync(PutItem put, CancellationToken cancellationToken) => put.Content switch
+    {
+        null => put.Body,
+        { Length: > SchedulingLimits.BodyLength } => null,
+        var content => await ReadAsync(content.Chunks, cancellationToken),
+    };
+
+    /// <exception cref="UnavailableException">A chunk is missing.</exception>
+    public Task<byte[]> ReadAsync(StoredContent content, CancellationToken cancellationToken) =>
+        ReadAsync([.. SubscriberState.ChunksOf(content).Select(hash => new ChunkId(hash.ToString()))], cancellationToken);
+
+    /// <summary>Puts bytes on a quorum as content.</summary>
+    public async Task<StoredContent> WriteAsync(byte[] bytes, Preparation preparation, CancellationToken cancellationToken)
+    {
+        var content = new StoredContent { Sha256 = ByteString.CopyFrom(SHA256.HashData(bytes)) };
+        foreach (var chunk in bytes.Chunk(ContentReference.ChunkLength))
+        {
+            await chunks.WriteAsync(chunk, preparation.Condemnations, cancellationToken);
+            content.Chunks.Add(BlobHash.Of(chunk).ToByteString());
+        }
+
+        return content;
+    }
+
+    /// <summary>Returns the mutation that gives an event a new body. A body that cannot be inline is stored first.</summary>
+    /// <param name="target">The event. For a new one, its item has only name, UID, component and content type.</param>
+    /// <param name="body">The new body.</param>
+    /// <param name="keepsVersion">Whether only replies or statuses change, so that the schedule tag stays and an undo ignores the change.</param>
+    /// <param name="preparation">The state.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async Task<Mutation> PreparePutAsync(
+        CalendarEvent target, byte[] body, bool keepsVersion, Preparation preparation, CancellationToken cancellationToken)
+    {
+        var (present, tag) = (target.Item, ItemTag.Of(body));
+        var isInline = body.Length <= PutItem.MaximumInlineLength && preparation.State.Size.InlineBytes + body.Length <= SubscriberLimits.InlineBytes;
+        var item = new StoredItem
+        {
+            Name = present.Name,
+            Uid = present.Uid,
+            Component = present.Component,
+            ContentType = present.ContentType,
+            Length = body.Length,
+            TagHigh = tag.High,
+            TagLow = tag.Low,
+            Body = isInline ? UnsafeByteOperations.UnsafeWrap(body) : ByteString.Empty,
+            Content = isInline ? null : await WriteAsync(body, preparation, cancellationToken),
+            Version = keepsVersion ? ItemTag.OfVersion(present).ToStored() : null,
+            HasOrganizer = true,
+        };
+        return new Mutation { ItemPut = new ItemPut { Key = target.Calendar.ToKey(), Item = item } };
+    }
+
+    private async Task<byte[]> ReadAsync(IReadOnlyList<ChunkId> names, CancellationToken cancellationToken)
+    {
+        using var whole = new MemoryStream();
+        foreach (var name in names)
+            whole.Write(await chunks.ReadAsync(name, cancellationToken) ?? throw new UnavailableException("The body of an event or message is missing."));
+        return whole.ToArray();
+    }
+}
+
+/// <summary>An event in one of the subscriber's own calendars.</summary>
+internal sealed record CalendarEvent(CollectionId Calendar, StoredItem Item)
+{
+    public const string Component = "VEVENT";
+
+    public ItemTag Tag => ItemTag.Of(Item);
+
+    /// <summary>The event with a name; <see langword="null"/> if there is no item, or another kind of item.</summary>
+    public static CalendarEvent? At(SubscriberState state, CollectionId calendar, string name) =>
+        state.FindCollection(calendar)?.Items.Find(name) is { Component: Component } item ? new CalendarEvent(calendar, item) : null;
+
+    /// <summary>The events with a UID, in all calendars. Those that scheduling has stored come first.</summary>
+    public static IEnumerable<CalendarEvent> WithUid(SubscriberState state, string uid) => state.Collections.Values
+        .Where(collection => collection.Id.Kind == CollectionKind.Calendar)
+        .Select(collection => collection.Items.FindByUid(uid) is { } name ? At(state, collection.Id, name) : null)
+        .OfType<CalendarEvent>().OrderBy(found => !found.Item.HasOrganizer);
+
+    /// <summary>Whether two results of a lookup are the same body in the same place.</summary>
+    public static bool AreSame(CalendarEvent? one, CalendarEvent? other) =>
+        (one?.Calendar, one?.Item.Name, one?.Tag) == (other?.Calendar, other?.Item.Name, other?.Tag);
+}

@@ -1,0 +1,29 @@
+using OrleansPim.Grains.State;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Lists and edits the inbox, the blocked senders and the options.</summary>
+internal sealed class InboxChanges(SchedulingContext context)
+{
+    /// <inheritdoc cref="ISchedulingGrain.GetInboxAsync"/>
+    public async Task<SchedulingInbox> ListAsync(CancellationToken cancellationToken)
+    {
+        var state = (await context.Subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken)).Scheduling;
+        var messages = state.Messages.Select(message => new InboxMessage
+        {
+            Id = new Guid(message.Id.Span, bigEndian: true),
+            Sender = message.Sender,
+            Method = message.Method,
+            Uid = message.Uid,
+            ReceivedAt = StateViews.ToTime(message.ReceivedUnixMs),
+            Content = message.Content.ToReference(message.Length),
+            IsWaiting = message.IsWaiting,
+            IsHidden = message.IsHidden,
+        });
+        return new SchedulingInbox(state.InboxSequence, [.. messages], [.. state.BlockedSenders]);
+    }
+
+    /// <inheritdoc cref="ISchedulingGrain.ChangeSchedulingAsync"/>
+    public Task<RefusalReason?> ChangeAsync(RequestId requestId, DeviceId device, SchedulingChange change, CancellationToken cancellationToken) =>
+        throw new UnavailableException($"{context.Subscriber.Id} cannot change scheduling yet.");
+}

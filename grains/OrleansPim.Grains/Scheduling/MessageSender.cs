@@ -1,0 +1,120 @@
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.Metering;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Makes one attempt to deliver a message: to a subscriber's grain, or else by mail. One instance serves one pass.</summary>
+internal sealed class MessageSender(SchedulingContext context, AddressLookup lookup, UnrecordedResults results)
+{
+    // Each further attempt of this pass would only wait for the same timeout.
+    private bool _isMailDown;
+
+    public static DeliveryStatus StatusOf(DeliveryResult result) => result switch
+    {
+        DeliveryResult.Delivered => DeliveryStatus.Delivered,
+        DeliveryResult.Mailed => DeliveryStatus.Mailed,
+        DeliveryResult.UnknownRecipient => DeliveryStatus.UnknownRecipient,
+        DeliveryResult.Refused => DeliveryStatus.Refused,
+        DeliveryResult.NotAllowed => DeliveryStatus.NotAllowed,
+        DeliveryResult.Expired => DeliveryStatus.Expired,
+        _ => DeliveryStatus.Waiting,
+    };
+
+    /// <summary>Delivers a message, and counts it towards the daily limits.</summary>
+    /// <returns><see langword="null"/> for a quiet update whose recipient is not a subscriber, and gets none.</returns>
+    public async Task<DeliveryResult?> SendAsync(OutgoingMessage message, SubscriberState state, OutboxLease lease)
+    {
+        try
+        {
+            if (await lookup.FindAsync(message.Recipient, CancellationToken.None) is { } subscriber)
+                return await DeliverAsync(message, subscriber, state);
+            return message.Job.IsUpdate ? null : await MailAsync(message, state, lease);
+        }
+        catch (Exception exception)
+        {
+            // The boundary to other silos and to the mail server. The message waits, so nothing is lost.
+            var (logger, ledger) = (context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id);
+            if (exception is PimException or Replication.Errors.ReplicationException or TimeoutException or OperationCanceledException or OrleansException)
+                SchedulingLog.DeliveryFailed(logger, ledger, exception.Message);
+            else
+                SchedulingLog.DeliveryBroke(logger, ledger, exception);
+            return DeliveryResult.Deferred;
+        }
+    }
+
+    private async Task<DeliveryResult> DeliverAsync(OutgoingMessage message, SubscriberId recipient, SubscriberState state)
+    {
+        var (own, isQuiet) = (OwnAddress.Find(state, context.Subscriber.Id)!, message.Job.IsUpdate);
+        if (!isQuiet && state.Scheduling.CountsAt(context.Time.GetUtcNow()).Messages + results.Messages >= SchedulingLimits.DailyMessages)
+            return DeliveryResult.Limited;
+        var incoming = new IncomingMessage
+        {
+            Id = message.Id,
+            From = context.Subscriber.Id,
+            Sender = own.Address,
+            Recipient = message.Recipient,
+            Body = ItipWriter.Render(message.Planned, message.Recipient, own, message.Time, organizerAddress: null),
+            IsQuiet = isQuiet,
+        };
+        var status = await lookup.GrainOf(recipient).ReceiveAsync(incoming, CancellationToken.None);
+        results.Messages += isQuiet || status == DeliveryStatus.Waiting ? 0 : 1;
+        return status switch
+        {
+            DeliveryStatus.Delivered => DeliveryResult.Delivered,
+            DeliveryStatus.Waiting => DeliveryResult.Deferred,
+            DeliveryStatus.UnknownRecipient => DeliveryResult.UnknownRecipient,
+            _ => DeliveryResult.Refused,
+        };
+    }
+
+    private async Task<DeliveryResult> MailAsync(OutgoingMessage message, SubscriberState state, OutboxLease lease)
+    {
+        // A lookup finds nobody while scheduling is off, which says nothing about the recipient.
+        if (context.Outlet is not { IsEnabled: true } outlet)
+            return DeliveryResult.Deferred;
+        if (!outlet.IsMailEnabled)
+            return DeliveryResult.UnknownRecipient;
+        if (OwnAddress.ProofOf(state) != AddressProof.Confirmed)
+            return DeliveryResult.NotAllowed;
+        if (state.Scheduling.CountsAt(context.Time.GetUtcNow()).Mails + results.Mails >= outlet.DailyMails)
+            return DeliveryResult.Limited;
+        if (_isMailDown || !lease.IsFresh)
+            return DeliveryResult.Deferred;
+        var outcome = await outlet.SendAsync(Write(message, state, outlet), CancellationToken.None);
+        _isMailDown = outcome == MailOutcome.Unavailable;
+        results.Mails += outcome is MailOutcome.Accepted or MailOutcome.Refused ? 1 : 0;
+        return outcome switch
+        {
+            MailOutcome.Accepted => DeliveryResult.Mailed,
+            MailOutcome.Refused => DeliveryResult.Refused,
+            _ => DeliveryResult.Deferred,
+        };
+    }
+
+    private InvitationMail Write(OutgoingMessage message, SubscriberState state, ISchedulingOutlet outlet)
+    {
+        var own = OwnAddress.Find(state, context.Subscriber.Id)!;
+        var token = message.Planned.Method == ItipMethod.Reply
+            ? null
+            : GuestToken.Create(context.Subscriber.Id, state.Scheduling.Options.Secret.Span, message.Job.Uid, message.Recipient);
+        return new InvitationMail
+        {
+            Id = message.Id,
+            Time = message.Time,
+            Recipient = message.Recipient,
+            Sender = own.Address,
+            Profile = StoredProfiles.Of(state),
+            Body = ItipWriter.Render(message.Planned, message.Recipient, own, message.Time, token is null ? null : outlet.GetReplyAddress(token)),
+            Token = token,
+        };
+    }
+}
+
+/// <summary>One message of a job, for one recipient.</summary>
+internal sealed record OutgoingMessage(Guid Id, StoredJob Job, PlannedMessage Planned, string Recipient)
+{
+    /// <summary>The time of the change. Every attempt has the same text.</summary>
+    public DateTimeOffset Time => StateViews.ToTime(Job.CreatedUnixMs);
+}

@@ -1,0 +1,134 @@
+using Google.Protobuf;
+using OrleansPim.Grains.Capacity;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Errors;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Runs the deliveries of an activation's outbox in the background: after a commit, and when the sweeper wakes it.</summary>
+/// <remarks>
+/// A <em>pass</em> takes the lease, tries each job once in order, and releases the lease. It sets no timer: what remains is in the index, so the sweeper
+/// returns. Not thread-safe: all calls on the grain's scheduler.
+/// </remarks>
+internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex index, AddressLookup lookup)
+{
+    private readonly UnrecordedResults _results = new();
+    private OutboxLease? _lease;
+    private Task? _running;
+    private bool _isRequested;
+
+    // The highest round that the index was seen to have.
+    private long _indexedRound = -1;
+
+    /// <summary>Completes when no pass is running.</summary>
+    public Task Idle => _running ?? Task.CompletedTask;
+
+    /// <summary>Starts a pass, or another one after the running pass.</summary>
+    public void Begin()
+    {
+        _isRequested = true;
+        if (_running is not { IsCompleted: false })
+            context.Subscriber.Blobs.Blobs.Background.Add(_running = RunAsync());
+    }
+
+    /// <inheritdoc cref="ISchedulingGrain.DeliverAsync"/>
+    public async Task<TimeSpan?> WakeAsync(long round, CancellationToken cancellationToken)
+    {
+        ChangeAuthorization.RequireOperator();
+        if (!context.IsEnabled)
+            return OutboxRules.LongestWait;
+
+        // A stale state is enough: rounds only rise, and the lease is taken by a commit.
+        var ledger = await context.Subscriber.Loader.TryGetAsync(OpenPriority.Background, loadsBodies: false, cancellationToken);
+        if (ledger is null || ledger.Committed.Scheduling.Round > round)
+        {
+            await index.RemoveBelowAsync(new PendingOutbox(context.Subscriber.Id, round + 1), cancellationToken);
+            return null;
+        }
+
+        _indexedRound = Math.Max(_indexedRound, round);
+        if (OutboxRules.FindWait(ledger.Committed.Scheduling, _lease?.Id, context.Time.GetUtcNow()) is { } wait)
+            return wait < OutboxRules.LongestSleep ? wait : OutboxRules.LongestSleep;
+        Begin();
+        return TimeSpan.Zero;
+    }
+
+    private async Task RunAsync()
+    {
+        // The change is answered before any delivery, and the service makes these calls, not that change's caller.
+        await Task.Yield();
+        RequestContext.Clear();
+        try
+        {
+            while (_isRequested && context is { IsEnabled: true, IsEnded: false })
+            {
+                _isRequested = false;
+                await PassAsync();
+            }
+        }
+        catch (Exception exception) when (exception is ReplicationException or PimException)
+        {
+            SchedulingLog.DeliveryFailed(context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id, exception.Message);
+        }
+    }
+
+    private async Task PassAsync()
+    {
+        var lease = _lease ??= new OutboxLease(context, _results);
+        if (await lease.TryTakeAsync(_indexedRound))
+        {
+            var (pass, jobs) = (new OutboxPass(context, lease, _results, new MessageSender(context, lookup, _results)), (await lease.ReadAsync()).Scheduling.Jobs);
+            foreach (var job in jobs)
+            {
+                if (!await pass.TryDeliverAsync(job))
+                    return;
+            }
+
+            _isRequested |= await lease.ReleaseAsync(jobs);
+        }
+
+        if ((await lease.ReadAsync()).Scheduling is { Jobs.Count: 0 } state)
+            await index.RemoveBelowAsync(new PendingOutbox(context.Subscriber.Id, state.Round), CancellationToken.None);
+    }
+}
+
+/// <summary>The results of deliveries that the ledger does not have yet. They outlive a failed commit, so that it repeats no mail.</summary>
+internal sealed class UnrecordedResults
+{
+    /// <summary>By job and position of the recipient.</summary>
+    public Dictionary<(ByteString Job, int Position), DeliveryStatus> Statuses { get; } = [];
+
+    /// <summary>The mails that count towards the daily limit.</summary>
+    public int Mails { get; set; }
+
+    /// <summary>The messages to subscribers that count towards the daily limit.</summary>
+    public int Messages { get; set; }
+
+    /// <summary>The statuses of a job, with the results that the ledger lacks.</summary>
+    public byte[] StatusesOf(StoredJob job) => [.. job.Statuses.Select((stored, position) =>
+        OutboxRules.StatusOf(stored) == DeliveryStatus.Waiting && Statuses.TryGetValue((job.Id, position), out var known) ? (byte)known : stored)];
+
+    /// <summary>Returns the change that records all results.</summary>
+    public SchedulingChanged ToChange(StoredScheduling state, DateTimeOffset time)
+    {
+        var change = new SchedulingChanged();
+        foreach (var job in state.Jobs.IntersectBy(Statuses.Keys.Select(key => key.Job), job => job.Id))
+            change.Progress.Add(new JobProgress { Id = job.Id, Statuses = ByteString.CopyFrom(StatusesOf(job)) });
+        if (Mails + Messages > 0)
+        {
+            change.Counts = state.CountsAt(time);
+            (change.Counts.Mails, change.Counts.Messages) = (change.Counts.Mails + Mails, change.Counts.Messages + Messages);
+        }
+
+        return change;
+    }
+
+    /// <summary>Call it after the change has committed.</summary>
+    public void Clear()
+    {
+        Statuses.Clear();
+        (Mails, Messages) = (0, 0);
+    }
+}

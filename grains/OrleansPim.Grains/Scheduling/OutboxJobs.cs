@@ -1,0 +1,121 @@
+using Google.Protobuf;
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Creates the jobs of the outbox: stores a plan, enters the subscriber in the index, and adds the job to the entry of its change.</summary>
+internal sealed class OutboxJobs(SchedulingContext context)
+{
+    private (Guid Epoch, long Round)? _indexed;
+
+    public OutboxIndex Index { get; } = new(context.Subscriber.Settings);
+
+    /// <summary>Stores the messages of a change as a job.</summary>
+    /// <returns><see langword="null"/> if there is nothing to send or to report.</returns>
+    /// <exception cref="UnavailableException">The outbox is full, or the index cannot be written.</exception>
+    public async Task<PreparedJob?> PrepareAsync(
+        string uid, CalendarUser own, SchedulePlan plan, Preparation preparation, CancellationToken cancellationToken)
+    {
+        var state = preparation.State;
+        if ((plan.Messages.Count == 0 && plan.InvalidAddresses.Count == 0) || state.Scheduling.Options is { SendsNothing: true })
+            return null;
+        ThrowIfFull(state.Scheduling.Jobs.Count);
+        var stored = ToStored(own, plan);
+        var (writing, indexing) = (context.Bodies.WriteAsync(stored.ToByteArray(), preparation, cancellationToken), IndexAsync(state, cancellationToken));
+        await Task.WhenAll(writing, indexing);
+        var job = new StoredJob
+        {
+            Id = FormerEpochs.ToBytes(context.NextId()),
+            Uid = uid,
+            CreatedUnixMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+            Epoch = state.Stored.Epoch,
+            Recovery = context.Recovery,
+            Plan = await writing,
+            Statuses = ByteString.CopyFrom([.. stored.Messages.SelectMany(message => message.Recipients).Select(_ => (byte)DeliveryStatus.Waiting)]),
+            IsUpdate = plan.Messages is [{ Method: ItipMethod.Update }],
+        };
+        return new PreparedJob(job, state.Scheduling.Round, [.. FindWelcome(stored).Select(OwnAddress.DigestOf)]);
+    }
+
+    /// <summary>Adds a job to the mutation of its change.</summary>
+    /// <returns><see langword="false"/> if the preparation is outdated.</returns>
+    /// <exception cref="UnavailableException">The outbox is full.</exception>
+    public bool TryAdd(SubscriberState state, PreparedJob prepared, SchedulingChanged change)
+    {
+        var (scheduling, job) = (state.Scheduling, prepared.Job);
+        if (scheduling.Round != prepared.Round || state.Stored.Epoch != job.Epoch || scheduling.Options is { SendsNothing: true })
+            return false;
+        ThrowIfFull(scheduling.Jobs.Count + change.Jobs.Count);
+
+        // A newer message has all replies too.
+        if (job.IsUpdate)
+            change.RemovedJobs.AddRange(scheduling.Jobs.Where(other => other.IsUpdate && other.Uid == job.Uid).Select(other => other.Id));
+        change.Jobs.Add(job);
+        change.KnownSenders.AddRange(prepared.Welcome.Take(SchedulingLimits.Recipients - change.KnownSenders.Count).ToList());
+        if (scheduling.Options is not { Secret.IsEmpty: false })
+        {
+            change.Options ??= scheduling.Options?.Clone() ?? new StoredSchedulingOptions();
+            change.Options.Secret = ByteString.CopyFrom([.. context.NextId().ToByteArray(), .. context.NextId().ToByteArray()]);
+        }
+
+        // A new message does not wait for the retry of an older one.
+        if (!job.IsUpdate && scheduling.Delivery is { Lease.IsEmpty: true, UntilUnixMs: > 0 } waiting)
+            change.Delivery = new StoredDelivery { Attempts = waiting.Attempts };
+        return true;
+    }
+
+    private static void ThrowIfFull(int jobs)
+    {
+        if (jobs >= SchedulingLimits.OutboxJobs)
+            throw new UnavailableException($"The messages of {SchedulingLimits.OutboxJobs} changes still wait for delivery. Try again later.");
+    }
+
+    private static JobPlan ToStored(CalendarUser own, SchedulePlan plan)
+    {
+        var stored = new JobPlan { Sender = own.Address, Invalid = { plan.InvalidAddresses } };
+        if (plan.Messages.Sum(message => message.Recipients.Count) > SchedulingLimits.Recipients)
+        {
+            stored.NotAllowed.AddRange(plan.Messages.SelectMany(message => message.Recipients));
+            return stored;
+        }
+
+        stored.Messages.AddRange(plan.Messages.Select(message => new PlannedRecipients
+        {
+            Method = (int)message.Method,
+            Source = UnsafeByteOperations.UnsafeWrap(message.Source),
+            Recipients = { message.Recipients },
+        }));
+        return stored;
+    }
+
+    // Guests whom the subscriber invites, and organizers whom the subscriber does not decline, are no longer strangers.
+    private static IEnumerable<string> FindWelcome(JobPlan plan) => plan.Messages
+        .Where(message => (ItipMethod)message.Method switch
+        {
+            ItipMethod.Request => true,
+            ItipMethod.Reply => ItipMessage.TryRead(Render(message, plan.Sender))?.Attendees.Any(own => own.Answer != "DECLINED") is true,
+            _ => false,
+        })
+        .SelectMany(message => message.Recipients);
+
+    private static byte[] Render(PlannedRecipients reply, string sender) => ItipWriter.Render(
+        new PlannedMessage(ItipMethod.Reply, reply.Source.ToByteArray(), reply.Recipients), reply.Recipients[0], new CalendarUser(sender, string.Empty, null),
+        DateTimeOffset.UnixEpoch, organizerAddress: null);
+
+    private async Task IndexAsync(SubscriberState state, CancellationToken cancellationToken)
+    {
+        var round = (state.Epoch, state.Scheduling.Round);
+        if (_indexed == round)
+            return;
+        await Index.AddAsync(new PendingOutbox(context.Subscriber.Id, round.Round), cancellationToken);
+        _indexed = round;
+    }
+}
+
+/// <summary>A job whose plan is stored, and whose round is in the index.</summary>
+/// <param name="Job">The job.</param>
+/// <param name="Round">The round that the state must still have.</param>
+/// <param name="Welcome">The digests of the addresses that become known senders.</param>
+internal sealed record PreparedJob(StoredJob Job, long Round, IReadOnlyList<ulong> Welcome);

@@ -1,0 +1,147 @@
+using Google.Protobuf;
+using OrleansPim.Grains.Capacity;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>An activation's right to deliver, and the commits that take, renew and release it. Each commit also records the results so far.</summary>
+/// <remarks>
+/// A mail cannot be deduplicated by its receiver, so two activations must not send at once. The lease is in the ledger, and an attempt begins only while
+/// more of it is left than the attempt can take. A mail is thus repeated only if its sender died, paused or lost its quorum before it recorded the result.
+/// </remarks>
+internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults results)
+{
+    // The rest of the lease covers a lookup, one attempt, its commit, and some difference between clocks.
+    private static readonly TimeSpan RenewalAge = TimeSpan.FromSeconds(30);
+
+    private long? _renewedAt;
+
+    public ByteString Id { get; } = FormerEpochs.ToBytes(context.NextId());
+
+    /// <summary>Whether an attempt that begins now ends well within the lease.</summary>
+    public bool IsFresh => _renewedAt is { } renewedAt && context.Time.GetElapsedTime(renewedAt) < 2 * RenewalAge;
+
+    /// <summary>Returns the committed state in memory.</summary>
+    public async Task<SubscriberState> ReadAsync() => context.IsEnded
+        ? throw new UnavailableException("The activation has ended.")
+        : (await context.Subscriber.OpenForChangeAsync(OpenPriority.Background, CancellationToken.None)).Committed;
+
+    /// <summary>Takes the lease if jobs are due. If there are no jobs, it ends a round that the index still has.</summary>
+    public async Task<bool> TryTakeAsync(long indexedRound)
+    {
+        await CommitAsync((state, now, change) =>
+        {
+            if (state.Jobs.Count == 0 && state.Round <= indexedRound)
+                change.Round = indexedRound + 1;
+            else if (state.Jobs.Count > 0 && OutboxRules.FindWait(state, Id, now) is null)
+                change.Delivery = Hold(state, now);
+        });
+        return _renewedAt is not null;
+    }
+
+    /// <summary>Renews the lease if it is due, or if <paramref name="mustRecord"/> is set.</summary>
+    /// <returns>Whether this activation still has the lease.</returns>
+    public async Task<bool> KeepAsync(bool mustRecord)
+    {
+        if (_renewedAt is { } renewedAt && (mustRecord || context.Time.GetElapsedTime(renewedAt) >= RenewalAge))
+            await CommitAsync((state, now, change) => change.Delivery = IsHeldIn(state) ? Hold(state, now) : null);
+        return _renewedAt is not null;
+    }
+
+    /// <summary>Commits the end of a job's turn, together with the statuses in its event.</summary>
+    /// <param name="job">The job. It is removed unless a message still waits.</param>
+    /// <param name="isDropped">Whether the job is removed anyway.</param>
+    /// <param name="prepare">Returns the mutation of the event, if any, and the event that it was made from.</param>
+    public async Task FinishAsync(StoredJob job, bool isDropped, Func<Preparation, Task<(Mutation Put, CalendarEvent From)?>> prepare)
+    {
+        await context.CommitAsync<bool>(new RequestId(context.NextId()), DeviceId.Scheduling, Prepare, CancellationToken.None);
+        results.Clear();
+
+        async Task<Func<SubscriberState, DateTimeOffset, Decision<bool>?>> Prepare(Preparation preparation)
+        {
+            var edit = await prepare(preparation);
+            return (state, now) => edit is { From: var from } && !CalendarEvent.AreSame(from, CalendarEvent.At(state, from.Calendar, from.Item.Name))
+                ? null
+                : ToDecision(Finish(state.Scheduling, job.Id, isDropped, now), edit?.Put, true);
+        }
+    }
+
+    /// <summary>Releases the lease, and sets the time of the next pass.</summary>
+    /// <param name="tried">The jobs that the pass has seen.</param>
+    /// <returns>Whether another job has arrived meanwhile, so that the next pass is due at once.</returns>
+    public async Task<bool> ReleaseAsync(IReadOnlyCollection<StoredJob> tried)
+    {
+        var isDue = false;
+        if (IsHeldIn((await ReadAsync()).Scheduling))
+            await CommitAsync(Release);
+        _renewedAt = null;
+        return isDue;
+
+        void Release(StoredScheduling state, DateTimeOffset now, SchedulingChanged change)
+        {
+            if (!IsHeldIn(state))
+                return;
+            var due = state.Jobs.Where(job => OutboxRules.FindDelay(job, now) is null).ToList();
+            isDue = due.ExceptBy(tried.Select(job => job.Id), job => job.Id).Any();
+            change.Delivery = due.Count == 0 ? new StoredDelivery()
+                : isDue ? new StoredDelivery { Attempts = state.Delivery.Attempts }
+                : OutboxRules.Postpone(state.Delivery.Attempts, now);
+            if (state.Jobs.Count == 0)
+                change.Round = state.Round + 1;
+        }
+    }
+
+    private static Decision<T> ToDecision<T>(SchedulingChanged change, Mutation? put, T answer)
+    {
+        var entry = new EntryContent();
+        if (put is not null)
+            entry.Mutations.Add(put);
+        if (change.CalculateSize() > 0)
+            entry.Mutations.Add(change.ToMutation());
+        return entry.Mutations.Count == 0 ? Decision<T>.Nothing(answer) : Decision<T>.Commit(entry, _ => answer);
+    }
+
+    private SchedulingChanged Finish(StoredScheduling state, ByteString id, bool isDropped, DateTimeOffset now)
+    {
+        var change = results.ToChange(state, now);
+        if (state.Jobs.FirstOrDefault(job => job.Id == id) is not { } stored)
+            return change;
+        var statuses = results.StatusesOf(stored);
+        if (change.Progress.FirstOrDefault(progress => progress.Id == id) is { } recorded)
+            change.Progress.Remove(recorded);
+        if (!isDropped && statuses.Any(status => OutboxRules.StatusOf(status) == DeliveryStatus.Waiting))
+        {
+            change.Progress.Add(new JobProgress { Id = id, Statuses = ByteString.CopyFrom([.. statuses.Select(status => (byte)(status | OutboxRules.Shown))]) });
+            return change;
+        }
+
+        // The last job ends the round, which saves the usual pass an entry.
+        change.RemovedJobs.Add(id);
+        if (state.Jobs.Count == 1)
+            (change.Round, change.Delivery) = (state.Round + 1, new StoredDelivery());
+        return change;
+    }
+
+    private bool IsHeldIn(StoredScheduling state) => state.Delivery?.Lease == Id;
+
+    private StoredDelivery Hold(StoredScheduling state, DateTimeOffset now) =>
+        new() { Lease = Id, UntilUnixMs = (now + OutboxRules.LeaseDuration).ToUnixTimeMilliseconds(), Attempts = state.Delivery?.Attempts ?? 0 };
+
+    private async Task CommitAsync(Action<StoredScheduling, DateTimeOffset, SchedulingChanged> edit)
+    {
+        await ReadAsync();
+        var startedAt = context.Time.GetTimestamp();
+        _renewedAt = null;
+        var isHeld = await context.Changes.RunAsync(new RequestId(context.NextId()), DeviceId.Scheduling, Decide, CancellationToken.None);
+        results.Clear();
+        _renewedAt = isHeld ? startedAt : null;
+
+        Decision<bool> Decide(SubscriberState state, DateTimeOffset now)
+        {
+            var change = results.ToChange(state.Scheduling, now);
+            edit(state.Scheduling, now, change);
+            return ToDecision(change, null, change.Delivery?.Lease == Id);
+        }
+    }
+}

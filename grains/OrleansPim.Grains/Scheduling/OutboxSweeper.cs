@@ -1,0 +1,117 @@
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Wakes the subscribers in the <see cref="OutboxIndex"/>: after a crash, and when a retry is due.</summary>
+/// <remarks>An idle sweep costs one listing of each region, because only shards whose versions changed are read. Sweeps must not overlap.</remarks>
+internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, ISchedulingGrain> findSubscriber)
+{
+    /// <summary>The time between two sweeps.</summary>
+    public static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time after which a subscriber that could not be woken is tried again.</summary>
+    private static readonly TimeSpan FailureWait = TimeSpan.FromMinutes(2);
+
+    /// <summary>How many subscribers are woken at a time.</summary>
+    private const int Concurrency = 8;
+
+    private readonly OutboxIndex _index = new(settings);
+    private readonly Dictionary<BlobKey, (string Versions, List<PendingOutbox> Entries)> _shards = [];
+    private Dictionary<PendingOutbox, Progress> _progress = [];
+
+    /// <summary>The number of subscribers with pending messages at the last sweep.</summary>
+    public int Pending { get; private set; }
+
+    /// <summary>How long this sweeper has seen the oldest entry, at the last sweep.</summary>
+    public TimeSpan OldestAge { get; private set; }
+
+    /// <summary>Reads the changed shards, and wakes the subscribers that are due. A shard that cannot be read does not hold up the others.</summary>
+    /// <exception cref="ReplicationException">The shards cannot be listed, or one cannot be read.</exception>
+    public async Task SweepAsync(CancellationToken cancellationToken)
+    {
+        var failure = await RefreshAsync(cancellationToken);
+        var (time, known) = (settings.Time, _progress);
+        _progress = _shards.Values.SelectMany(shard => shard.Entries).Distinct()
+            .ToDictionary(entry => entry, entry => known.GetValueOrDefault(entry) ?? new Progress(time.GetTimestamp()));
+        Pending = _progress.Keys.DistinctBy(entry => entry.Subscriber).Count();
+        OldestAge = _progress.Values.Select(progress => time.GetElapsedTime(progress.SeenAt)).DefaultIfEmpty().Max();
+        foreach (var some in _progress.Where(pair => time.GetElapsedTime(pair.Value.SeenAt) >= pair.Value.DueAfter).ToList().Chunk(Concurrency))
+            await Task.WhenAll(some.Select(pair => WakeAsync(pair.Key, pair.Value, cancellationToken)));
+        if (failure is not null)
+            throw failure;
+    }
+
+    private async Task WakeAsync(PendingOutbox entry, Progress progress, CancellationToken cancellationToken)
+    {
+        var wait = FailureWait;
+        try
+        {
+            wait = await findSubscriber(entry.Subscriber).DeliverAsync(entry.Round, cancellationToken) ?? wait;
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            // The boundary to another silo. The entry stays, and its age shows the failure.
+            SchedulingLog.WakeFailed(settings.Logger, new LedgerId(entry.Subscriber.Value), exception.Message);
+        }
+
+        progress.DueAfter = settings.Time.GetElapsedTime(progress.SeenAt) + wait;
+    }
+
+    private async Task<ReplicationException?> RefreshAsync(CancellationToken cancellationToken)
+    {
+        var listings = await Task.WhenAll(settings.Regions.Regions.Select(region => TryListAsync(region, cancellationToken)));
+        if (listings.Count(listing => listing is not null) <= settings.Regions.Widest.Regions.Count / 2)
+            throw new QuorumUnavailableException("Too few regions listed the index of pending outboxes.");
+
+        // A committed write changed the version in a quorum, and so in one of these listings.
+        ReplicationException? failure = null;
+        foreach (var shard in listings.SelectMany((listing, region) => (listing ?? []).Select(blob => (region, blob))).GroupBy(one => one.blob.Key))
+        {
+            var versions = string.Join(' ', shard.Select(one => $"{one.region}:{one.blob.Version}"));
+            try
+            {
+                if (_shards.GetValueOrDefault(shard.Key).Versions != versions)
+                    _shards[shard.Key] = (versions, await _index.ReadAsync(shard.Key, cancellationToken));
+            }
+            catch (ReplicationException exception)
+            {
+                failure = exception;
+            }
+        }
+
+        return failure;
+    }
+
+    private async Task<List<BlobInfo>?> TryListAsync(Region region, CancellationToken cancellationToken)
+    {
+        if (!region.Standing.HasVote)
+            return null;
+        try
+        {
+            // Other blobs under the prefix are strays, which a few pages tolerate.
+            var (blobs, after) = (new List<BlobInfo>(), (BlobKey?)null);
+            do
+            {
+                var page = await settings.NewStore(region).ListAsync(OutboxIndex.Prefix, after, 2 * OutboxIndex.Shards, cancellationToken);
+                blobs.AddRange(page.Blobs);
+                after = page.After;
+            }
+            while (after is not null && blobs.Count < 8 * OutboxIndex.Shards);
+            return after is null ? blobs.FindAll(blob => blob.Key.Value[OutboxIndex.Prefix.Length..] is [_, _] name && name.All(char.IsAsciiHexDigitLower)) : null;
+        }
+        catch (RegionUnavailableException)
+        {
+            return null;
+        }
+    }
+
+    private sealed class Progress(long seenAt)
+    {
+        public long SeenAt => seenAt;
+
+        public TimeSpan DueAfter { get; set; }
+    }
+}

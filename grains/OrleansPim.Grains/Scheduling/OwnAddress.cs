@@ -1,0 +1,26 @@
+using System.Security.Cryptography;
+using System.Text;
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.State;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Decides which address identifies a subscriber. Pure; it works on a summary too.</summary>
+internal static class OwnAddress
+{
+    /// <summary>The proof of the profile's address.</summary>
+    public static AddressProof ProofOf(SubscriberState state) =>
+        StoredProfiles.Of(state).Email is not { } email || CalendarAddress.Normalize(email) is null ? AddressProof.None
+        : MailedLinks.FindConfirmer(state) is not null ? AddressProof.Confirmed
+        : MailedLinks.IsUnverified(state) ? AddressProof.None
+        : AddressProof.Provisioned;
+
+    /// <summary>The subscriber as an organizer or guest; <see langword="null"/> without a proved address.</summary>
+    public static CalendarUser? Find(SubscriberState state, SubscriberId id) => ProofOf(state) != AddressProof.None && StoredProfiles.Of(state) is var profile
+        ? new CalendarUser(CalendarAddress.Normalize(profile.Email!)!, profile.Name ?? string.Empty, id.Value)
+        : null;
+
+    /// <summary>The digest under which the list of known senders has a normalized address.</summary>
+    public static ulong DigestOf(string address) => BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(address)));
+}

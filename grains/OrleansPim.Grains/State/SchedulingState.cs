@@ -1,0 +1,99 @@
+using Google.Protobuf;
+using Google.Protobuf.Collections;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Blobs;
+
+namespace OrleansPim.Grains.State;
+
+/// <summary>Applies and checks the state of scheduling. Pure, and the same in every version.</summary>
+internal static class SchedulingState
+{
+    /// <summary>The length of the lists of received ids and known senders. It is part of the stored format.</summary>
+    public const int Remembered = 1_024;
+
+    /// <summary>More jobs, messages or blocked senders than any version keeps.</summary>
+    private const int MaximumCount = 2_000;
+
+    private const int IdLength = 16;
+
+    /// <summary>The state of a subscriber who never used scheduling.</summary>
+    public static StoredScheduling Empty { get; } = new();
+
+    /// <summary>The mutation for a change.</summary>
+    public static Mutation ToMutation(this SchedulingChanged change) => new() { SchedulingChanged = change };
+
+    /// <summary>The state after a mutation. Jobs and messages are shared between states.</summary>
+    public static StoredScheduling Apply(StoredScheduling state, SchedulingChanged change, EntryStamp stamp) => Check(new StoredScheduling
+    {
+        Options = change.Options ?? state.Options,
+        Jobs = { Merge(state.Jobs, change.RemovedJobs, change.Jobs, job => job.Id).Select(job => Advance(job, change)) },
+        Messages = { Merge(state.Messages, change.RemovedMessages, change.Messages, message => message.Id).Select(message => Hide(message, change)) },
+        InboxSequence = change.Messages.Count + change.RemovedMessages.Count + change.HiddenMessages.Count > 0 ? stamp.Sequence : state.InboxSequence,
+        Received = { Append(state.Received, change.Received) },
+        KnownSenders = { Append(state.KnownSenders, change.KnownSenders) },
+        BlockedSenders = { state.BlockedSenders.Except(change.UnblockedSenders).Union(change.BlockedSenders) },
+        Round = change.HasRound ? change.Round : state.Round,
+        Delivery = change.Delivery ?? state.Delivery,
+        Counts = change.Counts ?? state.Counts,
+    });
+
+    /// <summary>Refuses what no version writes.</summary>
+    public static StoredScheduling Check(StoredScheduling state) =>
+        state is { Jobs.Count: <= MaximumCount, Messages.Count: <= MaximumCount, BlockedSenders.Count: <= MaximumCount }
+        && StoredShape.IsTime(state.Delivery?.UntilUnixMs ?? 0)
+        && state.Jobs.All(job => job.Id.Length == IdLength && StoredShape.IsTime(job.CreatedUnixMs) && IsRight(job.Plan))
+        && state.Messages.All(message => message is { Id.Length: IdLength, Length: > 0 } && StoredShape.IsTime(message.ReceivedUnixMs)
+            && IsRight(message.Content))
+            ? state
+            : throw StoredShape.Refuse("outbox or inbox");
+
+    /// <summary>What a poll needs; <see langword="null"/> for <see cref="Empty"/>, so that older versions find the summary that they expect.</summary>
+    public static SummarizedScheduling? Summarize(StoredScheduling state) => ReferenceEquals(state, Empty) ? null : new SummarizedScheduling
+    {
+        Options = state.Options,
+        InboxSequence = state.InboxSequence,
+        WaitingInvitations = state.Messages.Count(message => message.IsWaiting),
+    };
+
+    /// <summary>The content that jobs and messages name.</summary>
+    public static IEnumerable<BlobHash> ChunksOf(IEnumerable<StoredJob> jobs, IEnumerable<StoredInboxMessage> messages) =>
+        jobs.Select(job => job.Plan).Concat(messages.Select(message => message.Content)).SelectMany(SubscriberState.ChunksOf);
+
+    /// <summary>The heap that the state keeps, in bytes.</summary>
+    public static long EstimateMemory(StoredScheduling state) =>
+        (800L * (state.Jobs.Count + state.Messages.Count)) + (100L * state.BlockedSenders.Count) + (8L * (state.Received.Count + state.KnownSenders.Count));
+
+    /// <summary>A copy of the counts of the day of <paramref name="time"/>, to edit.</summary>
+    public static StoredDailyCounts CountsAt(this StoredScheduling state, DateTimeOffset time)
+    {
+        var day = (int)(time - DateTimeOffset.UnixEpoch).TotalDays;
+        return state.Counts?.Day == day ? state.Counts.Clone() : new StoredDailyCounts { Day = day };
+    }
+
+    private static StoredJob Advance(StoredJob job, SchedulingChanged change) =>
+        change.Progress.FirstOrDefault(progress => progress.Id == job.Id) is { } found ? new StoredJob(job) { Statuses = found.Statuses } : job;
+
+    private static StoredInboxMessage Hide(StoredInboxMessage message, SchedulingChanged change) =>
+        change.HiddenMessages.Contains(message.Id) ? new StoredInboxMessage(message) { IsHidden = true } : message;
+
+    private static bool IsRight(StoredContent? content) =>
+        content is { Chunks.Count: > 0 } && content.Chunks.Append(content.Sha256).All(hash => hash.Length == BlobHash.Length);
+
+    private static IEnumerable<ulong> Append(RepeatedField<ulong> present, RepeatedField<ulong> added) =>
+        added.Count == 0 ? present : present.Except(added).Union(added).TakeLast(Remembered);
+
+    private static List<T> Merge<T>(RepeatedField<T> present, RepeatedField<ByteString> removed, RepeatedField<T> put, Func<T, ByteString> idOf)
+    {
+        var gone = removed.ToHashSet();
+        var merged = present.Where(one => !gone.Contains(idOf(one))).ToList();
+        foreach (var one in put)
+        {
+            if (merged.FindIndex(other => idOf(other) == idOf(one)) is >= 0 and var index)
+                merged[index] = one;
+            else
+                merged.Add(one);
+        }
+
+        return merged;
+    }
+}
