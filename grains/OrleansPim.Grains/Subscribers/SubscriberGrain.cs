@@ -112,6 +112,9 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     /// <inheritdoc cref="SchedulingContext.Outlet"/>
     internal ISchedulingOutlet? SchedulingOutlet { get => _scheduler.Context.Outlet; set => _scheduler.Context.Outlet = value; }
 
+    /// <inheritdoc cref="OutboxDelivery.Idle"/>
+    internal Task Deliveries => _scheduler.Delivery.Idle;
+
     private Pin Pin => _ledger.Hold is { IsProven: true } hold
         ? (_ledger.Marks.HasOnlyCopy(hold) ? Pin.Mark : Pin.Hold)
         : (_wait.Waiting > 0 ? Pin.LongPoll : Pin.None);
