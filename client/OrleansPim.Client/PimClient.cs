@@ -40,6 +40,46 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         return await policy.ExecuteAsync(grain, static (one, token) => one.GetAsync(token), isChange: false, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Finds the organizer who issued a token, and the invitation. Send the guest's response through <see cref="Scheduling"/>.</summary>
+    /// <returns><see langword="null"/> if no subscriber is known to have issued the token.</returns>
+    /// <exception cref="PimException">The directory or a possible organizer is unavailable.</exception>
+    public Task<FoundInvitation?> FindInvitationAsync(GuestToken token, CancellationToken cancellationToken) =>
+        FindInvitationAsync(token, age: null, cancellationToken);
+
+    /// <inheritdoc cref="FindInvitationAsync(GuestToken, CancellationToken)"/>
+    /// <remarks><see cref="IEmailDirectoryGrain.FindByTokenAsync"/> explains the age.</remarks>
+    internal async Task<FoundInvitation?> FindInvitationAsync(GuestToken token, TimeSpan? age, CancellationToken cancellationToken)
+    {
+        await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
+        IEmailDirectoryGrain directory;
+        try
+        {
+            directory = grains.GetGrain<IEmailDirectoryGrain>(0);
+        }
+        catch (ArgumentException exception)
+        {
+            throw new UnavailableException("The silos' version does not support invitations.", exception);
+        }
+
+        PimException? failure = null;
+        var candidates = policy.ExecuteAsync(directory, (one, stop) => one.FindByTokenAsync(token, age, stop), isChange: false, cancellationToken);
+        foreach (var candidate in await candidates.ConfigureAwait(false))
+        {
+            try
+            {
+                if (await Scheduling(candidate).OpenInvitationAsync(token, cancellationToken).ConfigureAwait(false) is { } invitation)
+                    return new FoundInvitation(candidate, invitation);
+            }
+            catch (PimException exception)
+            {
+                // Another candidate may be the organizer.
+                failure = exception is InvalidException { Reason: InvalidReason.UnknownSubscriber } ? failure : exception;
+            }
+        }
+
+        return failure is null ? null : throw failure;
+    }
+
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     /// <exception cref="ArgumentException">No silo has the directory, which is new in 0.5.0.</exception>
     internal async Task<IReadOnlyList<SubscriberId>> FindByEmailAsync(string address, CancellationToken cancellationToken)

@@ -75,6 +75,8 @@ internal static class StatusTable
             printer.Line(string.Join(' ', [encryption.Describe(), .. encryption.Warnings]));
         if (report.Upgrade is { Finalized: false } upgrade)
             printer.Line(upgrade.Describe());
+        if (report.Scheduling is { } scheduling)
+            printer.Line(scheduling.Description);
     }
 
     private static void Print(Printer printer, IReadOnlyList<ProcessFigures> processes)

@@ -10,4 +10,7 @@ public sealed class MailException(string message, Exception? innerException = nu
 
     /// <summary>Gets the text of the server's refusal, if any. It may contain the recipient's address, so do not log it.</summary>
     public string? ServerResponse { get; init; }
+
+    /// <summary>Whether the recipient's address needs SMTPUTF8 (RFC 6531), which the server lacks.</summary>
+    internal bool IsRecipientUnsupported { get; init; }
 }

@@ -43,21 +43,24 @@ public sealed class MailOptions
 
     /// <summary>Reads the CAs in <see cref="AuthorityPath"/>; none if it is not set.</summary>
     /// <exception cref="MailException">The file cannot be read, or has no certificate.</exception>
-    internal X509Certificate2Collection ReadAuthorities()
+    internal X509Certificate2Collection ReadAuthorities() => ReadAuthorities(AuthorityPath, $"{Section}:{nameof(AuthorityPath)}");
+
+    /// <inheritdoc cref="ReadAuthorities()"/>
+    internal static X509Certificate2Collection ReadAuthorities(string? path, string setting)
     {
         X509Certificate2Collection authorities = [];
-        if (string.IsNullOrEmpty(AuthorityPath))
+        if (string.IsNullOrEmpty(path))
             return authorities;
         try
         {
-            authorities.ImportFromPemFile(AuthorityPath);
+            authorities.ImportFromPemFile(path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new MailException($"{Section}:AuthorityPath cannot be read: {exception.Message}", exception);
+            throw new MailException($"{setting} cannot be read: {exception.Message}", exception);
         }
 
-        return authorities.Count > 0 ? authorities : throw new MailException($"{Section}:AuthorityPath contains no PEM certificate.");
+        return authorities.Count > 0 ? authorities : throw new MailException($"{setting} contains no PEM certificate.");
     }
 }
 

@@ -20,10 +20,10 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
     /// <summary>The maximum number of connections of one process. Microsoft 365 allows three for an account.</summary>
     internal const int MaximumConnections = 2;
 
-    private const int MaximumAddressLength = 320;
-
     /// <summary>How long a message waits for one of the connections.</summary>
-    private static readonly TimeSpan ConnectionWait = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan ConnectionWait = TimeSpan.FromSeconds(10);
+
+    private const int MaximumAddressLength = 320;
 
     private readonly MailOptions _options = options.Value;
 
@@ -63,7 +63,13 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         return message;
     }
 
-    internal async Task SendAsync(MimeMessage message, CancellationToken cancellationToken)
+    /// <summary>Whether an address has characters outside ASCII even after its domain is encoded.</summary>
+    internal static bool NeedsUtf8(MailboxAddress address) => !address.GetAddress(idnEncode: true).All(char.IsAscii);
+
+    internal Task SendAsync(MimeMessage message, CancellationToken cancellationToken) => SendAsync(message, envelopeSender: null, cancellationToken);
+
+    /// <summary>Sends a message whose bounces go to <paramref name="envelopeSender"/>, or else to its <c>From</c>.</summary>
+    internal async Task SendAsync(MimeMessage message, MailboxAddress? envelopeSender, CancellationToken cancellationToken)
     {
         await ReserveConnectionAsync(cancellationToken).ConfigureAwait(false);
         var mayBeAccepted = false;
@@ -74,7 +80,7 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
             using var client = new RelayClient(_options.ReadAuthorities()) { LocalDomain = FindHostName() };
             await ConnectAsync(client, either.Token).ConfigureAwait(false);
             mayBeAccepted = true;
-            await client.SendAsync(message, either.Token).ConfigureAwait(false);
+            await TransferAsync(client, message, envelopeSender, either.Token).ConfigureAwait(false);
 
             // The message is taken: this does not fail for what the server does now.
             await client.DisconnectAsync(quit: true, either.Token).ConfigureAwait(false);
@@ -87,6 +93,17 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         {
             _connections.Reader.TryRead(out _);
         }
+    }
+
+    private static Task<string> TransferAsync(SmtpClient client, MimeMessage message, MailboxAddress? envelopeSender, CancellationToken cancellationToken)
+    {
+        if (envelopeSender is null)
+            return client.SendAsync(message, cancellationToken);
+        var format = FormatOptions.Default.Clone();
+        format.International = message.To.Mailboxes.Any(NeedsUtf8);
+        return format.International && !client.Capabilities.HasFlag(SmtpCapabilities.UTF8 | SmtpCapabilities.EightBitMime)
+            ? throw new MailException("The mail server does not support addresses outside ASCII.") { IsRecipientUnsupported = true }
+            : client.SendAsync(format, message, envelopeSender, message.To.Mailboxes, cancellationToken);
     }
 
     private static MailException? Explain(Exception exception, bool mayBeAccepted)

@@ -16,6 +16,10 @@ public interface ISchedulingOutlet
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     Task<IReadOnlyList<SubscriberId>> FindCandidatesAsync(string address, CancellationToken cancellationToken);
 
+    /// <inheritdoc cref="IEmailDirectoryGrain.FindRecipientAsync"/>
+    Task<IReadOnlyList<SubscriberId>> FindCandidatesAsync(string address, TimeSpan age, CancellationToken cancellationToken) =>
+        FindCandidatesAsync(address, cancellationToken);
+
     /// <summary>Returns the address at which the service reads a guest's replies, or <see langword="null"/> if it has no mailbox.</summary>
     string? GetReplyAddress(GuestToken token);
 

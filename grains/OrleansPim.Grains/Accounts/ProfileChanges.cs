@@ -11,7 +11,8 @@ namespace OrleansPim.Grains.Accounts;
 internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChanges changes)
 {
     /// <summary>The copy of a state's profile.</summary>
-    public static ByteString NoteOf(SubscriberState state) => StoredProfiles.NoteOf(state, MailedLinks.FindConfirmer(state) is not null);
+    public static ByteString NoteOf(SubscriberState state) =>
+        StoredProfiles.NoteOf(state, MailedLinks.FindConfirmer(state) is not null ? true : MailedLinks.IsUnverified(state) ? false : null);
 
     /// <summary>Replaces the profile, or the fields of a <see cref="ProfileEdit"/>.</summary>
     /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>

@@ -25,12 +25,18 @@ internal sealed class AddressLookup(SchedulingContext context)
 
     /// <inheritdoc cref="ISchedulingGrain.FindByAddressAsync"/>
     /// <remarks>The directory only proposes candidates. Each candidate's own ledger decides, and one that cannot be read fails the lookup.</remarks>
-    public async Task<SubscriberId?> FindAsync(string address, CancellationToken cancellationToken)
+    public Task<SubscriberId?> FindAsync(string address, CancellationToken cancellationToken) => FindAsync(address, age: null, cancellationToken);
+
+    /// <summary>Finds the recipient of a message of this age. It fails rather than miss a subscriber who had the address before the message.</summary>
+    public async Task<SubscriberId?> FindAsync(string address, TimeSpan? age, CancellationToken cancellationToken)
     {
         if (context.Outlet is not { IsEnabled: true } outlet || CalendarAddress.Normalize(address) is not { } normalized)
             return null;
         var (best, proof) = ((SubscriberId?)null, AddressProof.None);
-        foreach (var candidate in (await outlet.FindCandidatesAsync(normalized, cancellationToken)).Distinct())
+        var candidates = age is { } known
+            ? await outlet.FindCandidatesAsync(normalized, known, cancellationToken)
+            : await outlet.FindCandidatesAsync(normalized, cancellationToken);
+        foreach (var candidate in candidates.Distinct())
         {
             if (await TryDescribeAsync(candidate, cancellationToken) is { } info && info.Address == normalized && info.Proof >= proof)
                 (best, proof) = (info.Proof == proof ? null : candidate, info.Proof);

@@ -28,7 +28,7 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
     {
         try
         {
-            if (await lookup.FindAsync(message.Recipient, CancellationToken.None) is { } subscriber)
+            if (await lookup.FindAsync(message.Recipient, context.Time.GetUtcNow() - message.Time, CancellationToken.None) is { } subscriber)
                 return await DeliverAsync(message, subscriber, state);
             return message.Job.IsUpdate ? null : await MailAsync(message, state, lease);
         }

@@ -16,8 +16,8 @@ internal static class StoredProfiles
     public static SubscriberProfile Of(SubscriberState state) => ToProfile(Find(state));
 
     /// <summary>The note for a state.</summary>
-    public static ByteString NoteOf(SubscriberState state, bool isEmailConfirmed) => Find(state) is not { } stored ? ByteString.Empty
-        : (stored.Email.Length == 0 ? stored : new StoredProfile(stored) { IsEmailConfirmed = isEmailConfirmed }).ToByteString();
+    public static ByteString NoteOf(SubscriberState state, bool? isEmailConfirmed) => Find(state) is not { } stored ? ByteString.Empty
+        : (stored.Email.Length > 0 && isEmailConfirmed is { } known ? new StoredProfile(stored) { IsEmailConfirmed = known } : stored).ToByteString();
 
     /// <summary>What a note says.</summary>
     /// <exception cref="CorruptReplicasException">It cannot be parsed.</exception>
@@ -44,5 +44,5 @@ internal static class StoredProfiles
 
 /// <summary>What the note of an existence record says.</summary>
 /// <param name="Profile">The profile.</param>
-/// <param name="IsEmailConfirmed">Whether the address was confirmed when the note was written; <see langword="null"/> if that is not known.</param>
+/// <param name="IsEmailConfirmed">Whether the address was confirmed or only typed; <see langword="null"/> if an operator or an older version set it.</param>
 internal sealed record ProfileCopy(SubscriberProfile Profile, bool? IsEmailConfirmed = null);

@@ -65,6 +65,9 @@ public sealed record ClusterConfiguration(
     /// <summary>The keys that encrypt the regions; <see langword="null"/> until encryption is requested.</summary>
     internal KeyRing? KeyRing { get; init; }
 
+    /// <summary>Whether no version before 0.5.0 has ever served the deployment. False after a full restore, because the vault does not tell.</summary>
+    internal bool IsCreatedWithKeyRing { get; init; }
+
     /// <summary>The part that <see cref="DataKeys"/> needs.</summary>
     internal DeploymentKeys Keys => new(Deployment, Version, KeyRing);
 
@@ -160,6 +163,7 @@ public sealed record ClusterConfiguration(
             SealStage = (uint)SealStage,
             Resize = Resize?.ToMessage(),
             KeyRing = KeyRing?.ToMessage(),
+            IsCreatedWithKeyRing = IsCreatedWithKeyRing,
         };
         message.Regions.AddRange(ToMessages(Incarnations));
         message.Withheld.AddRange(ToMessages(Withheld.Where(line => Withholds(line.Key))));
@@ -199,6 +203,7 @@ public sealed record ClusterConfiguration(
                 Change = ReadChange(message.Change, incarnations),
                 Resize = message.Resize is { } resize ? RegionResize.Read(resize, message.ConfigurationId, incarnations.Keys) : null,
                 KeyRing = message.KeyRing is { } ring ? KeyRing.Read(ring) : null,
+                IsCreatedWithKeyRing = message.IsCreatedWithKeyRing,
                 Recovery = ClusterRecovery.ReadFrom(message),
                 DisplacedRestore = message.DisplacedRestore is { } restore ? ClusterRecovery.ReadFrom(restore) : null,
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),

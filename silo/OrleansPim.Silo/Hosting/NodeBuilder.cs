@@ -17,6 +17,7 @@ using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Subscribers.Scheduling;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting;
@@ -91,6 +92,8 @@ internal static class NodeBuilder
             services.AddOrleansPimClient();
         if (role is NodeRole.Silo)
             services.AddPimPush();
+        if (role is NodeRole.All or NodeRole.Silo)
+            services.AddScheduling();
         services.AddSingleton<DemoSubscriber>();
         services.AddProcessWatches(role);
         services.AddCapacity(settings);

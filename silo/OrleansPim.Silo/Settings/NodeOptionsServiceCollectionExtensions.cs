@@ -4,6 +4,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
+using OrleansPim.Gateway.Scheduling;
 
 namespace OrleansPim.Silo.Settings;
 
@@ -26,6 +27,7 @@ internal static class NodeOptionsServiceCollectionExtensions
         services.AddPimMail().AddBound<MailOptions>(configuration, MailOptions.Section);
         services.AddBound<OutboundOptions>(configuration, OutboundOptions.Section);
         services.AddBound<PushOptions>(configuration, PushOptions.Section);
+        services.AddBound<SchedulingOptions>(configuration, SchedulingOptions.Section);
         services.AddChecked<AdministrationOptions, AdministrationOptionsValidator>(configuration, AdministrationOptions.Section);
         services.AddChecked<OpenIdOptions, OpenIdOptionsValidator>(configuration, OpenIdOptions.Section);
         services.AddChecked<TracesOptions, TracesOptionsValidator>(configuration, TracesOptions.Section);

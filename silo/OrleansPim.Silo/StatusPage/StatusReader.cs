@@ -42,6 +42,7 @@ internal sealed class StatusReader(
     SiloContact? contact = null,
     CapacityWatch? room = null,
     UpgradeWatch? upgrade = null,
+    SchedulingSwitch? scheduling = null,
     RolloutWatch? rollouts = null,
     MassDeletionWatch? deletions = null)
 {
@@ -63,6 +64,7 @@ internal sealed class StatusReader(
             OrdersUnapproved = view.People?.Waiting ?? 0,
             Room = view.Room,
             Upgrade = view.Upgrade,
+            Scheduling = scheduling?.Report,
             Encryption = view.Encryption,
             Rollout = view.Rollout is { } rollout ? string.Join(' ', [rollout.Describe(), .. rollout.Problems]) : null,
             MassDeletions = Adviser.WaveOfDeletions(view),

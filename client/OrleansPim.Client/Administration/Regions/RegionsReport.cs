@@ -35,6 +35,9 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// <summary>Gets whether the upgrade is finalized or can be, or <see langword="null"/> if the process is not a silo or is older than 0.3.0.</summary>
     public UpgradeReport? Upgrade { get; init; }
 
+    /// <summary>Gets whether invitations are delivered, or <see langword="null"/> unless the process is a silo of 0.5.0 or later.</summary>
+    public SchedulingReport? Scheduling { get; init; }
+
     /// <summary>Gets the state and the problems of the cluster's staged rollout as text, or <see langword="null"/> if it needs no attention.</summary>
     public string? Rollout { get; init; }
 

@@ -48,7 +48,8 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         // Silos noted down how far the regions had come that are gone. Nobody knows that here, but versions are far fewer than seconds.
         var version = recovery?.Since.ToUnixTimeSeconds() ?? 0;
         await configuration.ChangeAsync(
-            before => before ?? Encrypt(Describe(deployment, marked)) with { Recovery = recovery, Version = version, IsUpgradeFinalized = isFinalized },
+            before => before ?? Encrypt(Describe(deployment, marked), isNew: restored is null)
+                with { Recovery = recovery, Version = version, IsUpgradeFinalized = isFinalized },
             cancellationToken);
     }
 
@@ -70,12 +71,12 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         throw new RegionUnavailableException(RegionFailure.Unreachable, $"Another process concurrently wrote the marker of region {region.Name}.");
     }
 
-    private ClusterConfiguration Encrypt(ClusterConfiguration first)
+    private ClusterConfiguration Encrypt(ClusterConfiguration first, bool isNew)
     {
         if (!Encrypts)
             return first;
         var ring = configuration.KeyChanges.Rotate(KeyRingKeeper.Request(first), mayReuse: false).KeyRing!;
-        return first with { KeyRing = ring with { IsConverted = ring.Active is not null } };
+        return first with { KeyRing = ring with { IsConverted = ring.Active is not null }, IsCreatedWithKeyRing = isNew };
     }
 
     private static CorruptReplicasException SameStore(Region region, StoreMarker marker) =>

@@ -1,47 +1,97 @@
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Subscribers.Search;
 
-/// <summary>Finds the subscribers of an email address in the <see cref="SubscriberIndex"/>.</summary>
-/// <remarks>Thread-safe. Anonymous requests reach it, so a lookup is a binary search, and lookups cause at most one index round per interval.</remarks>
+/// <summary>Finds the subscribers of an email address or a guest's token in the <see cref="SubscriberIndex"/>.</summary>
+/// <remarks>
+/// Thread-safe. Anonymous requests reach it, so a lookup is a search in memory, and they cause at most one index round per interval. Scheduling may cause
+/// rounds more often, but all rounds together list at most <see cref="SubscribersPerSecond"/>.
+/// </remarks>
 internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
 {
-    /// <summary>The shortest interval between two rounds.</summary>
+    /// <summary>The shortest interval between two rounds for anonymous requests.</summary>
     public static readonly TimeSpan MinimumInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>The interval grows with the number of subscribers, so that rounds list this many a second on average.</summary>
+    /// <summary>The pause after a round grows with the number of subscribers, so that rounds list this many a second on average.</summary>
     private const int SubscribersPerSecond = 1_000;
 
+    /// <summary>The longest pause for which a message waits. With more than 60,000 subscribers, a recipient who is not in the last round is an outsider.</summary>
+    private static readonly TimeSpan LongestAwaitedPause = TimeSpan.FromMinutes(1);
+
     private readonly Lock _gate = new();
-    private volatile Round _last = new(new EmailTable(new IndexView([], WholeAt: null)), IsComplete: false, EndedAt: 0, MinimumInterval);
+    private volatile Round _last = new(new EmailTable(new IndexView([], WholeAt: null)), IsComplete: false, BeganAt: long.MinValue, EndedAt: 0, TimeSpan.Zero);
     private Task? _refresh;
+
+    /// <summary>The pause that a round needs for each subscriber.</summary>
+    public TimeSpan PausePerSubscriber { get; init; } = TimeSpan.FromSeconds(1) / SubscribersPerSecond;
 
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     public async Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken)
     {
+        var round = await FollowAsync(since: null, cancellationToken);
+        var found = round.Table.Find(address);
+        return found.Count > 0 || IsCurrent(round, since: null) ? found : throw Outdated();
+    }
+
+    /// <inheritdoc cref="IEmailDirectoryGrain.FindRecipientAsync"/>
+    public async Task<IReadOnlyList<SubscriberId>> FindRecipientAsync(string address, TimeSpan? age, CancellationToken cancellationToken)
+    {
+        var since = Before(age ?? TimeSpan.Zero);
+        var round = await FollowAsync(since, cancellationToken);
+        var mustBeNew = age is not null && round.Pause <= LongestAwaitedPause;
+        return round.Table.HasOwner(address) || IsCurrent(round, mustBeNew ? since : null) ? round.Table.Find(address) : throw Outdated();
+    }
+
+    /// <inheritdoc cref="IEmailDirectoryGrain.FindByTokenAsync"/>
+    public async Task<IReadOnlyList<SubscriberId>> FindByTokenAsync(GuestToken token, TimeSpan? age, CancellationToken cancellationToken)
+    {
+        long? since = age is { } known ? Before(known) : null;
+        var round = await FollowAsync(since: null, cancellationToken);
+        var found = await round.Table.FindAsync(token);
+        if (found.Count == 0 && since is not null)
+            found = await (round = await FollowAsync(since, cancellationToken)).Table.FindAsync(token);
+        return found.Count > 0 || IsCurrent(round, since) ? found : throw Outdated();
+    }
+
+    private static UnavailableException Outdated() => new("The directory of email addresses is incomplete or outdated.");
+
+    private long Before(TimeSpan age) => time.GetTimestamp() - (long)(Math.Clamp(age.TotalSeconds, 0, TimeSpan.SecondsPerDay) * time.TimestampFrequency);
+
+    private bool IsCurrent(Round round, long? since) => round.IsComplete && time.GetElapsedTime(round.EndedAt) < 2 * round.Interval && !(round.BeganAt < since);
+
+    /// <summary>Waits briefly for the round that is due, and for one that began at a timestamp or later. Returns the last round that has ended.</summary>
+    private async Task<Round> FollowAsync(long? since, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
         try
         {
-            await RefreshIfDueAsync().WaitAsync(SubscriberSearch.Patience, time, cancellationToken);
+            await RefreshIfDueAsync(since).WaitAsync(SubscriberSearch.Patience, time, cancellationToken);
+            while (_last is var last && last.BeganAt < since)
+            {
+                var (pause, left) = (last.Pause - time.GetElapsedTime(last.EndedAt), SubscriberSearch.Patience - time.GetElapsedTime(began));
+                if (left <= TimeSpan.Zero || pause >= left)
+                    break;
+                await (pause > TimeSpan.Zero
+                    ? Task.Delay(pause + TimeSpan.FromMilliseconds(1), time, cancellationToken)
+                    : RefreshIfDueAsync(since).WaitAsync(left, time, cancellationToken));
+            }
         }
         catch (TimeoutException)
         {
             // The previous table answers while the round continues.
         }
 
-        var (table, isComplete, endedAt, interval) = _last;
-        var found = table.Find(address);
-        return found.Count > 0 || (isComplete && time.GetElapsedTime(endedAt) < 2 * interval)
-            ? found
-            : throw new UnavailableException("The directory of email addresses is incomplete or outdated.");
+        return _last;
     }
 
-    private Task RefreshIfDueAsync()
+    private Task RefreshIfDueAsync(long? since)
     {
         lock (_gate)
         {
-            if (_refresh is null || (_refresh.IsCompleted && time.GetElapsedTime(_last.EndedAt) >= _last.Interval))
+            if (_refresh is null || (_refresh.IsCompleted && time.GetElapsedTime(_last.EndedAt) >= (_last.BeganAt < since ? _last.Pause : _last.Interval)))
                 _refresh = RefreshAsync();
             return _refresh;
         }
@@ -51,22 +101,24 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     {
         // The round and the sort leave the grain's scheduler, so that the grain answers meanwhile.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var (table, isComplete) = (_last.Table, false);
+        var (table, isComplete, began) = (_last.Table, false, time.GetTimestamp());
         try
         {
-            await index.FollowAsync(time.GetTimestamp(), CancellationToken.None);
+            await index.FollowAsync(began, CancellationToken.None);
             var view = index.View;
             (table, isComplete) = (new EmailTable(view), view.WholeAt is not null);
         }
         finally
         {
-            // A failed round starts an interval too.
-            var interval = TimeSpan.FromSeconds(Math.Max(MinimumInterval.TotalSeconds, index.View.Count / (double)SubscribersPerSecond));
-            _last = new Round(table, isComplete, time.GetTimestamp(), interval);
+            // A failed round starts a pause too.
+            _last = new Round(table, isComplete, began, time.GetTimestamp(), index.View.Count * PausePerSubscriber);
         }
     }
 
-    private sealed record Round(EmailTable Table, bool IsComplete, long EndedAt, TimeSpan Interval);
+    private sealed record Round(EmailTable Table, bool IsComplete, long BeganAt, long EndedAt, TimeSpan Pause)
+    {
+        public TimeSpan Interval => Pause > MinimumInterval ? Pause : MinimumInterval;
+    }
 }
 
 /// <summary>The entries of an index that have an address, sorted by <see cref="IndexEntry.EmailKey"/>. Immutable.</summary>
@@ -75,34 +127,59 @@ internal sealed class EmailTable
     private readonly IndexEntry[] _entries;
     private readonly int[] _keys;
 
+    // The digests of the ids, in the order of the entries. A million take a second to compute, and well under a millisecond to search.
+    private readonly Lazy<Task<int[]>> _digests;
+
     public EmailTable(IndexView view)
     {
         _entries = view.Parts.SelectMany(part => part).Where(entry => entry.EmailKey != IndexEntry.NoEmail).ToArray();
         _keys = Array.ConvertAll(_entries, entry => entry.EmailKey);
         Array.Sort(_keys, _entries);
+        _digests = new(() => Task.Run(() => Array.ConvertAll(_entries, entry => GuestToken.DigestOf(SubscriberId.Parse(entry.Id)))));
     }
 
     /// <summary>The first subscribers of an address, by rank.</summary>
-    public List<SubscriberId> Find(string address)
+    public List<SubscriberId> Find(string address) =>
+        [.. EntriesOf(address).Take(IEmailDirectoryGrain.MaximumResults).Select(entry => SubscriberId.Parse(entry.Id))];
+
+    /// <summary>Whether the address is confirmed or provisioned for a subscriber.</summary>
+    public bool HasOwner(string address) => EntriesOf(address).Take(1).Any(entry => (entry.EmailKey & IndexEntry.RankBits) != IndexEntry.RankBits);
+
+    /// <summary>The subscribers whose ids have the digest in a token.</summary>
+    public async Task<List<SubscriberId>> FindAsync(GuestToken token)
+    {
+        var (digests, wanted, found) = (await _digests.Value, token.OrganizerDigest, new List<SubscriberId>());
+        for (var at = -1; found.Count < IEmailDirectoryGrain.MaximumResults && (at = Array.IndexOf(digests, wanted, at + 1)) >= 0;)
+            found.Add(SubscriberId.Parse(_entries[at].Id));
+        return found;
+    }
+
+    private IEnumerable<IndexEntry> EntriesOf(string address)
     {
         // No key has the rank 0, so the search for a hash always ends just before its first entry.
         var hash = IndexEntry.HashOf(address);
-        return
-        [
-            .. _entries.Skip(~Array.BinarySearch(_keys, hash)).TakeWhile(entry => (entry.EmailKey & ~IndexEntry.RankBits) == hash)
-                .Take(IEmailDirectoryGrain.MaximumResults).Select(entry => SubscriberId.Parse(entry.Id)),
-        ];
+        return _entries.Skip(~Array.BinarySearch(_keys, hash)).TakeWhile(entry => (entry.EmailKey & ~IndexEntry.RankBits) == hash);
     }
 }
 
-/// <summary>Gives all gateways of a cluster the <see cref="EmailDirectory"/> of one silo.</summary>
+/// <summary>Gives all gateways and silos of a cluster the <see cref="EmailDirectory"/> of one silo.</summary>
 internal sealed class EmailDirectoryGrain(EmailDirectory directory) : Grain, IEmailDirectoryGrain
 {
     /// <inheritdoc/>
-    public Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken) => Keep().FindAsync(address, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<SubscriberId>> FindRecipientAsync(string address, TimeSpan? age, CancellationToken cancellationToken) =>
+        Keep().FindRecipientAsync(address, age, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<SubscriberId>> FindByTokenAsync(GuestToken token, TimeSpan? age, CancellationToken cancellationToken) =>
+        Keep().FindByTokenAsync(token, age, cancellationToken);
+
+    // A new activation on another silo would build a second index.
+    private EmailDirectory Keep()
     {
-        // A new activation on another silo would build a second index.
         DelayDeactivation(TimeSpan.FromDays(30));
-        return directory.FindAsync(address, cancellationToken);
+        return directory;
     }
 }

@@ -17,7 +17,7 @@ internal readonly struct IndexEntry
     /// <summary>The <see cref="EmailKey"/> of a subscriber without an address.</summary>
     public const int NoEmail = 0;
 
-    /// <summary>The bits of an <see cref="EmailKey"/> that rank the subscribers of one address: 1 confirmed, 2 not known, 3 not confirmed.</summary>
+    /// <summary>The bits of an <see cref="EmailKey"/> that rank the subscribers of one address: 1 confirmed, 2 provisioned, 3 only typed.</summary>
     public const int RankBits = 3;
 
     /// <summary>The array's header, and the references to it: in the index, in a running round, and with a key in two <see cref="EmailTable"/>s.</summary>
@@ -56,7 +56,7 @@ internal readonly struct IndexEntry
     /// <summary>Makes one.</summary>
     /// <param name="id">Who.</param>
     /// <param name="profile">What was read; <see langword="null"/> if there is nobody.</param>
-    /// <param name="isEmailConfirmed"><see langword="null"/> if that is not known.</param>
+    /// <param name="isEmailConfirmed"><see langword="null"/> if an operator or an older version set the address.</param>
     public static IndexEntry Of(string id, SubscriberProfile? profile, bool? isEmailConfirmed = null)
     {
         if (profile is null)

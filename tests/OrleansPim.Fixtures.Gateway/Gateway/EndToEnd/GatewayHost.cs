@@ -18,6 +18,7 @@ using OrleansPim.Portal;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Subscribers.Scheduling;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.TestKit.Regions;
@@ -49,6 +50,9 @@ public sealed class GatewayHost : IAsyncLifetime
 
     /// <summary>Changes the container before the host is built.</summary>
     public Action<IServiceCollection>? Configure { get; init; }
+
+    /// <summary>Turns scheduling on: <c>new()</c> between subscribers, <c>new() { Mail = server }</c> also by mail.</summary>
+    internal HostScheduling? Scheduling { get; init; }
 
     /// <summary>What the instruments of this host say.</summary>
     public TestMeters Meters { get; } = new();
@@ -84,6 +88,7 @@ public sealed class GatewayHost : IAsyncLifetime
             .AddIncomingGrainCallFilter(CountAsync));
         UsePatientTimeouts(builder.Services);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
+        Scheduling?.AddTo(builder.Services);
         Configure?.Invoke(builder.Services);
         _application = builder.Build();
         _application.MapPimGateway();
@@ -96,6 +101,9 @@ public sealed class GatewayHost : IAsyncLifetime
         if (_application is not null)
             await _application.DisposeAsync();
     }
+
+    /// <summary>Wakes every subscriber with pending messages, as a silo does after its start. The deliveries continue in the background.</summary>
+    public Task SweepOutboxesAsync() => ActivatorUtilities.CreateInstance<OutboxSweepJob>(Services).RunAsync(CancellationToken.None);
 
     /// <summary>How many calls have reached a subscriber's grain here, beside those for passwords.</summary>
     public int CallsOn(SubscriberId subscriber) => _calls.GetValueOrDefault(subscriber.Value);

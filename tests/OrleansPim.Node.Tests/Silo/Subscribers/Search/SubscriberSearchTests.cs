@@ -66,7 +66,7 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
         }
 
         Assert.Equal("k1", Assert.Single(await FindAsync("nora")).Id);
-        Assert.Equal((true, new ProfileCopy(Nora, IsEmailConfirmed: false)), await Service<ProfileSource>().ReadCopyAsync("k1", Stop));
+        Assert.Equal((true, new ProfileCopy(Nora, IsEmailConfirmed: null)), await Service<ProfileSource>().ReadCopyAsync("k1", Stop));
     }
 
     [Fact]

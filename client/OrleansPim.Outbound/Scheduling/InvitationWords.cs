@@ -1,0 +1,33 @@
+using System.Collections.Frozen;
+using System.Globalization;
+
+namespace OrleansPim.Gateway.Scheduling;
+
+/// <summary>The texts of scheduling mails in one language, from the embedded file <c>Invitation.{language}.restext</c>. Immutable.</summary>
+/// <remarks>The silos write these mails, so they cannot use the vocabulary of the pages.</remarks>
+internal sealed class InvitationWords
+{
+    private InvitationWords(string language)
+    {
+        using var reader = new StreamReader(typeof(InvitationWords).Assembly.GetManifestResourceStream($"Invitation.{language}.restext")!);
+        Language = language;
+        Texts = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => line.Split('=', 2)).ToFrozenDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
+    }
+
+    /// <summary>All languages. The first is the default.</summary>
+    public static IReadOnlyList<InvitationWords> All { get; } = [new("en"), new("de"), new("es")];
+
+    public string Language { get; }
+
+    public FrozenDictionary<string, string> Texts { get; }
+
+    /// <summary>The texts for a language tag such as <c>es-MX</c>.</summary>
+    public static InvitationWords Of(string? tag) =>
+        All.FirstOrDefault(words => words.Language.Equals(tag?.Split('-')[0], StringComparison.OrdinalIgnoreCase)) ?? All[0];
+
+    public string Format(string key, params object[] values) => string.Format(CultureInfo.InvariantCulture, Texts[key], values);
+
+    public string Day(DateTimeOffset day) =>
+        Format("day", Texts["weekdays"].Split(',')[(int)day.DayOfWeek], day.Day, Texts["months"].Split(',')[day.Month - 1], day.Year);
+}

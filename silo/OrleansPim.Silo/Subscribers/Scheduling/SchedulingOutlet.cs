@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway.Scheduling;
+
+namespace OrleansPim.Silo.Subscribers.Scheduling;
+
+/// <summary>Connects the grains of a silo to the settings, the directory of addresses and the mail server.</summary>
+internal sealed class SchedulingOutlet(Func<bool> isEnabled, IOptions<SchedulingOptions> options, IGrainFactory grains, InvitationSender sender)
+    : ISchedulingOutlet
+{
+    private readonly SchedulingOptions _options = options.Value;
+
+    public bool IsEnabled => isEnabled();
+
+    public bool IsMailEnabled => _options.SendMail;
+
+    public int DailyMails => _options.DailyMails;
+
+    private IEmailDirectoryGrain Directory => grains.GetGrain<IEmailDirectoryGrain>(0);
+
+    public Task<IReadOnlyList<SubscriberId>> FindCandidatesAsync(string address, CancellationToken cancellationToken) =>
+        Directory.FindRecipientAsync(address, age: null, cancellationToken);
+
+    public Task<IReadOnlyList<SubscriberId>> FindCandidatesAsync(string address, TimeSpan age, CancellationToken cancellationToken) =>
+        Directory.FindRecipientAsync(address, age, cancellationToken);
+
+    public string? GetReplyAddress(GuestToken token) => _options.GetReplyAddress(token);
+
+    public Task<MailOutcome> SendAsync(InvitationMail mail, CancellationToken cancellationToken) => sender.SendAsync(mail, cancellationToken);
+}
