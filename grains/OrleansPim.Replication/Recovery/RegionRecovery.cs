@@ -40,26 +40,31 @@ internal sealed class RegionRecovery(RepairContext context)
     /// <exception cref="RegionUnavailableException">A store does not answer, or takes no writes.</exception>
     public async Task<ClusterConfiguration> RunAsync(Survivors survivors, ClusterRecovery recovery, CancellationToken cancellationToken)
     {
-        var members = new List<Region>();
+        var (members, markers) = (new List<Region>(), new List<StoreMarker>());
         survivors.Stores[0].Region.Seals.DataKeys.Learn(survivors.Configuration.Keys with { Version = survivors.Version });
 
         // The empty ones first: as long as they are missing, a process takes a store that loses its vote for the end of everything, and stops.
         foreach (var store in survivors.Members().OrderByDescending(store => store.IsEmpty))
-            members.Add(await MarkAsync(store, survivors, cancellationToken));
+        {
+            markers.Add(await MarkAsync(store, survivors, cancellationToken));
+            members.Add(Join(store.Region, markers[^1].Incarnation));
+        }
+
         await UniteAsync(members, survivors, cancellationToken);
         foreach (var member in members)
             await ConfirmAsync(member, cancellationToken);
         await _renewal.RunAsync(members, survivors, cancellationToken);
-        return await new Patience().AskAsync(async _ => await ChooseAsync(members, survivors, recovery, cancellationToken), context, cancellationToken);
+        return await new Patience().AskAsync(
+            async _ => await ChooseAsync(members, markers, survivors, recovery, cancellationToken), context, cancellationToken);
     }
 
     // Under the token of the look: if another process has marked it since, perhaps as a whole store that votes, that look is worth nothing.
-    private async Task<Region> MarkAsync(SurvivingStore store, Survivors survivors, CancellationToken cancellationToken)
+    private async Task<StoreMarker> MarkAsync(SurvivingStore store, Survivors survivors, CancellationToken cancellationToken)
     {
         var (region, configuration) = (store.Region, survivors.Configuration);
         var named = configuration.Incarnations[region.Name];
         if (store.Marker is { Role: MarkerRole.Survivor } begun && begun.Incarnation != named && begun.ConfigurationId == configuration.ConfigurationId)
-            return Join(region, begun.Incarnation);
+            return begun;
         if (store.MarkerVersion is null)
             await region.Store.CreateAsync(cancellationToken);
         var marker = new StoreMarker(
@@ -72,7 +77,7 @@ internal sealed class RegionRecovery(RepairContext context)
             Secret = store.Marker?.Secret ?? (configuration.NeedsSecrets ? StoreMarker.NewSecret() : null),
         };
         return await region.Store.TryWriteAsync(StoreMarker.Key, marker.ToBytes(region.Seals.Sealer), store.MarkerVersion, cancellationToken) is not null
-            ? Join(region, marker.Incarnation)
+            ? marker
             : throw new QuorumUnavailableException($"Another process concurrently wrote the marker of region {region.Name}.");
     }
 
@@ -118,10 +123,13 @@ internal sealed class RegionRecovery(RepairContext context)
     }
 
     private async Task<ClusterConfiguration> ChooseAsync(
-        List<Region> members, Survivors survivors, ClusterRecovery recovery, CancellationToken cancellationToken)
+        List<Region> members, List<StoreMarker> markers, Survivors survivors, ClusterRecovery recovery, CancellationToken cancellationToken)
     {
         var everybody = survivors.Stores.Select(store => store.Region.NewIncarnation(store.Region.Store)).ToList();
         var register = new ConfigurationRegister(new RegionSet(everybody), context.Ids, context.Time, context.Options, context.Logger);
+
+        // A member that is silent during this inspection gets its vote too, so its secret must open the key ring (rule K2).
+        register.RememberMarkers(markers);
         await register.LookAsync(cancellationToken);
         return await register.ChangeAsync(
             before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : Continue(before, everybody, members, recovery),

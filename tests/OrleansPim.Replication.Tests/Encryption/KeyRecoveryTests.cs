@@ -3,6 +3,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Seals.Encryption;
 using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit.Simulation;
 using static OrleansPim.Tests.Replication.Encryption.EncryptedWorld;
 
 namespace OrleansPim.Tests.Replication.Encryption;
@@ -139,6 +140,22 @@ public sealed class KeyRecoveryTests
         _world.AssertServes(silo);
         _world.AwaitConversion(silo, First);
         Assert.True(Opens(silo.Supervisor.Configuration!, MarkerOf(0), MarkerOf(1)));
+    }
+
+    // Simulation seed 1950000277.
+    [Fact]
+    public void Forced_recovery_wraps_the_key_for_a_region_that_falls_silent_before_the_last_write()
+    {
+        foreach (var region in (int[])[0, 1, 2])
+            _world.Cluster.Delete(region, Configuration);
+        var silo = _world.StartIdle(new RecordSeals([First]));
+        _world.Network.Add(new NetworkRule(request => request.Region == 1 && _world.Stores[2].Peek(StoreBlobs.Configuration) is not null));
+
+        Assert.Null(_world.Recover(silo));
+
+        _world.Network.Heal();
+        _world.Fail(0);
+        _world.AssertServes(_world.StartIdle(WithoutFirst));
     }
 
     [Fact]

@@ -83,6 +83,9 @@ internal sealed class ConfigurationRegister
     /// <summary>A configuration with later voters than <see cref="Known"/>, which the markers confirm (case 5); otherwise <see langword="null"/>.</summary>
     public ClusterConfiguration? Later => _evidence.Marked is { } marked && marked.NewestId > (Known?.NewestId ?? 0) ? marked : null;
 
+    /// <summary>Supplies the markers that count for stores which are silent in the next inspection.</summary>
+    public void RememberMarkers(IReadOnlyList<StoreMarker> markers) => _markers = markers;
+
     /// <summary>Inspects the markers and witness records of all stores, and updates their votes on this register.</summary>
     /// <returns>One finding for each region, in the order of the regions.</returns>
     public async Task<IReadOnlyList<MarkerFinding>> LookAsync(CancellationToken cancellationToken)
