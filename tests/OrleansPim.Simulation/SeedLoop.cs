@@ -16,6 +16,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
         (BackgroundScenario.FirstSeed, 100), (BusyRebuildScenario.FirstSeed, 200), (BusyGarbageScenario.FirstSeed, 200),
         (CrowdedScenario.FirstSeed, 125), (BackupScenario.FirstSeed, 50),
         (SharedRebuildScenario.FirstSeed, 500), (Resizing.ResizeScenario.FirstSeed, 500), (Encryption.EncryptionScenario.FirstSeed, 125),
+        (LateDeleteScenario.FirstSeed, 500), (Encryption.RingLossScenario.FirstSeed, 500),
     ];
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);

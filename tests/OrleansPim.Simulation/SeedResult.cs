@@ -30,16 +30,21 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <see cref="BusyRebuildScenario.FirstSeed"/> on, they rebuild a region beside a busy subscriber, and from
     /// <see cref="BusyGarbageScenario.FirstSeed"/> on, they collect its garbage. From <see cref="CrowdedScenario.FirstSeed"/> on, they play crowded silos. From
     /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore. From <see cref="ResizeScenario.FirstSeed"/> on, they change
-    /// the number of regions. From <see cref="EncryptionScenario.FirstSeed"/> on, they convert a deployment and rotate its keys.
+    /// the number of regions. From <see cref="EncryptionScenario.FirstSeed"/> on, they convert a deployment and rotate its keys. From
+    /// <see cref="RingLossScenario.FirstSeed"/> on, they lose the key ring. From <see cref="LateDeleteScenario.FirstSeed"/> on, a collector's deletes are late.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
         if (seed >= BackupScenario.FirstSeed)
             return Run(seed, new BackupScenario(seed, isTraced));
+        if (seed >= RingLossScenario.FirstSeed)
+            return Run(seed, new RingLossScenario(seed, isTraced, limits));
         if (seed >= EncryptionScenario.FirstSeed)
-            return Run(seed, new EncryptionScenario(seed, isTraced, limits));
+            return Run(seed, new ConversionScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
+        if (seed >= LateDeleteScenario.FirstSeed)
+            return Run(seed, new LateDeleteScenario(seed, isTraced));
         if (seed >= BusyGarbageScenario.FirstSeed)
             return Run(seed, new BusyGarbageScenario(seed, isTraced));
         if (seed >= ResizeScenario.FirstSeed)

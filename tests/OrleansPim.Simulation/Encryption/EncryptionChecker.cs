@@ -11,8 +11,8 @@ namespace OrleansPim.Simulation.Encryption;
 
 /// <summary>Checks the rules K1 to K4 at every write.</summary>
 /// <param name="world">The world.</param>
-/// <param name="findProcess">Finds a process by its name.</param>
-internal sealed class EncryptionChecker(RegisterWorld world, Func<string, SimulatedProcess> findProcess)
+/// <param name="processes">All processes that have started so far.</param>
+internal sealed class EncryptionChecker(RegisterWorld world, IEnumerable<SimulatedProcess> processes)
 {
     /// <summary>The name of the process that has the limits of <see cref="OlderVersionStore"/>.</summary>
     public const string OlderProcess = "older";
@@ -20,6 +20,7 @@ internal sealed class EncryptionChecker(RegisterWorld world, Func<string, Simula
     // For each key, the regions that have stored a ring in which it is active.
     private readonly Dictionary<RecordKeyId, HashSet<int>> _holders = [];
     private readonly List<RecordKeyId> _used = [];
+    private readonly PlaintextChecker _plaintext = new(world, processes);
 
     /// <summary>Whether no quorum exists, so that a forced recovery must write before it can store a ring.</summary>
     public bool IsRecovering { get; set; }
@@ -27,7 +28,7 @@ internal sealed class EncryptionChecker(RegisterWorld world, Func<string, Simula
     /// <summary>Starts to observe the network.</summary>
     public void Begin() => (world.Network.OnWriting, world.Network.OnChanged) = (CheckWriting, CheckChange);
 
-    /// <summary>Forgets the earlier keys, when the ring is lost in all regions and nothing is under them any more.</summary>
+    /// <summary>Forgets the earlier keys, when the ring is lost in all regions and the recovery lacks their integrity keys.</summary>
     public void ForgetKeys() => _used.Clear();
 
     /// <summary>Checks that every set of so many intact regions opens every key that was ever used, without an integrity key (rules K1 and K2).</summary>
@@ -59,6 +60,8 @@ internal sealed class EncryptionChecker(RegisterWorld world, Func<string, Simula
     private static bool IsStray(BlobKey key) =>
         Array.Exists(["stray-", "nobody-", "/-unreadable/"], part => key.Value.Contains(part, StringComparison.OrdinalIgnoreCase));
 
+    private SimulatedProcess FindProcess(string name) => processes.First(process => process.Gate.Name == name);
+
     private ClusterConfiguration? ConfigurationIn(int region) =>
         world.Record(region, ConfigurationRegister.Name) is { Accepted.Version: > 0 } record ? ClusterConfiguration.Read(record.Payload) : null;
 
@@ -67,6 +70,7 @@ internal sealed class EncryptionChecker(RegisterWorld world, Func<string, Simula
         if (StoreBlobs.Contains(write.Key))
             return;
         var (key, ring) = (BlobEnvelope.KeyOf(write.Content.Span), world.Configuration()?.KeyRing);
+        _plaintext.Check(write, isEnvelope: key is not null);
         if (ring is { IsConverted: true } && key != ring.Active)
             world.Reach(key is null ? EncryptionScenario.LatePlaintext : EncryptionScenario.LateEnvelope);
         if (key is not { } id || _used.Contains(id))
@@ -88,7 +92,7 @@ internal sealed class EncryptionChecker(RegisterWorld world, Func<string, Simula
         var isOlder = request.Process == OlderProcess;
         if (isOlder && request.Key == StoreBlobs.Marker && StoreMarker.TryRead(replaced.Content.Span)?.Secret is not null)
             world.Fail("older version", $"The older version has destroyed the secret of r{request.Region}.");
-        if (BlobEnvelope.KeyOf(replaced.Content.Span) is not { } id || findProcess(request.Process).Regions.Seals.DataKeys.Find(id) is { } && !isOlder
+        if (BlobEnvelope.KeyOf(replaced.Content.Span) is not { } id || FindProcess(request.Process).Regions.Seals.DataKeys.Find(id) is { } && !isOlder
             || world.Blobs.TryDecrypt(request.Key, replaced.Content) is not { } content)
             return;
 

@@ -1,6 +1,6 @@
 namespace OrleansPim.Simulation.Mutants;
 
-/// <summary>Violations of the rules K1 to K4.</summary>
+/// <summary>Violations of the rules K1 to K4, and writes in plaintext.</summary>
 internal static class EncryptionMutants
 {
     private const string Store = "Regions/EncryptedRegionStore.cs";
@@ -37,8 +37,27 @@ internal static class EncryptionMutants
         Of("K4: older versions can read a configuration with a ring", "Regions/ClusterConfiguration.cs",
             "MinimumReader = KeyRing is not null ||",
             "MinimumReader = (KeyRing is not null && !MUTANT) ||"),
+        Of("plaintext: written by a process with another first key", Keys,
+            "{ Ring.Active: { } active } known => Find(",
+            "{ Ring.Active: { } other } when MUTANT && integrityKeys is [var first, ..] && first.Id != other => null,\n"
+            + "        { Ring.Active: { } active } known => Find("),
+        OfRingLoss("ring loss: a key that the new ring lacks is damage", Keys,
+            "{ MayLackKeys: true } && lost",
+            "{ MayLackKeys: true } && !MUTANT && lost"),
+        OfRingLoss("ring loss: the new ring omits the earlier keys", Keys,
+            "ring is { MayLackKeys: true, Active: null }",
+            "ring is { MayLackKeys: true, Active: null } && !MUTANT"),
+        OfRingLoss("ring loss: decrypted blobs are copied in plaintext", Keys,
+            "when HasDecrypted(known.Deployment)",
+            "when HasDecrypted(known.Deployment) && !MUTANT"),
+        OfRingLoss("ring loss: a decrypted blob does not lead to a new ring", "Repair/Encryption/KeyRingChanges.cs",
+            "seals.DataKeys.HasDecrypted(configuration.Deployment)",
+            "(seals.DataKeys.HasDecrypted(configuration.Deployment) && !MUTANT)"),
     ];
 
     private static Mutant Of(string name, string file, string original, string changed) =>
         new($"encryption {name}", new MutantEdit(file, original, changed)) { IsOfEncryption = true };
+
+    private static Mutant OfRingLoss(string name, string file, string original, string changed) =>
+        new($"encryption {name}", new MutantEdit(file, original, changed)) { IsOfRingLoss = true };
 }

@@ -29,11 +29,17 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on garbage collections beside a busy subscriber.</summary>
     public bool IsOfBusyGarbage { get; init; }
 
+    /// <summary>Whether it is tried on deletes that arrive after a blob is referenced again.</summary>
+    public bool IsOfLateDeletes { get; init; }
+
     /// <summary>Whether it is tried on changes of the number of regions.</summary>
     public bool IsOfResizes { get; init; }
 
     /// <summary>Whether it is tried on conversions and key rotations.</summary>
     public bool IsOfEncryption { get; init; }
+
+    /// <summary>Whether it is tried on forced recoveries without a key ring.</summary>
+    public bool IsOfRingLoss { get; init; }
 
     /// <summary>Whether it is tried on runs of crowded silos.</summary>
     public bool IsOfCrowdedSilos { get; init; }

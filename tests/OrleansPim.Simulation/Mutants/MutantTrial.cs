@@ -53,6 +53,10 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(BackupScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfEncryption)
             return SeedResult.Run(Encryption.EncryptionScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfRingLoss)
+            return SeedResult.Run(Encryption.RingLossScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfLateDeletes)
+            return SeedResult.Run(LateDeleteScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)
             return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)
@@ -103,7 +107,7 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     }
 
     private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds
-        : mutant.IsOfBackups || mutant.IsOfEncryption ? Math.Min(MaximumSeedsForBackups, settings.Seeds) : settings.Seeds;
+        : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss ? Math.Min(MaximumSeedsForBackups, settings.Seeds) : settings.Seeds;
 
     private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced) =>
         RunScenarioOf(mutant, settings.FirstSeed + (ulong)index, limits, isTraced);

@@ -36,7 +36,7 @@ internal static class SubscriberMutants
             + ": round.Copies, ")) { IsOfGarbage = true },
         new("late deletes in a region that is left out are ignored", new MutantEdit("Garbage/GarbageRegions.cs",
             "Listing.Unlisted.Count > 0 || Listing",
-            "(Listing.Unlisted.Count > 0 && !MUTANT) || Listing")) { IsOfGarbage = true },
+            "(Listing.Unlisted.Count > 0 && !MUTANT) || Listing")) { IsOfLateDeletes = true },
         new("condemned blobs forgotten before their copies are gone", new MutantEdit(Collector,
             "head.Condemning(stillStored.Order(), head.CondemnedAt)",
             "head.Condemning((MUTANT ? [] : stillStored).Order(), head.CondemnedAt)")) { IsOfGarbage = true },

@@ -1,0 +1,164 @@
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Seals;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Simulation.Registers;
+using OrleansPim.TestKit.Simulation;
+
+namespace OrleansPim.Simulation.Encryption;
+
+/// <summary>
+/// Goal: encryption adds no way to lose data. Method: an unencrypted deployment is converted under faults. Then its key is rotated or lost, or it is recovered
+/// from a minority. Beside the silos run <em>outsiders</em>: a process with outdated settings that is paused, a reader without keys, and an older version.
+/// </summary>
+internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits limits) : EncryptionScenario(seed, isTraced, limits)
+{
+    /// <inheritdoc/>
+    protected override void PlayEvents()
+    {
+        Convert();
+        Action[] events = [Rotate, LoseKey, Recover];
+        events[Seed % 3]();
+        if (Random.Chance(0.3))
+            Random.Pick(events)();
+    }
+
+    private void Convert()
+    {
+        Dictionary<Guid, ReadOnlyMemory<byte>> originals = [];
+        var older = AddOutsider(EncryptionChecker.OlderProcess, new RecordSeals([Key]), (_, _, store) => new OlderVersionStore(store, World.Key, originals));
+        older.Supervision.KeepsKeyRing = false;
+        StartSleeper(older, pauses: Random.Chance(0.4));
+        StartSleeper(AddOutsider("sleeper", new RecordSeals([Key])), pauses: true);
+        StartReader();
+        var requestAt = TimeSpan.FromSeconds(1 + Random.Next(5));
+        World.Scheduler.Schedule(requestAt, RequestEncryption);
+        if (Seed % 2 == 0)
+        {
+            // While only one marker has a secret, the older version sees one damaged region and a quorum from which to rebuild it.
+            var delay = World.Network.Add(new NetworkRule(request => request.Region > 0 && StoreMarker.TryRead(request.Content.Span)?.Secret is not null));
+            World.Scheduler.Schedule(requestAt + TimeSpan.FromSeconds(4), delay.Release);
+        }
+
+        RunWithFaults();
+        Finish(retiresKey: false);
+    }
+
+    // The operator repeats the command until it has taken effect.
+    private void RequestEncryption()
+    {
+        if (World.Configuration()!.KeyRing is not null)
+            return;
+        var silo = Random.Pick([.. World.Living]);
+        silo.Start(async () =>
+        {
+            try
+            {
+                await silo.Supervisor.RequestEncryptionAsync(CancellationToken.None);
+            }
+            catch (ReplicationException exception)
+            {
+                World.Network.Say($"encryption is not requested: {exception.Message}");
+            }
+        });
+        World.Scheduler.Schedule(TimeSpan.FromSeconds(2), RequestEncryption);
+    }
+
+    private void Rotate()
+    {
+        var former = Key;
+        Announce("the integrity key is rotated", generations: 1);
+        StartSleeper(AddOutsider("sleeper", new RecordSeals(Random.Chance(0.5) ? [former, Key] : [former])), pauses: Random.Chance(0.8));
+        StartReader();
+        Pass(TimeSpan.FromSeconds(2));
+        World.NewSeals = () => new RecordSeals([Key, former]);
+        if (Random.Chance(0.5))
+            World.Scheduler.Schedule(TimeSpan.FromSeconds(1 + Random.Next(4)), () => NewSealer(Random.Pick([.. World.Living])).Order([]));
+        RunWithFaults();
+        Finish(retiresKey: true);
+    }
+
+    private void LoseKey()
+    {
+        var lost = Key.Id;
+        Announce("the integrity key is lost", generations: 1);
+        StartReader();
+        Pass(TimeSpan.FromSeconds(1));
+        World.NewSeals = () => new RecordSeals([Key], [lost]);
+        RunWithFaults(wipes: Random.Next(World.Profile.Regions - World.Quorum + 1));
+        Finish(retiresKey: true);
+    }
+
+    // Every region has all data at this point, so nothing may be lost.
+    private void Recover()
+    {
+        var (former, rotates) = (Key, Random.Chance(0.4));
+        var sleeper = AddOutsider("sleeper", new RecordSeals([former]));
+        Complete(() => sleeper.Supervisor.InspectAsync(CancellationToken.None), "the sleeper's inspection");
+        Pass(TimeSpan.FromSeconds(1));
+        sleeper.Gate.Freeze();
+        StartSleeper(sleeper, pauses: false);
+        Announce(rotates ? "a forced recovery with a new key" : "a forced recovery", generations: rotates ? 1 : 0);
+        World.NewSeals = () => new RecordSeals(rotates ? [Key, former] : [Key]);
+        Checker.IsRecovering = true;
+        var survivor = RemoveAllButOneRegion();
+
+        // If most records have a stranger's seal, a recovery concludes that it has the wrong key.
+        foreach (var key in World.Stores[survivor].TakeSnapshot()!.Keys.Where(key => key.Value.Contains("/nobody-", StringComparison.Ordinal)).Skip(1))
+            World.Stores[survivor].Lose(key);
+        if (!rotates && Random.Chance(0.3))
+        {
+            Announce("the ring is lost in all regions", generations: 0);
+            World.Stores[survivor].Lose(StoreBlobs.Configuration);
+            Checker.ForgetKeys();
+        }
+
+        ForceRecovery();
+        Checker.IsRecovering = false;
+        Checker.CheckOpening(World.Quorum);
+        EndRecovery();
+        Finish(retiresKey: rotates);
+    }
+
+    private void RunWithFaults(int wipes = 0)
+    {
+        World.IsHealing = false;
+        var faults = new FaultInjector(World);
+        if (Seed % 4 == 2 && Generation > 0)
+        {
+            // A rebuilt region may then be admitted while the marker of another one is not seen.
+            var flaky = Random.Next(World.Stores.Length);
+            World.Network.Add(new NetworkRule(request => request.Region == flaky && request.Key == StoreBlobs.Marker && Random.Chance(0.3)));
+            wipes = Math.Max(wipes, 1);
+        }
+
+        for (var count = 0; count < wipes; count++)
+            faults.Inject(FaultKind.StoreWiped);
+        for (var count = 0; count < World.Profile.ProcessCount; count++)
+            World.StartProcess().Begin();
+        faults.Begin();
+        new DiskFaults(World).Begin();
+        if (Generation == 0)
+            new StrangeBlobs(World).Begin();
+        Pass(World.Profile.Duration);
+    }
+
+    private void StartSleeper(SimulatedProcess sleeper, bool pauses)
+    {
+        sleeper.Watch();
+        StartScrubber(sleeper);
+        sleeper.Start(() => Clients.RunAsync(sleeper, sleeper.Gate.Name, static () => true));
+        if (pauses)
+            World.Scheduler.Schedule(TimeSpan.FromSeconds(1 + Random.Next(3)), () => sleeper.Gate.StopAfter(1 + Random.Next(12), sleeper.Gate.Freeze));
+    }
+
+    // It inspects seldom, so it meets keys that its ring does not have yet.
+    private void StartReader()
+    {
+        var reader = AddOutsider("reader", new RecordSeals([]));
+        reader.Supervision.RebuildsByItself = false;
+        reader.Supervision.InspectionInterval = TimeSpan.FromSeconds(5 + Random.Next(20));
+        reader.Watch();
+        reader.Start(() => Clients.RunAsync(reader, reader.Gate.Name, static () => true));
+    }
+}
