@@ -13,6 +13,9 @@ public interface ISchedulingOutlet
     /// <summary>Gets the most mails that one subscriber sends in a UTC day. Further ones wait for the next day.</summary>
     int DailyMails { get; }
 
+    /// <summary>Gets the storage quota that received events must keep, in bytes, or <see langword="null"/> for no limit.</summary>
+    long? SubscriberQuota => null;
+
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     Task<IReadOnlyList<SubscriberId>> FindCandidatesAsync(string address, CancellationToken cancellationToken);
 

@@ -15,6 +15,15 @@ public static class SchedulingLimits
     /// <summary>The most messages that one subscriber sends to other subscribers in a UTC day. Further ones wait for the next day.</summary>
     public const int DailyMessages = 2_000;
 
+    /// <summary>The most messages of known senders that one subscriber receives in a UTC day. Further ones wait for the next day.</summary>
+    public const int DailyReceived = 2 * DailyMessages;
+
+    /// <summary>The most messages of strangers that one subscriber receives in a UTC day. Further ones are dropped.</summary>
+    public const int DailyReceivedFromStrangers = 200;
+
+    /// <summary>The most responses of guests by mail that one subscriber records in a UTC day.</summary>
+    public const int DailyResponses = 1_000;
+
     /// <summary>The most processed messages in an inbox. A further one displaces the oldest.</summary>
     public const int InboxMessages = 50;
 
@@ -29,4 +38,7 @@ public static class SchedulingLimits
 
     /// <summary>Gets the time after which an undelivered message is given up: 3 days.</summary>
     public static TimeSpan DeliveryPeriod { get; } = TimeSpan.FromDays(3);
+
+    /// <summary>Gets the age at which a waiting invitation makes room for a new one: 60 days.</summary>
+    public static TimeSpan WaitingPeriod { get; } = TimeSpan.FromDays(60);
 }

@@ -1,13 +1,98 @@
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Serves the guests who were invited by mail.</summary>
-internal sealed class GuestResponses(SchedulingContext context, MessageReceiver receiver)
+/// <summary>Serves the guests who were invited by mail. Anybody can present a token, so its MAC is checked before the ledger is opened.</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects effects)
 {
     /// <inheritdoc cref="ISchedulingGrain.OpenInvitationAsync"/>
-    public Task<GuestInvitation?> OpenAsync(GuestToken token, CancellationToken cancellationToken) =>
-        throw new UnavailableException($"{context.Subscriber.Id} cannot serve guests yet.");
+    public async Task<GuestInvitation?> OpenAsync(GuestToken token, CancellationToken cancellationToken)
+    {
+        if (!await IsIssuedAsync(token, ReadConsistency.Bounded, cancellationToken))
+            return null;
+        var state = await context.Subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+        var guest = await FindGuestAsync(state, FindEvent(state, token), token, cancellationToken);
+        return new GuestInvitation(guest?.Address, guest?.Render(context.Time.GetUtcNow()), StoredProfiles.Of(state).Language);
+    }
 
     /// <inheritdoc cref="ISchedulingGrain.RespondAsync"/>
-    public Task<GuestResponseOutcome> RespondAsync(RequestId requestId, GuestToken token, GuestResponse response, CancellationToken cancellationToken) =>
-        throw new UnavailableException($"{context.Subscriber.Id} cannot serve guests yet: {receiver}.");
+    public async Task<GuestResponseOutcome> RespondAsync(RequestId requestId, GuestToken token, GuestResponse response, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(requestId, DeviceId.Scheduling);
+
+        // Linearizable, because the caller discards a mail with an unknown token.
+        if (!await IsIssuedAsync(token, ReadConsistency.Linearizable, cancellationToken))
+            return GuestResponseOutcome.UnknownToken;
+        if (!context.IsEnabled)
+            throw new UnavailableException("Scheduling is disabled, so the response cannot be recorded now.");
+        return ResponseRules.IsWellFormed(response)
+            ? await context.CommitAsync(requestId, DeviceId.Scheduling, one => PrepareAsync(requestId, token, response, one, cancellationToken), cancellationToken)
+            : GuestResponseOutcome.Invalid;
+    }
+
+    // An import or another unmarked change clears the flag, so the other events are searched too.
+    private static CalendarEvent? FindEvent(SubscriberState state, GuestToken token)
+    {
+        var events = state.Collections.Values.Where(collection => collection.Id.Kind == CollectionKind.Calendar)
+            .SelectMany(calendar => calendar.Items.Items).Where(item => item.Component == CalendarEvent.Component);
+        return state.Scheduling.Options is { Secret: { IsEmpty: false } secret }
+            && events.OrderBy(item => !item.HasOrganizer).FirstOrDefault(item => token.MayName(secret.Span, item.Uid)) is { } found
+            ? CalendarEvent.WithUid(state, found.Uid).FirstOrDefault()
+            : null;
+    }
+
+    private static bool IsLimited(SubscriberState state, DateTimeOffset time) => state.Scheduling.CountsAt(time).Responses >= SchedulingLimits.DailyResponses;
+
+    private async Task<bool> IsIssuedAsync(GuestToken token, ReadConsistency consistency, CancellationToken cancellationToken) =>
+        token.OrganizerDigest == GuestToken.DigestOf(context.Subscriber.Id)
+        && (await context.Subscriber.TryReadOutlineAsync(consistency, cancellationToken))?.State.SchedulingSummary?.Options is { } options
+        && token.IsSignedWith(options.Secret.Span);
+
+    private async Task<GuestView?> FindGuestAsync(SubscriberState state, CalendarEvent? stored, GuestToken token, CancellationToken cancellationToken) =>
+        stored is not null && OwnAddress.Find(state, context.Subscriber.Id) is { } own
+        && await context.Bodies.ReadAsync(state, stored, cancellationToken) is { } body
+            ? GuestView.Find(body, own, guest => token == GuestToken.Create(context.Subscriber.Id, state.Scheduling.Options.Secret.Span, stored.Item.Uid, guest))
+            : null;
+
+    private async Task<Func<SubscriberState, DateTimeOffset, Decision<GuestResponseOutcome>?>> PrepareAsync(
+        RequestId requestId, GuestToken token, GuestResponse response, Preparation preparation, CancellationToken cancellationToken)
+    {
+        var (seen, now) = (preparation.State, context.Time.GetUtcNow());
+        var (stored, own) = (FindEvent(seen, token), OwnAddress.Find(seen, context.Subscriber.Id));
+        var (outcome, effect) = await FindGuestAsync(seen, stored, token, cancellationToken) is { } guest
+            ? ResponseRules.Judge(stored!, guest, response, now)
+            : (GuestResponseOutcome.EventGone, null);
+        var prepared = effect is null || IsLimited(seen, now) || seen.Requests.Find(requestId) is not null
+            ? null
+            : await effects.PrepareAsync(effect, preparation, cancellationToken);
+        return (state, time) =>
+        {
+            if (state.Requests.Find(requestId) is { } done)
+            {
+                RequestKinds.Expect(done.Result, RequestKind.Scheduling);
+                return Decision<GuestResponseOutcome>.Nothing(GuestResponseOutcome.Recorded);
+            }
+
+            var current = stored is null ? FindEvent(state, token) : CalendarEvent.WithUid(state, stored.Item.Uid).FirstOrDefault();
+            if (!CalendarEvent.AreSame(stored, current) || own != OwnAddress.Find(state, context.Subscriber.Id))
+                return null;
+            return effect is null ? Decision<GuestResponseOutcome>.Nothing(outcome) : Record(state, prepared, time);
+        };
+    }
+
+    private Decision<GuestResponseOutcome>? Record(SubscriberState state, PreparedEffect? prepared, DateTimeOffset time)
+    {
+        if (IsLimited(state, time) || (prepared is not null && !effects.Fits(state, prepared, time)))
+            return Decision<GuestResponseOutcome>.Nothing(GuestResponseOutcome.Limited);
+        var change = new SchedulingChanged { Counts = state.Scheduling.CountsAt(time) };
+        change.Counts.Responses++;
+        if (prepared is null || effects.ToEntry(state, prepared, change) is not { } entry)
+            return null;
+        entry.Result = new RequestResult { Kind = RequestKind.Scheduling };
+        return Decision<GuestResponseOutcome>.Commit(entry, _ => GuestResponseOutcome.Recorded);
+    }
 }

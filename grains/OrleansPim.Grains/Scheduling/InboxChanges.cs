@@ -25,5 +25,5 @@ internal sealed class InboxChanges(SchedulingContext context)
 
     /// <inheritdoc cref="ISchedulingGrain.ChangeSchedulingAsync"/>
     public Task<RefusalReason?> ChangeAsync(RequestId requestId, DeviceId device, SchedulingChange change, CancellationToken cancellationToken) =>
-        throw new UnavailableException($"{context.Subscriber.Id} cannot change scheduling yet.");
+        context.Changes.RunAsync(requestId, device, (state, _) => InboxDecider.Decide(state, requestId, change, context.IsEnabled), cancellationToken);
 }

@@ -1,9 +1,78 @@
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
+
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Applies the messages that other subscribers send.</summary>
-internal sealed class MessageReceiver(SchedulingContext context, OutboxJobs jobs)
+/// <summary>Applies the messages that other subscribers send. The id of a message is committed in the same entry as its effect.</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects effects)
 {
+    private readonly KnownSenders _known = new(context);
+
+    private delegate Decision<DeliveryStatus>? Decider(SubscriberState state, DateTimeOffset time);
+
     /// <inheritdoc cref="ISchedulingGrain.ReceiveAsync"/>
-    public Task<DeliveryStatus> ReceiveAsync(IncomingMessage message, CancellationToken cancellationToken) =>
-        throw new UnavailableException($"{context.Subscriber.Id} cannot receive yet: {jobs}.");
+    public async Task<DeliveryStatus> ReceiveAsync(IncomingMessage message, CancellationToken cancellationToken)
+    {
+        ChangeAuthorization.RequireOperator();
+        if (!context.IsEnabled)
+            return DeliveryStatus.Waiting;
+        if (Arrival.TryRead(message) is not { } arrival)
+            return DeliveryStatus.Refused;
+        return await context.CommitAsync<DeliveryStatus>(new RequestId(context.NextId()), DeviceId.Scheduling, Prepare, cancellationToken);
+
+        async Task<Func<SubscriberState, DateTimeOffset, Decision<DeliveryStatus>?>> Prepare(Preparation preparation)
+        {
+            var situation = Situation.Of(preparation.State, context.Subscriber.Id, arrival);
+            var decide = await JudgeAsync(arrival, situation, preparation, cancellationToken);
+            return (state, time) => situation.IsSameAs(Situation.Of(state, context.Subscriber.Id, arrival)) ? decide(state, time) : null;
+        }
+    }
+
+    private static Decider Answer(DeliveryStatus status) => (_, _) => Decision<DeliveryStatus>.Nothing(status);
+
+    private async Task<Decider> JudgeAsync(Arrival arrival, Situation situation, Preparation preparation, CancellationToken cancellationToken)
+    {
+        var (state, message) = (preparation.State, arrival.Message);
+        if (situation.IsRepeat)
+            return Answer(DeliveryStatus.Delivered);
+        if (situation.Own is not { } own)
+            return Answer(DeliveryStatus.UnknownRecipient);
+        var before = situation.Stored is { } stored ? await context.Bodies.ReadAsync(state, stored, cancellationToken)
+            : situation.Waiting is { } waiting && !message.IsQuiet
+                ? WaitingInvitation.ToCopy(await context.Bodies.ReadAsync(waiting.Content, cancellationToken), arrival.Sender, own)
+            : null;
+        if (situation.Stored is not null && before is null)
+            return Answer(DeliveryStatus.Refused);
+
+        // A blocked sender gets the same refusals as any other.
+        var result = ItipReceiver.Apply(before, message.Body, arrival.Sender, own, message.IsQuiet);
+        if (ReceptionRules.FindRefusal(arrival, result) is { } refusal)
+            return Answer(refusal);
+        if (situation.IsBlocked || (message.IsQuiet && situation.Stored is null))
+            return Answer(DeliveryStatus.Delivered);
+
+        // A message that is not refused for a stored event comes from its organizer, or from one of its guests.
+        var isKnown = situation.Stored is not null || await _known.ContainsAsync(state, message.From, arrival.Sender, cancellationToken);
+        return await AdmitAsync(arrival, ReceptionRules.FindEffect(arrival, situation, before, result, isKnown), isKnown, preparation, cancellationToken);
+    }
+
+    private async Task<Decider> AdmitAsync(Arrival arrival, ReceivedEffect effect, bool isKnown, Preparation preparation, CancellationToken cancellationToken)
+    {
+        // The limits are checked before the content is stored too, so that a flood stores none.
+        var prepared = ReceptionRules.Admit(preparation.State.Scheduling, arrival, effect, isKnown, context.Time.GetUtcNow()) is null
+            ? null
+            : await effects.PrepareAsync(effect, preparation, cancellationToken);
+        return (state, time) =>
+        {
+            if (ReceptionRules.Admit(state.Scheduling, arrival, effect, isKnown, time) is not { } change)
+                return Decision<DeliveryStatus>.Nothing(ReceptionRules.StatusOfExcess(arrival, isKnown));
+            if (prepared is null)
+                return null;
+            if (!effects.Fits(state, prepared, time))
+                return Decision<DeliveryStatus>.Nothing(DeliveryStatus.Refused);
+            return effects.ToEntry(state, prepared, change) is { } entry ? Decision<DeliveryStatus>.Commit(entry, _ => DeliveryStatus.Delivered) : null;
+        };
+    }
 }

@@ -15,9 +15,9 @@ internal sealed class SubscriberScheduler(SchedulingContext context, ItemChanges
 
     public InboxChanges Inbox => field ??= new InboxChanges(context);
 
-    public MessageReceiver Receiver => field ??= new MessageReceiver(context, Jobs);
+    public MessageReceiver Receiver => field ??= new MessageReceiver(context, new ReceivedEffects(context, Jobs));
 
-    public GuestResponses Guests => field ??= new GuestResponses(context, Receiver);
+    public GuestResponses Guests => field ??= new GuestResponses(context, new ReceivedEffects(context, Jobs));
 
     private OutboxJobs Jobs => field ??= new OutboxJobs(context);
 

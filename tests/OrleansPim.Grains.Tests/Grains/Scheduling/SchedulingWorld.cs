@@ -42,6 +42,8 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
 
     public int DailyMails { get; set; } = 200;
 
+    public long? SubscriberQuota { get; set; }
+
     /// <summary>The mails that the server has accepted.</summary>
     public List<InvitationMail> Mails { get; } = [];
 

@@ -1,0 +1,121 @@
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Errors;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Stores the content of a received message or response, and builds the entry that changes the event, the inbox and the outbox together.</summary>
+internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs)
+{
+    private const string ContentType = "text/calendar; charset=utf-8; component=vevent";
+
+    /// <summary>Puts everything that the entry will name on a quorum.</summary>
+    public async Task<PreparedEffect> PrepareAsync(ReceivedEffect effect, Preparation preparation, CancellationToken cancellationToken)
+    {
+        var put = effect.Event is { } body
+            ? await context.Bodies.PreparePutAsync(effect.Stored ?? NewEvent(effect.Uid), body, effect.KeepsVersion, preparation, cancellationToken)
+            : null;
+        var message = effect.Text is not { } text ? null : new StoredInboxMessage
+        {
+            Id = FormerEpochs.ToBytes(context.NextId()),
+            Sender = effect.Sender,
+            Method = effect.Method,
+            Uid = effect.Uid,
+            ReceivedUnixMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+            Content = await context.Bodies.WriteAsync(text, preparation, cancellationToken),
+            Length = text.Length,
+            IsWaiting = effect.IsWaiting,
+        };
+        return new PreparedEffect(put, message, effect.UpdatesGuests ? await TryPrepareUpdateAsync(effect, preparation, cancellationToken) : null);
+    }
+
+    /// <summary>Whether a device could store the event too: the same limits and placement rules decide.</summary>
+    public bool Fits(SubscriberState state, PreparedEffect prepared, DateTimeOffset time)
+    {
+        if (prepared.Put?.ItemPut is not { Item: var item, Key: var key })
+            return true;
+        var put = new PutItem
+        {
+            Collection = key.ToId(),
+            Name = new ItemName(item.Name),
+            Uid = item.Uid,
+            Component = item.Component,
+            ContentType = item.ContentType,
+            Body = item.Content is null ? item.Body.ToByteArray() : null,
+            Content = item.Content?.ToReference(item.Length),
+        };
+        var request = new ChangeRequest { RequestId = default, Device = DeviceId.Scheduling, Changes = [put], Quota = context.Outlet?.SubscriberQuota };
+        return item.Length <= SchedulingLimits.BodyLength
+            && ChangeDecider.Decide(state, request, time, maximumLength: context.Subscriber.Residency?.Capacity.MaximumStateLength).Content is not null;
+    }
+
+    /// <summary>Completes a change of the scheduling state to the entry.</summary>
+    /// <returns><see langword="null"/> if the preparation is outdated.</returns>
+    public EntryContent? ToEntry(SubscriberState state, PreparedEffect prepared, SchedulingChanged change)
+    {
+        if (prepared.Update is { } update && state.Scheduling.Jobs.Count < SchedulingLimits.OutboxJobs && !jobs.TryAdd(state, update, change))
+            return null;
+        if (prepared.Message is { } message)
+            change.Messages.Add(message);
+        if (prepared.Message is { IsWaiting: false })
+        {
+            var processed = state.Scheduling.Messages.Where(other => !other.IsWaiting);
+            change.RemovedMessages.AddRange(processed.SkipLast(SchedulingLimits.InboxMessages - 1).Select(other => other.Id));
+        }
+
+        var entry = new EntryContent { Mutations = { change.ToMutation() } };
+        if (prepared.Put is { } put)
+            entry.Mutations.Insert(0, put);
+        return entry;
+    }
+
+    private CalendarEvent NewEvent(string uid) => new(
+        CollectionId.Calendar, new StoredItem { Name = $"{context.NextId()}.ics", Uid = uid, Component = CalendarEvent.Component, ContentType = ContentType });
+
+    // The update is a courtesy to the other guests, so the reply never waits for it.
+    private async Task<PreparedJob?> TryPrepareUpdateAsync(ReceivedEffect effect, Preparation preparation, CancellationToken cancellationToken)
+    {
+        if (ScheduleEdit.UpdateAfterReply(effect.Event!, effect.Own, effect.Sender) is not { Recipients.Count: <= SchedulingLimits.Recipients } update)
+            return null;
+        try
+        {
+            return await jobs.PrepareAsync(effect.Uid, effect.Own, new SchedulePlan(null, [update], null), preparation, cancellationToken);
+        }
+        catch (Exception exception) when (exception is UnavailableException or ReplicationException)
+        {
+            SchedulingLog.DeliveryFailed(context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id, exception.Message);
+            return null;
+        }
+    }
+}
+
+/// <summary>What a received message or response does.</summary>
+/// <param name="Own">The recipient.</param>
+/// <param name="Sender">The sender's normalized address.</param>
+/// <param name="Uid">The UID of the event.</param>
+/// <param name="Stored">The recipient's event; <see langword="null"/> if there is none.</param>
+internal sealed record ReceivedEffect(CalendarUser Own, string Sender, string Uid, CalendarEvent? Stored)
+{
+    /// <summary>The new body of the event; <see langword="null"/> if no calendar changes.</summary>
+    public byte[]? Event { get; init; }
+
+    /// <summary>Whether only answers or statuses change.</summary>
+    public bool KeepsVersion { get; init; }
+
+    /// <summary>The new message of the inbox; <see langword="null"/> if there is none.</summary>
+    public byte[]? Text { get; init; }
+
+    /// <summary>The method of <see cref="Text"/>.</summary>
+    public string Method { get; init; } = string.Empty;
+
+    /// <summary>Whether <see cref="Text"/> waits for the person's decision.</summary>
+    public bool IsWaiting { get; init; }
+
+    /// <summary>Whether an answer changed, so that the other guests get a quiet update.</summary>
+    public bool UpdatesGuests { get; init; }
+}
+
+/// <summary>The parts of an entry whose content is stored.</summary>
+internal sealed record PreparedEffect(Mutation? Put, StoredInboxMessage? Message, PreparedJob? Update);

@@ -1,0 +1,126 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Google.Protobuf;
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Decides what a subscriber's message does, and whether the limits admit it. Pure.</summary>
+/// <remarks>
+/// A message that is judged on its merits is recorded, even if it changes nothing, so that a late duplicate is not judged again. A refused, blocked or
+/// excess message writes no entry, so a flood costs no commits and displaces no recorded id. It had no effect, so a duplicate can only have the first one.
+/// </remarks>
+internal static class ReceptionRules
+{
+    // Quiet updates do not count towards their sender's limit. With this share, no single sender can use up the recipient's.
+    private const int DailyQuietUpdates = SchedulingLimits.DailyReceived / 4;
+
+    /// <summary>The status for a result that must change nothing; <see langword="null"/> if the message is acceptable.</summary>
+    public static DeliveryStatus? FindRefusal(Arrival arrival, IncomingResult result) =>
+        result.Outcome is IncomingOutcome.NotAuthorized or IncomingOutcome.Invalid || (result.Outcome, arrival.Method) is (IncomingOutcome.UnknownEvent, "REPLY")
+            ? DeliveryStatus.Refused
+            : null;
+
+    /// <summary>The effect of an acceptable message.</summary>
+    /// <param name="arrival">The message.</param>
+    /// <param name="situation">What the message meets.</param>
+    /// <param name="before">The body that the message was applied to: the stored event, or else the copy of the waiting invitation.</param>
+    /// <param name="result">The result of applying it.</param>
+    /// <param name="isKnown">Whether the sender may write to the calendar.</param>
+    public static ReceivedEffect FindEffect(Arrival arrival, Situation situation, byte[]? before, IncomingResult result, bool isKnown)
+    {
+        var (own, message) = (situation.Own!, arrival.Message);
+        var effect = new ReceivedEffect(own, arrival.Sender, arrival.Uid, situation.Stored) { Method = arrival.Method };
+        if (result.Body is not { } body)
+            return effect;
+        if (situation.Stored is null && (!isKnown || arrival.Method == "CANCEL"))
+        {
+            var isWhole = arrival.Method == "REQUEST" && (before is null || !arrival.IsAboutInstances);
+            return effect with { Text = isWhole ? message.Body : WaitingInvitation.ToRequest(body, own), Method = "REQUEST", IsWaiting = true };
+        }
+
+        return effect with
+        {
+            Event = body,
+            KeepsVersion = result.ChangesOnlyAnswers,
+            Text = message.IsQuiet ? null : message.Body,
+            UpdatesGuests = arrival.Method == "REPLY"
+                && new GuestView(ScheduledEvent.Read(before!, own), arrival.Sender).WriteChangedAnswers(body, DateTimeOffset.UnixEpoch) is not null,
+        };
+    }
+
+    /// <summary>Returns the change that records and counts a message, and makes room for it.</summary>
+    /// <returns><see langword="null"/> if a limit excludes the message.</returns>
+    public static SchedulingChanged? Admit(StoredScheduling state, Arrival arrival, ReceivedEffect effect, bool isKnown, DateTimeOffset time)
+    {
+        var change = new SchedulingChanged { Received = { arrival.Digest }, Counts = state.CountsAt(time) };
+        var waiting = arrival.FindWaiting(state);
+        if (waiting is not null && (effect.IsWaiting || effect.Event is not null))
+            change.RemovedMessages.Add(waiting.Id);
+
+        // A cancellation that only removes a waiting invitation is bounded by those.
+        if (effect is { IsWaiting: true, Text: null })
+            return change;
+        var isWithinLimit = isKnown
+            ? ++change.Counts.Received <= (arrival.Message.IsQuiet ? DailyQuietUpdates : SchedulingLimits.DailyReceived)
+            : ++change.Counts.ReceivedFromStrangers <= SchedulingLimits.DailyReceivedFromStrangers;
+        return isWithinLimit && (!effect.IsWaiting || waiting is not null || TryMakeRoom(state, arrival.Sender, time, change)) ? change : null;
+    }
+
+    /// <summary>The status of a message that a limit excludes. A known sender tries again, and a stranger learns nothing.</summary>
+    public static DeliveryStatus StatusOfExcess(Arrival arrival, bool isKnown) =>
+        isKnown && !arrival.Message.IsQuiet ? DeliveryStatus.Waiting : DeliveryStatus.Delivered;
+
+    private static bool TryMakeRoom(StoredScheduling state, string sender, DateTimeOffset time, SchedulingChanged change)
+    {
+        var waiting = state.Messages.Where(message => message.IsWaiting).ToList();
+        var ofSender = waiting.FindAll(message => message.Sender == sender);
+        var oldest = ofSender.Count >= SchedulingLimits.WaitingInvitationsOfSender ? ofSender[0]
+            : waiting.Count >= SchedulingLimits.WaitingInvitations ? waiting[0]
+            : null;
+        if (oldest is not null)
+            change.RemovedMessages.Add(oldest.Id);
+        return oldest is null || time - StateViews.ToTime(oldest.ReceivedUnixMs) > SchedulingLimits.WaitingPeriod;
+    }
+}
+
+/// <summary>A readable message from a subscriber.</summary>
+internal sealed record Arrival(IncomingMessage Message, string Sender, string Method, string Uid, bool IsAboutInstances)
+{
+    /// <summary>The digest under which the ledger remembers the message.</summary>
+    public ulong Digest { get; } = BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{Message.Id} {Message.From.Value}")));
+
+    /// <returns><see langword="null"/> if the message is malformed or too long.</returns>
+    public static Arrival? TryRead(IncomingMessage message) =>
+        message is { Body.Length: > 0 and <= SchedulingLimits.BodyLength, Sender: not null, Recipient: not null }
+        && CalendarAddress.Normalize(message.Sender) is { } sender && ItipMessage.TryRead(message.Body) is { } read
+            ? new Arrival(message, sender, read.Method, read.Uid, read.IsAboutInstances)
+            : null;
+
+    /// <summary>The invitation that this message continues. One of another sender is a different one, even with the same UID.</summary>
+    public StoredInboxMessage? FindWaiting(StoredScheduling state) =>
+        state.Messages.FirstOrDefault(message => message.IsWaiting && message.Sender == Sender && message.Uid == Uid);
+}
+
+/// <summary>The parts of the state on which the effect of a message depends.</summary>
+/// <param name="IsRepeat">Whether the message is recorded already.</param>
+/// <param name="Own">The subscriber; <see langword="null"/> unless the message is for the proved address.</param>
+/// <param name="IsBlocked">Whether the sender is blocked.</param>
+/// <param name="Stored">The event with the message's UID.</param>
+/// <param name="Waiting">The sender's waiting invitation with that UID.</param>
+internal sealed record Situation(bool IsRepeat, CalendarUser? Own, bool IsBlocked, CalendarEvent? Stored, StoredInboxMessage? Waiting)
+{
+    private (bool, CalendarUser?, bool, ByteString?) Key => (IsRepeat, Own, IsBlocked, Waiting?.Id);
+
+    public static Situation Of(SubscriberState state, SubscriberId id, Arrival arrival) => new(
+        state.Scheduling.Received.Contains(arrival.Digest),
+        OwnAddress.Find(state, id) is { } own && own.Address == CalendarAddress.Normalize(arrival.Message.Recipient) ? own : null,
+        state.Scheduling.BlockedSenders.Contains(arrival.Sender),
+        CalendarEvent.WithUid(state, arrival.Uid).FirstOrDefault(),
+        arrival.FindWaiting(state.Scheduling));
+
+    public bool IsSameAs(Situation other) => Key == other.Key && CalendarEvent.AreSame(Stored, other.Stored);
+}
