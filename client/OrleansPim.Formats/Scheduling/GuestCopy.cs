@@ -43,10 +43,6 @@ internal static class GuestCopy
             writer.Write(alarm);
         writer.Write("END:VEVENT");
 
-        // The guest's alarms are repeated in every new override.
-        if (writer.Length > BodyEdit.MaximumBytes)
-            throw new ItemTooLargeException(BodyEdit.MaximumBytes);
-
         bool IsOwn(ContentLine line) => MessageWriter.IsPrivate(line) || (line.Name == "TRANSP" && old is not null) || (line.Name == "CLASS" && keepsClass);
     }
 
@@ -70,8 +66,15 @@ internal static class GuestCopy
     }
 
     /// <summary>The stored answer if the time is the same. Otherwise the message can say that the guest has declined, but never accept for them.</summary>
-    private static string OwnAnswer(ScheduledEvent? stored, ScheduledEvent message, EventPart part, Guest sent) =>
-        stored?.PartAt(part.Key) is { } old && stored.IsActive(old) && old.Find(sent.Key) is { } own && !message.IsRescheduled(part.Key, stored) ? own.Answer
-        : sent.Answer == Guest.Declined ? Guest.Declined
-        : Guest.NeedsAction;
+    private static string OwnAnswer(ScheduledEvent? stored, ScheduledEvent message, EventPart part, Guest sent)
+    {
+        if (stored?.PartAt(part.Key) is { } old && old.Find(sent.Key) is { } own && stored.MeaningAt(part.Key).Time == part.Meaning.Time)
+        {
+            // After a cancellation, or with new instances, the answer stays only if the organizer still has it too.
+            if (own.Answer == sent.Answer || (stored.IsActive(old) && !message.IsRescheduled(part.Key, stored)))
+                return own.Answer;
+        }
+
+        return sent.Answer == Guest.Declined ? Guest.Declined : Guest.NeedsAction;
+    }
 }

@@ -17,8 +17,20 @@ internal static class ItipWriter
     /// <param name="sender">The person whose change was planned.</param>
     /// <param name="stamp">The <c>DTSTAMP</c>.</param>
     /// <param name="organizerAddress">Replaces the organizer's address, except in a reply, where the organizer is the recipient.</param>
-    /// <exception cref="ContentFormatException">The source is damaged.</exception>
+    /// <exception cref="ContentFormatException">The source is damaged, or the message would be far larger than any item. A retry cannot help.</exception>
     public static byte[] Render(PlannedMessage message, string recipient, CalendarUser sender, DateTimeOffset stamp, string? organizerAddress)
+    {
+        try
+        {
+            return Write(message, recipient, sender, stamp, organizerAddress);
+        }
+        catch (Exception exception) when (exception is not ContentFormatException && ScheduledEvent.IsBadInput(exception))
+        {
+            throw new ContentFormatException("The message is too large, or has a date at the end of the calendar.");
+        }
+    }
+
+    private static byte[] Write(PlannedMessage message, string recipient, CalendarUser sender, DateTimeOffset stamp, string? organizerAddress)
     {
         var (guest, time) = (CalendarAddress.Normalize(recipient) ?? string.Empty, MessageWriter.TextOf(stamp.UtcDateTime));
         if (message.Method == ItipMethod.Reply)

@@ -6,9 +6,14 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 namespace OrleansPim.Formats.Scheduling;
 
 /// <summary>Writes the lines of a message or of a guest's copy, each ended by CRLF. Not thread-safe.</summary>
+/// <remarks>Every method throws <see cref="ItemTooLargeException"/> once the output has passed its limit.</remarks>
 internal sealed class MessageWriter
 {
     private const int MaximumNameLength = 200;
+    private const int MaximumAddedZones = 16;
+
+    /// <summary>Alarms and zone names are repeated for every instance, so the output needs a limit. This one leaves room for the largest item.</summary>
+    private const int MaximumBytes = 2 * BodyEdit.MaximumBytes;
 
     /// <summary>The <c>X-</c> properties that describe the event. All others are one client's private state.</summary>
     private static readonly string[] SharedExtensions =
@@ -16,9 +21,11 @@ internal sealed class MessageWriter
         "X-ALT-DESC", "X-APPLE-STRUCTURED-LOCATION", "X-GOOGLE-CONFERENCE", "X-MICROSOFT-CDO-ALLDAYEVENT", "X-MICROSOFT-SKYPETEAMSMEETINGURL",
     ];
 
+    private static readonly string[] DateNames = ["DTSTART", "DTEND", "RECURRENCE-ID"];
+
     private readonly ArrayBufferWriter<byte> _output = new();
 
-    public int Length => _output.WrittenCount;
+    private ArrayBufferWriter<byte> Output => _output.WrittenCount <= MaximumBytes ? _output : throw new ItemTooLargeException(MaximumBytes);
 
     public static bool IsPrivate(ContentLine line) => line.Name is ['X', '-', ..] && !SharedExtensions.Contains(line.Name);
 
@@ -60,11 +67,10 @@ internal sealed class MessageWriter
         var zones = new HashSet<string>(StringComparer.Ordinal);
         foreach (var scheduled in events)
             WriteZones(scheduled, zones);
-        foreach (var start in events.SelectMany(scheduled => scheduled.Parts).Select(part => part.Timing.Start))
-        {
-            if (start?.ZoneId is { } zone && zones.Add(zone) && ZoneDefinition.Write(zone, start.Value.Local.Year) is { } definition)
-                definition.ToList().ForEach(Write);
-        }
+        var undefined = events.SelectMany(scheduled => scheduled.Parts).SelectMany(part => DateNames.Select(name => ComponentTiming.Date(part.Component, name)))
+            .OfType<ICalendarDate>().Where(date => date.ZoneId is { } zone && zones.Add(zone));
+        foreach (var line in undefined.Take(MaximumAddedZones).SelectMany(date => ZoneDefinition.Write(date.ZoneId!, date.Local.Year) ?? []))
+            Write(line);
     }
 
     /// <summary>Writes the zone definitions of an event whose names are not in a set yet, and adds the names.</summary>
@@ -80,15 +86,15 @@ internal sealed class MessageWriter
         }
     }
 
-    public void Write(string line) => ContentLineWriter.WriteFolded(_output, line);
+    public void Write(string line) => ContentLineWriter.WriteFolded(Output, line);
 
     public void Write(ContentLine line)
     {
         var source = line.Source.Span;
         if (source.EndsWith("\r\n"u8) && source.Count((byte)'\n') == source.Count((byte)'\r'))
-            _output.Write(source);
+            Output.Write(source);
         else
-            ContentLineWriter.WriteFolded(_output, $"{LineHeader.Of(line)}:", line.Bytes.Span);
+            ContentLineWriter.WriteFolded(Output, $"{LineHeader.Of(line)}:", line.Bytes.Span);
     }
 
     public void Write(Component component, bool hasChildren = true)

@@ -43,10 +43,11 @@ internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? a
         var invited = (_organized?.Parts.SelectMany(part => part.Guests.Where(guest => _organized.Invites(part, guest.Key))) ?? [])
             .ToLookup(guest => guest.Key, StringComparer.Ordinal);
         var isCancelledAgain = change.IsForced && _organized is not null && !_organized.Parts.Any(_organized.IsActive);
+        var cancelledAgain = GuestsOf(isCancelledAgain ? before ?? _organized : null).Select(guest => guest.Key).ToHashSet(StringComparer.Ordinal);
         foreach (var lines in guests)
         {
             var needs = changes.Of(lines.Key);
-            if ((needs.Cancelled.Count > 0 && before!.IsOrganizedByOwn) || isCancelledAgain)
+            if ((needs.Cancelled.Count > 0 && before!.IsOrganizedByOwn) || cancelledAgain.Contains(lines.Key))
             {
                 _cancelled.Add(lines.First());
                 _cancelledKeys.UnionWith(needs.Cancelled);
@@ -67,7 +68,9 @@ internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? a
             : 0;
         foreach (var part in stored.Parts)
         {
-            var isRescheduled = isCurrent && before?.Organizer is not null && stored.IsRescheduled(part.Key, before);
+            // What was cancelled and takes place after all needs new answers too.
+            var isRescheduled = isCurrent && before?.Organizer is not null
+                && (stored.IsRescheduled(part.Key, before) || (stored.IsActive(part) && !before.IsActive(before.PartAt(part.Key)!)));
             var sequence = Math.Min(Math.Max(common, LowestSequence(stored, part, isCurrent, isRescheduled)), int.MaxValue);
             if (sequence > part.Sequence)
                 edit.Set(part.Component, "SEQUENCE", sequence.ToString(CultureInfo.InvariantCulture));

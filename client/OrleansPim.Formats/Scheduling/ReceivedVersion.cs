@@ -21,7 +21,7 @@ internal readonly record struct ReceivedVersion(int Sequence, DateTime? Stamp)
     public bool IsOlderThan(EventPart copy) =>
         OfCopy(copy) is var known && (Sequence < known.Sequence || (Sequence == known.Sequence && Stamp < known.Stamp));
 
-    /// <summary>Whether this invitation was sent after a cancellation. It then wins with any sequence, because a restore can set the organizer's back.</summary>
+    /// <summary>Whether this invitation was sent after a cancellation. It then wins with any sequence, which a restore may have lowered.</summary>
     public bool Revives(EventPart copy) => copy.IsCancelled && Stamp > OfCopy(copy).Stamp;
 
     public override string ToString() => $"{Sequence}/{(Stamp is { } stamp ? MessageWriter.TextOf(stamp) : null)}";

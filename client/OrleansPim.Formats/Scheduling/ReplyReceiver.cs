@@ -72,8 +72,7 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
     private IncomingResult Record(List<Answer> answers)
     {
         var (series, usual) = (answers.Find(answer => answer.Key is null), stored.Master?.Find(sender)?.Answer);
-        var exceptions = answers.Where(answer => answer.Key is not null && answer.Value != (series?.Value ?? usual))
-            .Select(answer => answer.Key!.Value).ToList();
+        var exceptions = answers.Where(answer => answer.Key is not null && answer.Value != series?.Value).Select(answer => answer.Key!.Value).ToList();
         var complete = AddedOverrides.Add(stored, exceptions);
         var named = answers.Where(answer => answer.Key is not null).ToDictionary(answer => answer.Key!.Value);
         var result = complete.Edit(edit =>
@@ -89,8 +88,8 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
             : IncomingResult.Of(stored, result, changesOnlyAnswers: true);
 
         // The guest may not know an override, such as one that another guest's reply has made.
-        bool FollowsSeries(EventPart part) =>
-            series is not null && part.Find(sender) is { } guest && guest.Answer == usual && !(series.Stamp < RepliedAt(guest)) && complete.IsAtUsualTime(part);
+        bool FollowsSeries(EventPart part) => series is not null && series.Value != usual
+            && part.Find(sender) is { } guest && guest.Answer == usual && !(series.Stamp < RepliedAt(guest)) && complete.IsAtUsualTime(part);
     }
 
     private void Write(BodyEdit edit, EventPart part, Answer answer)

@@ -31,7 +31,7 @@ internal static class ScheduleEdit
     /// <param name="own">The guest.</param>
     /// <param name="partstat">Such as <c>ACCEPTED</c>.</param>
     /// <param name="recurrenceId">An instance, in UTC or on the clock of the series; <see langword="null"/> for all instances.</param>
-    /// <returns>The body unchanged if it cannot be read, or if the answer, the guest or the instance is unknown.</returns>
+    /// <returns>The body unchanged if it cannot be read or the answer is unknown. An unknown guest or instance gets no answer.</returns>
     public static byte[] Answer(byte[] body, CalendarUser own, string partstat, string? recurrenceId) => OrElse(body, () =>
     {
         var date = default(ICalendarDate);

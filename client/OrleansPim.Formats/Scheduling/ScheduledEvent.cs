@@ -11,6 +11,9 @@ internal sealed class ScheduledEvent
     /// <summary>The steps for all conversions of times. Searches for instances have their own budget, so that they cannot exhaust this one.</summary>
     private const int ClockSteps = 10 * StepBudget.ForObject;
 
+    /// <summary>The name of a zone is looked up for each of perhaps thousands of dates.</summary>
+    private const int MaximumZoneLength = 255;
+
     private readonly EventSeries _series;
     private readonly Dictionary<DateTime, EventPart> _overrides = [];
     private readonly Dictionary<DateTime, InstanceMeaning> _derived = [];
@@ -20,6 +23,8 @@ internal sealed class ScheduledEvent
 
     private ScheduledEvent(byte[] body, CalendarObject calendar, CalendarUser? own, ScheduledEvent? stored = null)
     {
+        if (calendar.Instances.SelectMany(part => part.Lines).Any(line => line.Parameter("TZID")?.Length > MaximumZoneLength))
+            throw new ContentFormatException($"The name of a time zone is limited to {MaximumZoneLength} characters.");
         (Body, Calendar, Own, OwnAddress) = (body, calendar, own, own is null ? null : CalendarAddress.Normalize(own.Address));
         _series = new EventSeries(calendar, DatabaseClock.Utc, new StepBudget(ClockSteps));
         var reader = stored ?? this;
@@ -176,9 +181,7 @@ internal sealed class ScheduledEvent
             return Clocks.ToUtc(form with { Local = date.Local + form.Local.TimeOfDay });
         if (date.IsUtc || form.IsFloating)
             return date.Local;
-        return date.ZoneId is { } zone && (source.Knows(zone) || DatabaseClock.Find(zone) is not null)
-            ? source.ToUtc(date)
-            : Clocks.ToUtc(form with { Local = date.Local });
+        return date.ZoneId is { } zone && source.Knows(zone) ? source.ToUtc(date) : Clocks.ToUtc(form with { Local = date.Local });
     }
 
     /// <summary>The values of the master's <c>RDATE</c> or <c>EXDATE</c> lines, each with the end or length of its period, if any.</summary>
