@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client;
 
@@ -53,7 +54,10 @@ internal static class ItemUpload
         using var buffer = new MemoryStream();
         await body.CopyToAsync(buffer, cancellationToken).ConfigureAwait(false);
         var (uid, component, type) = ItemFormat.Read(write.Collection.Kind, buffer.GetBuffer().AsMemory(0, (int)buffer.Length));
-        put = put with { ContentType = type, Uid = uid, Component = component };
+        var mark = write.Scheduling is { } intent
+            ? intent with { LacksOrganizer = !SchedulePlanner.MayHaveOrganizer(buffer.GetBuffer().AsSpan(0, (int)buffer.Length)) }
+            : null;
+        put = put with { ContentType = type, Uid = uid, Component = component, Scheduling = mark };
         buffer.Position = 0;
         return IsSentWhole(subscriber, buffer.Length)
             ? put with { Body = buffer.ToArray() }

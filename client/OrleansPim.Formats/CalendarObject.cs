@@ -21,7 +21,10 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
 
     /// <summary>Parses a body that contains one calendar object, possibly with overridden instances.</summary>
     /// <exception cref="ContentFormatException">The body is not exactly one valid calendar object.</exception>
-    public static CalendarObject Read(ReadOnlyMemory<byte> body)
+    public static CalendarObject Read(ReadOnlyMemory<byte> body) => Read(body, mayBeMessage: false);
+
+    /// <summary>Like <see cref="Read(ReadOnlyMemory{byte})"/>, but it can accept an iTIP message, such as one in a scheduling inbox.</summary>
+    internal static CalendarObject Read(ReadOnlyMemory<byte> body, bool mayBeMessage)
     {
         var root = ComponentReader.Read(body);
         if (root.Name != "VCALENDAR")
@@ -32,7 +35,7 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
             throw new ContentFormatException("Version 2.0 is supported; an import rewrites older ones.", ContentRule.Supported);
 
         // Calendars that are published say so in each of their events. Every other method makes a message of one.
-        if (root.Lines.Any(line => line.Name == "METHOD" && !line.Value.Trim().Equals("PUBLISH", StringComparison.OrdinalIgnoreCase)))
+        if (!mayBeMessage && root.Lines.Any(line => line.Name == "METHOD" && !line.Value.Trim().Equals("PUBLISH", StringComparison.OrdinalIgnoreCase)))
             throw new ContentFormatException("The object has a METHOD, so it is an invitation or a reply, not a calendar event.", ContentRule.ObjectResource);
         var (name, uid) = ReadIdentity(root);
         CalendarObjectRules.Check(root, name);

@@ -12,6 +12,7 @@ using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Dav.Rfc5689ExtendedMkcol;
 using OrleansPim.Gateway.Dav.Rfc6352CardDav;
 using OrleansPim.Gateway.Dav.Rfc6578Sync;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Gateway.Feeds;
@@ -64,6 +65,8 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<CollectionDirectory>();
         services.TryAddSingleton<CrossTransfer>();
         services.AddSharing();
+        services.TryAddSingleton<SchedulingSupport>();
+        services.TryAddSingleton<FreeBusyPost>();
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(provider =>

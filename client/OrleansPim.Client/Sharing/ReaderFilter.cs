@@ -54,7 +54,16 @@ internal sealed class ReaderFilter
         return new Item
         {
             Body = withBody && content is null ? body : null,
-            Info = item.Info with { ETag = view.Tag, Length = view.Length, Content = content, Properties = ReadOnlyDictionary<string, string>.Empty },
+            Info = item.Info with
+            {
+                ETag = view.Tag,
+                Length = view.Length,
+                Content = content,
+                Properties = ReadOnlyDictionary<string, string>.Empty,
+
+                // The tag is a hash of the whole body, so it would reveal changes of the hidden parts.
+                ScheduleTag = view.Tag == item.Info.ETag ? item.Info.ScheduleTag : null,
+            },
         };
     }
 

@@ -65,14 +65,20 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
     private static RefusalReason? FindRefusal(Change change, Item? stored, ItemVisibility visibility) => (change, visibility) switch
     {
         (PutItem { MustNotExist: true }, _) => null,
+        (PutItem { Scheduling.IfScheduleTagMatch: not null }, ItemVisibility.Hidden) => RefusalReason.PreconditionFailed,
         (_, ItemVisibility.Busy) or (PutItem { IfMatch: null, MustExist: false }, ItemVisibility.Hidden) => RefusalReason.NotAllowed,
         (DeleteItem, _) when stored is null || visibility == ItemVisibility.Hidden => RefusalReason.ItemMissing,
         (_, ItemVisibility.Hidden) => RefusalReason.PreconditionFailed,
         (PutItem { MustExist: true }, _) when stored is null => RefusalReason.PreconditionFailed,
-        _ => (change is PutItem put ? put.IfMatch : ((DeleteItem)change).IfMatch) is { } tag && tag != stored?.Info.ETag
-            ? RefusalReason.PreconditionFailed
-            : null,
+        (PutItem put, _) => FindMismatch(put.IfMatch, put.Scheduling, stored),
+        _ => FindMismatch(((DeleteItem)change).IfMatch, ((DeleteItem)change).Scheduling, stored),
     };
+
+    // A mismatch that only the grain found would look like a concurrent change, and the request would be repeated in vain.
+    private static RefusalReason? FindMismatch(ETag? ifMatch, SchedulingIntent? intent, Item? stored) =>
+        (ifMatch is { } tag && tag != stored?.Info.ETag) || (intent?.IfScheduleTagMatch is { } scheduleTag && scheduleTag != stored?.Info.ScheduleTag)
+            ? RefusalReason.PreconditionFailed
+            : null;
 
     private async Task PrepareAsync(Plan plan, bool mustRead, CancellationToken cancellationToken)
     {

@@ -35,6 +35,9 @@ internal sealed record ChangeModel
     /// <summary>For put, whether to commit only if no item has this name.</summary>
     public bool MustNotExist { get; init; }
 
+    /// <summary>For put and delete in a calendar, whether to send invitations, cancellations or replies. The stored body may then differ.</summary>
+    public bool Schedule { get; init; }
+
     /// <summary>For move, the destination collection, by default the same one. For moveCollection, the new name or folder path.</summary>
     public string? ToCollection { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansPim.Contracts.Feeds;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;
 
@@ -26,6 +27,7 @@ internal static class ChangeReader
         ("contentType", model => model.ContentType is not null, [Put, Delete]),
         ("ifMatch", model => model.IfMatch is not null, [Put, Delete, Move]),
         ("mustNotExist", model => model.MustNotExist, [Put]),
+        ("schedule", model => model.Schedule, [Put, Delete]),
         ("toCollection", model => model.ToCollection is not null, [Move, Rename]),
         ("toName", model => model.ToName is not null, [Move]),
         ("overwrite", model => model.Overwrite, [Move]),
@@ -52,7 +54,7 @@ internal static class ChangeReader
         return model.Op switch
         {
             Put => ReadPut(model, collection, options) with { IfMatch = tag, MustNotExist = model.MustNotExist },
-            Delete => new DeleteItem { Collection = collection, Name = NameOf(model), IfMatch = tag },
+            Delete => new DeleteItem { Collection = collection, Name = NameOf(model), IfMatch = tag, Scheduling = ReadIntent(model.Schedule, collection) },
             Move => ReadMove(model, collection) with { IfMatch = tag },
             Create => ReadCreation(model, collection),
             Update => CollectionLabels.Read(model.DisplayName, model.Color) is { Count: > 0 } labels
@@ -69,6 +71,12 @@ internal static class ChangeReader
     /// <exception cref="HttpRefusal">No new item can have this name.</exception>
     public static ItemName CheckNew(ItemName name) =>
         ItemName.IsValidForNew(name.Value) ? name : throw HttpRefusal.Forbidden("A new name must consist of valid XML characters.");
+
+    /// <summary>A program sends invitations only if it asks for that.</summary>
+    /// <exception cref="HttpRefusal">It asks for that outside a calendar.</exception>
+    public static SchedulingIntent? ReadIntent(bool schedule, CollectionId collection) => !schedule ? null
+        : collection.Kind == CollectionKind.Calendar ? SchedulingIntent.Default
+        : throw HttpRefusal.BadRequest("Only a change in a calendar takes schedule.");
 
     private static CollectionId CheckNew(CollectionId collection)
     {
@@ -88,7 +96,10 @@ internal static class ChangeReader
 
         // Phones are told this limit, and could not fetch a longer item.
         var limit = collection.Kind == CollectionKind.Photos ? options.MaximumPhotoLength : options.MaximumItemLength;
-        return body.Length <= limit ? UploadReader.NewPut(collection, name, body, model.ContentType) : throw HttpRefusal.TooLarge(limit);
+        var put = body.Length <= limit ? UploadReader.NewPut(collection, name, body, model.ContentType) : throw HttpRefusal.TooLarge(limit);
+        return ReadIntent(model.Schedule, collection) is { } intent
+            ? put with { Scheduling = intent with { LacksOrganizer = !SchedulePlanner.MayHaveOrganizer(body) } }
+            : put;
     }
 
     private static MoveItem ReadMove(ChangeModel model, CollectionId collection)

@@ -128,6 +128,9 @@ internal static class JsonApiDocument
             "bodies" => (
                 "Whether to include bodies of up to 8 KiB, at most 4 MiB per page. Larger bodies are null; get them from /content.",
                 false, new OpenApiSchema { Type = JsonSchemaType.Boolean }),
+            "schedule" => (
+                "For an event, whether to send invitations, cancellations or replies. The stored body may then differ. By default nothing is sent.",
+                false, new OpenApiSchema { Type = JsonSchemaType.Boolean }),
             "size" => ("For a photo, returns a thumbnail whose longer edge has this many pixels.", false, Sizes()),
             "preview" => ("Whether to only report what would be imported, without storing anything.", false, Text("true", "false")),
             "charset" => ("The character set of text that is not UTF-8, such as windows-1250. Guessed if omitted.", false, Text()),

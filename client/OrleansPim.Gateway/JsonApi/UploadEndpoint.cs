@@ -11,15 +11,16 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Stores the request body as one item, with the validation and streaming of a WebDAV PUT.</summary>
 internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, CollectionDirectory directory)
 {
-    public async Task<Ok<UploadResultModel>> UploadAsync(HttpContext http, string? kind, string? collection, string? name, string? requestId)
+    public async Task<Ok<UploadResultModel>> UploadAsync(HttpContext http, string? kind, string? collection, string? name, string? requestId, string? schedule)
     {
         var id = JsonParameters.ReadRequestId(Guid.TryParse(requestId, out var parsed) ? parsed : null);
         var (target, item) = (CollectionAddress.Read(kind, collection), ChangeReader.CheckNew(CollectionAddress.ReadItem(name)));
         var condition = ReadCondition(http.Request.Headers);
+        var intent = ChangeReader.ReadIntent(JsonParameters.ReadFlag(schedule, nameof(schedule)), target);
         DavEndpoint.CheckEncoding(http);
         var call = await JsonCall.Of(http).OpenAsync(directory, target);
         var path = new DavPath(DavPathKind.Item, call.Subscriber.Id, target, item, IsCollectionAddress: false);
-        var put = PutMethod.NewChange(path, await ReadAsync(new DavCall(http, path, call.Subscriber, call.Device)), condition);
+        var put = PutMethod.NewChange(path, await ReadAsync(new DavCall(http, path, call.Subscriber, call.Device)), condition, intent);
         locks.Check(call.Subscriber.Id, [put]);
         var result = await call.Subscriber.ChangeAsync(new ChangeRequest { RequestId = id, Device = call.Device, Changes = [put] }, call.Cancellation);
         return result.Refusal is { } refusal

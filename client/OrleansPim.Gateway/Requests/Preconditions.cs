@@ -63,6 +63,16 @@ internal static class Preconditions
     public static Precondition ValidObject { get; } = new(PropertyName.CalDav("valid-calendar-object-resource"));
 
     public static Precondition SupportedComponent { get; } = new(PropertyName.CalDav("supported-calendar-component"));
+
+    public static Precondition SameOrganizer { get; } = new(PropertyName.CalDav("same-organizer-in-all-components"));
+
+    public static Precondition AllowedAttendeeChange { get; } = new(PropertyName.CalDav("allowed-attendee-scheduling-object-change"));
+
+    public static Precondition ValidOrganizer { get; } = new(PropertyName.CalDav("valid-organizer"));
+
+    public static Precondition ValidSchedulingMessage { get; } = new(PropertyName.CalDav("valid-scheduling-message"));
+
+    public static Precondition MaximumAttendees { get; } = new(PropertyName.CalDav("max-attendees-per-instance"));
 }
 
 /// <summary>A rule of the protocol that a request broke, named in the body of the answer (RFC 4918 section 16).</summary>

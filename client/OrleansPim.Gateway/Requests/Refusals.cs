@@ -21,6 +21,10 @@ internal static class Refusals
         RefusalReason.LimitReached or RefusalReason.QuotaExceeded => Translate(refusal.Limit),
         RefusalReason.DefaultCollection => HttpRefusal.Refused(
             Preconditions.DefaultCollectionNeeded, "A default collection cannot be deleted, moved or replaced."),
+        RefusalReason.DifferentOrganizers => HttpRefusal.Refused(
+            Preconditions.SameOrganizer, "All occurrences of an event must have the same organizer."),
+        RefusalReason.OrganizerChanged => HttpRefusal.Refused(
+            Preconditions.AllowedAttendeeChange, "The organizer of an event with guests cannot be changed."),
         RefusalReason.NotAllowed when ShareId.Of(target) is not null => HttpRefusal.Refused(
             Preconditions.NeedPrivileges, "The owner of the collection has not given you permission to do this."),
         _ => HttpRefusal.Forbidden("This is not allowed here."),

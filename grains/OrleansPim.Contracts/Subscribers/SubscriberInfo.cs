@@ -93,4 +93,8 @@ public sealed record SubscriberInfo
     /// <summary>Gets the remembered browsers and other state of the web portal. It is <see langword="null"/> only from an older silo.</summary>
     [Id(47)]
     public SignInInfo? SignIn { get; init; }
+
+    /// <summary>Gets what the subscriber can do with invitations, or <see langword="null"/> if the silo has scheduling disabled.</summary>
+    [Id(51)]
+    public SchedulingInfo? Scheduling { get; init; }
 }

@@ -2,6 +2,7 @@ using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Accounts;
@@ -11,7 +12,7 @@ internal static class AccountOverview
 {
     /// <inheritdoc cref="ISubscriberGrain.GetInfoAsync"/>
     public static async Task<SubscriberInfo> ReadAsync(
-        SubscriberLedger subscriber, DeviceLogins logins, RestoreQueue restores, LinkReaders links, ReadConsistency consistency,
+        SubscriberLedger subscriber, DeviceLogins logins, RestoreQueue restores, LinkReaders links, SchedulingContext scheduling, ReadConsistency consistency,
         CancellationToken cancellationToken)
     {
         var (state, head) = await subscriber.TryReadSummaryAsync(consistency, cancellationToken) ?? throw SubscriberLedger.Unknown();
@@ -24,6 +25,7 @@ internal static class AccountOverview
             Restore = restores.UnderWay,
             PushDevices = StoredPush.Devices(state, subscriber.Settings.Time.GetUtcNow()),
             Feeds = links.Describe(state),
+            Scheduling = scheduling.IsEnabled ? AddressLookup.Describe(scheduling, state) : null,
             Rollback = RollbackNotice.Find(state, subscriber.Settings.Time.GetUtcNow()),
             SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()) with
             {

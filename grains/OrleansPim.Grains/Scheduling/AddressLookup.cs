@@ -1,4 +1,5 @@
 using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Scheduling;
 
@@ -6,9 +7,12 @@ namespace OrleansPim.Grains.Scheduling;
 internal sealed class AddressLookup(SchedulingContext context)
 {
     /// <inheritdoc cref="ISchedulingGrain.GetSchedulingAsync"/>
-    public async Task<SchedulingInfo> DescribeAsync(CancellationToken cancellationToken)
+    public async Task<SchedulingInfo> DescribeAsync(CancellationToken cancellationToken) =>
+        Describe(context, await context.Subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken));
+
+    /// <summary>Describes a state, which may be a summary.</summary>
+    public static SchedulingInfo Describe(SchedulingContext context, SubscriberState state)
     {
-        var state = await context.Subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
         var summary = state.SchedulingSummary;
         return new SchedulingInfo
         {

@@ -43,7 +43,7 @@ internal sealed partial class SubscriberGrain
     }
 
     public Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, consistency, cancellationToken);
+        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, _scheduler.Context, consistency, cancellationToken);
 
     public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
     {

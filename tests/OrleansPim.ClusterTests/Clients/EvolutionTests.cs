@@ -1,5 +1,8 @@
+using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Clients;
 
@@ -23,11 +26,45 @@ public sealed class EvolutionTests
     [Fact]
     public Task Data_server_of_Evolution_finds_and_changes_what_another_person_shares() => RunAsync(isShared: true);
 
-    private static async Task RunAsync(bool isShared)
+    [Fact]
+    public async Task Data_server_of_Evolution_invites_moves_and_cancels_as_organizer_and_replies_as_guest()
+    {
+        var bus = RequireBus();
+        await using var node = await NodeProcess.StartNewAsync();
+        NewSubscriber[] people = [new("ann", new() { Email = "ann@example.net" }), new("ben", new() { Email = "ben@example.net" })];
+        var list = new NewSubscribers(new string('k', NewSubscribers.MinimumKeyLength), Run: 1, people);
+        var added = await node.Administration.AddSubscribersAsync("people", list, TestContext.Current.CancellationToken);
+        var (ann, ben) = (added.Single(one => one.Id == "ann").Report!.Password!, added.Single(one => one.Id == "ben").Report!.Password!);
+        var guest = new Phone(node.Gateway, SubscriberId.Parse("ben"), ben);
+        (await guest.PutCardAsync("ann.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Ann\r\nEMAIL:ann@example.net\r\nEND:VCARD\r\n")).EnsureSuccess();
+
+        var seen = await Task.WhenAll(
+            RunStepAsync(bus, "organize", $"{node.Gateway}", "ann", ann, "ben@example.net"), RunStepAsync(bus, "attend", $"{node.Gateway}", "ben", ben));
+
+        Assert.Contains("saw PARTSTAT=TENTATIVE", seen[0], StringComparison.Ordinal);
+        Assert.Contains("saw STATUS:CANCELLED", seen[1], StringComparison.Ordinal);
+        Assert.DoesNotContain("scheduling-", seen[0], StringComparison.Ordinal);
+        Assert.Empty(await new Phone(node.Gateway, SubscriberId.Parse("ann"), ann).NamesAsync("calendar"));
+    }
+
+    private static ExternalProgram RequireBus()
     {
         var bus = ExternalProgram.Require("dbus-run-session", "dbus");
-        Assert.SkipWhen(!Directory.Exists($"/usr/share/{Package}") && !File.Exists("/usr/libexec/evolution-source-registry"), $"The program {Package} is not installed.");
+        Assert.SkipWhen(
+            !Directory.Exists($"/usr/share/{Package}") && !File.Exists("/usr/libexec/evolution-source-registry"), $"The program {Package} is not installed.");
+        return bus;
+    }
+
+    private static async Task<string> RunStepAsync(ExternalProgram bus, params string[] arguments)
+    {
         using var folder = new TemporaryFolder();
+        var script = Path.Combine(AppContext.BaseDirectory, "Clients", "evolution.py");
+        return (await bus.RunAsync(folder.Path, Environment(folder), ["--", "/usr/bin/python3", script, .. arguments])).Succeeded().Output;
+    }
+
+    private static async Task RunAsync(bool isShared)
+    {
+        var bus = RequireBus();
         await using var node = await NodeProcess.StartNewAsync();
         var account = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
         var client = PhoneSteps.NewPhone(node.Gateway, account);
@@ -37,8 +74,7 @@ public sealed class EvolutionTests
         var user = isShared ? await node.Administration.AddSubscriberAsync("ben", "laptop", TestContext.Current.CancellationToken) : account;
         var (calendar, book) = isShared ? (await client.ShareAsync("calendar", user), await client.ShareAsync("contacts", user)) : ("calendar", "contacts");
 
-        var seen = (await bus.RunAsync(
-            folder.Path, Environment(folder), "--", "/usr/bin/python3", Path.Combine(AppContext.BaseDirectory, "Clients", "evolution.py"), $"{node.Gateway}", user.Id, user.Password, calendar, book)).Succeeded().Output;
+        var seen = await RunStepAsync(bus, "synchronise", $"{node.Gateway}", user.Id, user.Password, calendar, book);
 
         foreach (var collection in new[] { $"addressbooks/{user.Id}/{book}", $"calendars/{user.Id}/{calendar}", $"calendars/{user.Id}/tasks" })
             Assert.Contains($"found /dav/{collection}/", seen, StringComparison.Ordinal);

@@ -1,4 +1,4 @@
-"""Evolution's data server as one device: finds the collections from the bare URL, reads what is there, and stores an event and a contact of its own."""
+"""Evolution's data server as one device. It finds the collections from the bare URL, and then runs the step that the first argument names."""
 import sys
 import threading
 
@@ -9,7 +9,7 @@ for name, version in (('EDataServer', '1.2'), ('ECal', '2.0'), ('EBook', '1.2'),
 from gi.repository import EBook, EBookContacts, ECal, EDataServer, GLib, ICalGLib
 
 SECONDS = 30
-url, user, password, calendar_name, book_name = sys.argv[1:]
+step, url, user, password, *arguments = sys.argv[1:]
 server = GLib.Uri.parse(url, 0)
 credentials = EDataServer.NamedParameters.new()
 credentials.set('username', user)
@@ -35,8 +35,9 @@ def answer(registry, source, *reason):
     threading.Thread(target=source.invoke_authenticate_sync, args=(credentials, None)).start()
 
 
-def synchronise():
-    found = EDataServer.webdav_discover_sources_sync(source_of('Collection', 'webdav', url), url, 0, credentials, None).out_discovered_sources
+def connect(calendar_name, book_name):
+    discovery = EDataServer.webdav_discover_sources_sync(source_of('Collection', 'webdav', url), url, 0, credentials, None)
+    found = discovery.out_discovered_sources
     for one in found:
         print('found', GLib.Uri.parse(one.href, 0).get_path())
     address = {one.href.rstrip('/').rsplit('/', 1)[1]: one.href for one in found}
@@ -53,6 +54,47 @@ def synchronise():
     contacts = EBook.BookClient.connect_sync(sources[1], SECONDS, None)
     calendar.refresh_sync(None)
     contacts.refresh_sync(None)
+    return calendar, contacts, discovery.out_calendar_user_addresses
+
+
+def wait_for(calendar, text):
+    deadline = GLib.get_monotonic_time() + 3 * SECONDS * 1_000_000
+    while GLib.get_monotonic_time() < deadline:
+        calendar.refresh_sync(None)
+        GLib.usleep(200_000)
+        for event in calendar.get_object_list_sync('#t', None).out_icalcomps:
+            if text in event.as_ical_string().replace('\r\n ', ''):
+                print('saw', text)
+                return event
+    raise TimeoutError(f'No event contains {text}.')
+
+
+def organize(guest):
+    """Invites a guest from the discovered address, moves the event once the guest has accepted, and deletes it once the guest has answered again."""
+    calendar, _, (own, *_) = connect('calendar', 'contacts')
+    calendar.create_object_sync(ICalGLib.Component.new_from_string(
+        'BEGIN:VEVENT\r\nUID:meeting\r\nDTSTAMP:20260101T000000Z\r\nDTSTART:20360105T090000Z\r\nDURATION:PT1H\r\nSUMMARY:Planning\r\n'
+        f'ORGANIZER:mailto:{own}\r\nATTENDEE;PARTSTAT=NEEDS-ACTION;RSVP=TRUE:mailto:{guest}\r\nEND:VEVENT\r\n'), 0, None)
+    event = wait_for(calendar, 'PARTSTAT=ACCEPTED')
+    event.set_dtstart(ICalGLib.Time.new_from_string('20360106T090000Z'))
+    calendar.modify_object_sync(event, ECal.ObjModType.ALL, 0, None)
+    wait_for(calendar, 'PARTSTAT=TENTATIVE')
+    calendar.remove_object_sync('meeting', None, ECal.ObjModType.ALL, 0, None)
+
+
+def attend():
+    """Accepts an invitation, answers its new time with maybe, and waits for its cancellation."""
+    calendar, _, _ = connect('calendar', 'contacts')
+    for start, status in (('20360105', ICalGLib.ParameterPartstat.ACCEPTED), ('20360106', ICalGLib.ParameterPartstat.TENTATIVE)):
+        event = wait_for(calendar, f'DTSTART:{start}')
+        event.get_first_property(ICalGLib.PropertyKind.ATTENDEE_PROPERTY).set_parameter(ICalGLib.Parameter.new_partstat(status))
+        calendar.modify_object_sync(event, ECal.ObjModType.ALL, 0, None)
+    wait_for(calendar, 'STATUS:CANCELLED')
+
+
+def synchronise(calendar_name, book_name):
+    """Reads what is there, and stores an event and a contact."""
+    calendar, contacts, _ = connect(calendar_name, book_name)
 
     # A refresh is done once the server has answered, and what it brought is there a moment later.
     deadline = GLib.get_monotonic_time() + SECONDS * 1_000_000
@@ -76,7 +118,7 @@ def synchronise():
 def run():
     global code
     try:
-        synchronise()
+        {'synchronise': synchronise, 'organize': organize, 'attend': attend}[step](*arguments)
         code = 0
     finally:
         GLib.idle_add(loop.quit)

@@ -20,7 +20,8 @@ internal sealed class DavCall(HttpContext http, DavPath path, SubscriberClient s
 
     public DeviceId Device { get; } = device;
 
-    public CancellationToken Cancellation => Http.RequestAborted;
+    /// <summary>Stops the work for this call. By default, it is cancelled when the request is aborted.</summary>
+    public CancellationToken Cancellation { get => field.CanBeCanceled ? field : Http.RequestAborted; init; }
 
     /// <summary>Whether a streamed answer was begun, so that a failure can only be told by cutting the connection.</summary>
     public bool HasBegunAnswer { get; set; }

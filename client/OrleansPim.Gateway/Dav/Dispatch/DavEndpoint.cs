@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Gateway.Requests;
@@ -14,7 +15,8 @@ namespace OrleansPim.Gateway.Dav.Dispatch;
 /// <summary>Takes every request: who asks, for what, with which method. All that can go wrong becomes an answer here.</summary>
 internal sealed class DavEndpoint(
     IEnumerable<IDavMethod> methods, BasicAuthenticator authenticator, RequestCredentials credentials, LockGuard locks, PimClient client,
-    CollectionDirectory directory, ShareResources shares, ListingCompression compression, FailureAnswer failures)
+    CollectionDirectory directory, ShareResources shares, ListingCompression compression, FailureAnswer failures, SchedulingSupport scheduling,
+    FreeBusyPost freeBusy)
 {
     private readonly FrozenDictionary<string, IDavMethod> _methods = methods.ToFrozenDictionary(method => method.Verb);
 
@@ -28,7 +30,7 @@ internal sealed class DavEndpoint(
         try
         {
             // A client may ask what we speak before it has a password; one that shows a password learns whether it is right.
-            if (HttpMethods.IsOptions(http.Request.Method) && http.Request.Headers.Authorization.Count == 0)
+            if (HttpMethods.IsOptions(http.Request.Method) && http.Request.Headers.Authorization.Count == 0 && !scheduling.NeedsUser(TargetOf(http)))
             {
                 OptionsAnswer.Write(http);
                 return;
@@ -52,11 +54,18 @@ internal sealed class DavEndpoint(
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
         {
             if (call is not null && exception is HttpRefusal { Status: StatusCodes.Status405MethodNotAllowed } && !http.Response.HasStarted)
-                http.Response.Headers.Allow = OptionsAnswer.AllowOf(call.Path, http.Request.Method);
+                http.Response.Headers.Allow = AllowOf(call);
             authenticator.ChallengeIfRevoked(http, exception);
             await failures.WriteAsync(http, exception, call?.HasBegunAnswer ?? false);
         }
     }
+
+    private static string AllowOf(DavCall refused) => SchedulingBoxes.Of(refused) is { } box
+        ? string.Join(", ", SchedulingBoxes.MethodsOf(box, refused.Path))
+        : OptionsAnswer.AllowOf(refused.Path, refused.Http.Request.Method);
+
+    // The raw target, because the server's own decoding loses which slashes were escaped.
+    private static string TargetOf(HttpContext http) => http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
 
     private async Task ServeAsync(DavCall call)
     {
@@ -85,8 +94,7 @@ internal sealed class DavEndpoint(
 
     private async ValueTask<DavCall> NewCallAsync(HttpContext http, AuthenticatedDevice device)
     {
-        // The raw target, because the server's own decoding loses which slashes were escaped.
-        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        var target = TargetOf(http);
         var path = target == "*" ? new DavPath(DavPathKind.Root)
             : MakesSomething(http.Request.Method) ? DavPath.ParseNew(target) : DavPath.Parse(target);
 
@@ -95,7 +103,12 @@ internal sealed class DavEndpoint(
             throw HttpRefusal.Forbidden("You do not have access to this URL.");
         var subscriber = client.Subscriber(device.Subscriber);
         if (path.Kind is DavPathKind.Collection or DavPathKind.Item)
-            subscriber = await directory.OpenAsync(subscriber, path.Collection, http.RequestAborted);
+        {
+            subscriber = SchedulingBoxes.Named(path.Collection) is null
+                ? await directory.OpenAsync(subscriber, path.Collection, http.RequestAborted)
+                : await BoxSource.OpenAsync(client, subscriber, path.Collection, http);
+        }
+
         return new DavCall(http, path, subscriber, device.Device);
     }
 
@@ -103,6 +116,13 @@ internal sealed class DavEndpoint(
 
     private IDavMethod MethodOf(DavCall call)
     {
+        if (SchedulingBoxes.Of(call) is { } box)
+        {
+            SchedulingBoxes.CheckMethod(box, call);
+            if (call.Http.Request.Method == freeBusy.Verb)
+                return freeBusy;
+        }
+
         if (_methods.TryGetValue(call.Http.Request.Method, out var method))
             return method;
         throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This method is not supported.");

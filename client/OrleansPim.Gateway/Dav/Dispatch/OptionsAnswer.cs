@@ -31,10 +31,10 @@ internal static class OptionsAnswer
     /// <summary>What an address allows that has just refused a method.</summary>
     public static string AllowOf(DavPath path, string refused) => string.Join(", ", AllowOf(path).Split(", ").Where(method => method != refused));
 
-    public static void Write(HttpContext http, DavPath? path = null)
+    public static void Write(HttpContext http, DavPath? path = null, bool schedules = false)
     {
         http.Response.StatusCode = StatusCodes.Status200OK;
-        http.Response.Headers["DAV"] = Compliance;
+        http.Response.Headers["DAV"] = schedules ? Compliance + ", calendar-auto-schedule" : Compliance;
         http.Response.Headers.Allow = AllowOf(path);
         http.Response.ContentLength = 0;
     }

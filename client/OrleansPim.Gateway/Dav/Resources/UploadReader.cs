@@ -1,7 +1,9 @@
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using OrleansPim.Formats.Media;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
@@ -39,15 +41,16 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
             await CheckRoomAsync(call, length.Value);
         var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind));
         var (uid, component, contentType) = Identify(body, kind);
+        var hasOrganizer = kind == CollectionKind.Calendar && SchedulePlanner.MayHaveOrganizer(body.Span);
         if (ItemUpload.IsSentWhole(call.Subscriber, body.Length))
-            return new Upload(contentType, BodyReader.ToArray(body), null, uid, component);
+            return new Upload(contentType, BodyReader.ToArray(body), null, uid, component) { MayHaveOrganizer = hasOrganizer };
 
         // A length that was told was judged above.
         if (length is null)
             await CheckRoomAsync(call, body.Length);
         using var stream = BodyReader.Open(body);
         var content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation);
-        return new Upload(contentType, null, content, uid, component);
+        return new Upload(contentType, null, content, uid, component) { MayHaveOrganizer = hasOrganizer };
     }
 
     /// <summary>The change that stores a body, inline; checked.</summary>
@@ -189,4 +192,11 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
 /// <param name="Component">The component found in it.</param>
 /// <param name="TakenAt">When it says it was taken.</param>
 internal sealed record Upload(
-    string ContentType, byte[]? Body, ContentReference? Content, string? Uid = null, string? Component = null, string? TakenAt = null);
+    string ContentType, byte[]? Body, ContentReference? Content, string? Uid = null, string? Component = null, string? TakenAt = null)
+{
+    /// <summary>Whether it is a calendar object that may have an <c>ORGANIZER</c>.</summary>
+    public bool MayHaveOrganizer { get; init; }
+
+    /// <summary>Whether a stored item with this tag has exactly these bytes.</summary>
+    public bool HasTag(ETag tag) => (Content?.Sha256 ?? Convert.ToHexStringLower(SHA256.HashData(Body!))).StartsWith(tag.Value, StringComparison.Ordinal);
+}

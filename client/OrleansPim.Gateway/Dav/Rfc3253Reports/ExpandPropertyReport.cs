@@ -1,6 +1,7 @@
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
 
@@ -88,6 +89,8 @@ internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IRe
         "principal-collection-set" => DavResource.OfEntrance(Hrefs.Principals),
         "calendar-home-set" => DavResource.OfHome(context.Info!, CollectionKind.Calendar),
         "addressbook-home-set" => DavResource.OfHome(context.Info!, CollectionKind.AddressBook),
+        "schedule-inbox-URL" => DavResource.OfCollection(context.Subscriber, SchedulingBoxes.Describe(context.Info!, SchedulingBoxes.Inbox)),
+        "schedule-outbox-URL" => DavResource.OfCollection(context.Subscriber, SchedulingBoxes.Describe(context.Info!, SchedulingBoxes.Outbox)),
         _ => null,
     };
 

@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
 
@@ -68,9 +69,10 @@ internal static class PrincipalProperties
             WriteReport(output, "c:calendar-multiget"u8);
             WriteReport(output, "c:calendar-query"u8);
         }
-        if (resource.Collection?.Id.Kind == CollectionKind.Calendar)
+        var isBox = SchedulingBoxes.Of(resource, context) is not null;
+        if (resource.Collection?.Id.Kind == CollectionKind.Calendar && !isBox)
             WriteReport(output, "c:free-busy-query"u8);
-        if (resource.Collection is not null)
+        if (resource.Collection is not null && !isBox)
             WriteReport(output, "d:sync-collection"u8);
         WriteReport(output, "d:expand-property"u8);
         if (resource.Kind != DavPathKind.Root)

@@ -25,10 +25,10 @@ internal sealed class PrincipalSearchReport(PropertyContextSource contexts) : IR
             throw HttpRefusal.BadRequest("A principal-property-search must contain property-search elements, each with a prop and a match.");
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? new PropertySelection(PropertySelectionKind.Named, [], call.PrefersMinimal);
         var isInScope = PrincipalScope.Holds(call.Path) || body.Find(PropertyName.Dav("apply-to-principal-collection-set")) is not null;
-        var isFound = isInScope && (body.Attribute("test") == "anyof"
-            ? searches.Any(search => IsFound(call, search))
-            : searches.All(search => IsFound(call, search)));
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
+        var isFound = isInScope && (body.Attribute("test") == "anyof"
+            ? searches.Any(search => IsFound(info, search))
+            : searches.All(search => IsFound(info, search)));
         var output = MultistatusWriter.Begin(call, selection);
         if (isFound)
             await output.WriteAsync(DavResource.OfPrincipal(call.Subscriber.Id), selection, contexts.New(call, info));
@@ -36,18 +36,18 @@ internal sealed class PrincipalSearchReport(PropertyContextSource contexts) : IR
     }
 
     /// <summary>Whether all properties of one search hold its text, in whatever case.</summary>
-    private static bool IsFound(DavCall call, DavElement search)
+    private static bool IsFound(SubscriberInfo info, DavElement search)
     {
         var text = search.Find(Match)!.Text;
-        return search.Find(PropertySelection.Prop)!.Elements.All(property => ValuesOf(call, property.Name)
+        return search.Find(PropertySelection.Prop)!.Elements.All(property => ValuesOf(info, property.Name)
             .Any(value => value.Contains(text, StringComparison.OrdinalIgnoreCase)));
     }
 
-    private static string[] ValuesOf(DavCall call, PropertyName property)
+    private static string[] ValuesOf(SubscriberInfo info, PropertyName property)
     {
-        var id = call.Subscriber.Id;
+        var id = info.Id;
         if (property == WebDavProperties.DisplayName)
             return [id.Value];
-        return property == CalDavProperties.Addresses ? [$"mailto:{id.Value}", Hrefs.Principal(id)] : [];
+        return property == CalDavProperties.Addresses ? [$"mailto:{info.Scheduling?.Address ?? id.Value}", Hrefs.Principal(id)] : [];
     }
 }

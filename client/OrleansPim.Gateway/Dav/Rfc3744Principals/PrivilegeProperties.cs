@@ -1,5 +1,7 @@
+using System.Text;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3744Principals;
@@ -13,6 +15,13 @@ internal static class PrivilegeProperties
         output.Raw(
             "<d:privilege><d:read/></d:privilege><d:privilege><d:read-acl/></d:privilege>"u8 +
             "<d:privilege><d:read-current-user-privilege-set/></d:privilege>"u8);
+        if (SchedulingBoxes.Of(resource, context) is { } box)
+        {
+            if (resource.Item is null)
+                WriteGranted(box, output);
+            return;
+        }
+
         if (resource.Holds == CollectionKind.Calendar)
             output.Raw("<d:privilege><c:read-free-busy/></d:privilege>"u8);
 
@@ -52,6 +61,38 @@ internal static class PrivilegeProperties
         Leaf(output, "<d:unlock/>"u8, "Remove other users' locks");
         Leaf(output, "<d:read-acl/>"u8, "Read the access control list");
         Leaf(output, "<d:read-current-user-privilege-set/>"u8, "Read the current user's privileges");
+        if (resource.Item is null && SchedulingBoxes.Of(resource, context) is { } box)
+            WriteSupported(box, output);
+        End(output);
+    }
+
+    /// <summary>The privileges of RFC 6638 sections 6.1 and 6.2. The first one contains the others.</summary>
+    private static (string Name, string Description)[] PrivilegesOf(SchedulingBox box) => box == SchedulingBox.Inbox
+        ?
+        [
+            ("schedule-deliver", "Deliver scheduling messages"), ("schedule-deliver-invite", "Deliver invitations"),
+            ("schedule-deliver-reply", "Deliver replies"), ("schedule-query-freebusy", "Query busy time"),
+        ]
+        :
+        [
+            ("schedule-send", "Send scheduling messages"), ("schedule-send-invite", "Send invitations"),
+            ("schedule-send-reply", "Send replies"), ("schedule-send-freebusy", "Send queries for busy time"),
+        ];
+
+    private static void WriteGranted(SchedulingBox box, Utf8XmlWriter output)
+    {
+        foreach (var (name, _) in PrivilegesOf(box))
+            output.Raw($"<d:privilege><c:{name}/></d:privilege>");
+        if (box == SchedulingBox.Inbox)
+            output.Raw("<d:privilege><d:unbind/></d:privilege>"u8);
+    }
+
+    private static void WriteSupported(SchedulingBox box, Utf8XmlWriter output)
+    {
+        var privileges = PrivilegesOf(box);
+        Begin(output, Encoding.UTF8.GetBytes($"<c:{privileges[0].Name}/>"), privileges[0].Description);
+        foreach (var (name, description) in privileges[1..])
+            Leaf(output, Encoding.UTF8.GetBytes($"<c:{name}/>"), description);
         End(output);
     }
 

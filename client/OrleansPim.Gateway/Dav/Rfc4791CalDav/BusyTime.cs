@@ -1,14 +1,17 @@
 using System.Globalization;
 using System.Text;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc4791CalDav;
 
 /// <summary>Collects when events make somebody busy, and puts spans together that touch.</summary>
 /// <param name="range">What is of interest.</param>
-/// <param name="floating">The clock for times without a zone.</param>
 /// <param name="budget">What it may cost.</param>
-internal sealed class BusyTime(TimeRange range, ILocalClock floating, StepBudget budget)
+internal sealed class BusyTime(TimeRange range, StepBudget budget)
 {
     /// <summary>The most spans of one answer.</summary>
     public const int MaximumSpans = 10_000;
@@ -31,11 +34,51 @@ internal sealed class BusyTime(TimeRange range, ILocalClock floating, StepBudget
     /// <summary>Whether nothing more can be added.</summary>
     public bool IsOver => _isFull || budget.IsExhausted;
 
-    public void Add(CalendarObject calendar)
+    /// <summary>The person whose replies count: a declined event is free time, and an open invitation is tentative. By default, replies are ignored.</summary>
+    public CalendarUser? Person { get; init; }
+
+    /// <summary>Adds the events of a calendar.</summary>
+    /// <param name="call">The request, with the subscriber whose calendar it is.</param>
+    /// <param name="calendar">The calendar.</param>
+    /// <param name="floating">The clock for times without a zone.</param>
+    /// <param name="reading">Limits the bytes of the bodies; <see langword="null"/> for no limit.</param>
+    public async Task AddAsync(DavCall call, CollectionId calendar, ILocalClock floating, StepBudget? reading = null)
+    {
+        var listing = new ItemListing(call, calendar, withBodies: true);
+        for (ItemPage? page = await listing.FirstAsync(); page is not null && !IsOver; page = await listing.NextAsync(page))
+        {
+            foreach (var item in page.Items)
+            {
+                _isFull |= reading?.TrySpend((int)item.Info.Length) == false;
+
+                // An unreadable event keeps nobody busy, and must not hide the others.
+                if (item.Info.Component == "VEVENT" && !IsOver
+                    && CalendarObject.TryRead(await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation)) is { } read)
+                {
+                    TryAdd(read, floating);
+                }
+            }
+        }
+    }
+
+    private void TryAdd(CalendarObject calendar, ILocalClock floating)
+    {
+        try
+        {
+            Add(calendar, floating);
+        }
+        catch (ContentFormatException)
+        {
+            // The same holds for an event whose times cannot be computed.
+        }
+    }
+
+    /// <summary>Adds one event.</summary>
+    public void Add(CalendarObject calendar, ILocalClock floating)
     {
         // Looked up once for each component: it may have thousands of lines, and thousands of instances.
         var standings = calendar.Instances.ToDictionary<Component, Component, (string? Status, string? Transparency)>(
-            component => component, component => (Text(component, "STATUS"), Text(component, "TRANSP")), ReferenceEqualityComparer.Instance);
+            component => component, component => (StatusOf(component), Text(component, "TRANSP")), ReferenceEqualityComparer.Instance);
         var timeline = new CalendarTimeline(calendar, floating, budget.NewForObject());
         var (firm, tentative, isWhole) = (new List<(DateTime Start, DateTime End)>(), new List<(DateTime Start, DateTime End)>(), false);
         foreach (var occurrence in timeline.Between(range.Start, range.End))
@@ -77,8 +120,26 @@ internal sealed class BusyTime(TimeRange range, ILocalClock floating, StepBudget
         text.Append(CultureInfo.InvariantCulture, $"DTSTAMP:{Utc(now)}\r\nDTSTART:{Utc(range.Start)}\r\nDTEND:{Utc(range.End)}\r\n");
         if (_cut > 0)
             text.Append(CultureInfo.InvariantCulture, $"COMMENT:{_cut} of the events repeat so often that only a part of their times is here.\r\n");
+        return Finish(text, "FREEBUSY");
+    }
+
+    /// <summary>The answer as a reply to a request (RFC 5546 section 3.3.3).</summary>
+    /// <param name="now">The time of the reply.</param>
+    /// <param name="uid">The UID of the request, as it is written there.</param>
+    /// <param name="organizer">The address of the person who asks, as it is written there.</param>
+    /// <param name="attendee">The address of the person who replies, as it is written there.</param>
+    public string ToReply(DateTime now, string uid, string organizer, string attendee)
+    {
+        var text = new StringBuilder("BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//OrleansPim//EN\r\nMETHOD:REPLY\r\nBEGIN:VFREEBUSY\r\n");
+        text.Append(CultureInfo.InvariantCulture, $"UID:{uid}\r\nDTSTAMP:{Utc(now)}\r\nDTSTART:{Utc(range.Start)}\r\nDTEND:{Utc(range.End)}\r\n");
+        text.Append(CultureInfo.InvariantCulture, $"ORGANIZER:{organizer}\r\nATTENDEE:{attendee}\r\n");
+        return Finish(text, "FREEBUSY;FBTYPE=BUSY");
+    }
+
+    private string Finish(StringBuilder text, string firm)
+    {
         foreach (var (start, end) in Merge(_firm))
-            text.Append(CultureInfo.InvariantCulture, $"FREEBUSY:{Utc(start)}/{Utc(end)}\r\n");
+            text.Append(CultureInfo.InvariantCulture, $"{firm}:{Utc(start)}/{Utc(end)}\r\n");
         foreach (var (start, end) in Merge(_tentative))
             text.Append(CultureInfo.InvariantCulture, $"FREEBUSY;FBTYPE=BUSY-TENTATIVE:{Utc(start)}/{Utc(end)}\r\n");
         return text.Append("END:VFREEBUSY\r\nEND:VCALENDAR\r\n").ToString();
@@ -91,6 +152,25 @@ internal sealed class BusyTime(TimeRange range, ILocalClock floating, StepBudget
             Join(merged, span);
         return merged;
     }
+
+    private string? StatusOf(Component component)
+    {
+        var status = Text(component, "STATUS");
+        if (Person is null || status == "CANCELLED" || FindOwn(component, "ATTENDEE") is not { } own)
+            return status;
+
+        // Clients list the organizer as an attendee too, often without an answer.
+        return own.Answer switch
+        {
+            "DECLINED" => "CANCELLED",
+            "TENTATIVE" => "TENTATIVE",
+            "NEEDS-ACTION" when component.Find("ORGANIZER") is not null && FindOwn(component, "ORGANIZER") is null => "TENTATIVE",
+            _ => status,
+        };
+    }
+
+    private Guest? FindOwn(Component component, string name) =>
+        component.Lines.Where(line => line.Name == name).Select(line => Guest.Of(line, Person)).FirstOrDefault(guest => guest.Key == Person!.Address);
 
     private static string? Text(Component component, string name) => component.Find(name)?.Value.Trim().ToUpperInvariant();
 

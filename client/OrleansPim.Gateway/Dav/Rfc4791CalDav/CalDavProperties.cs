@@ -40,10 +40,12 @@ internal static class CalDavProperties
 
     private static void WriteAddresses(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {
-        if (context.Subscriber.Value.Contains('@', StringComparison.Ordinal))
+        // Thunderbird takes the first address as the organizer, and only a proved one sends.
+        var address = context.Info?.Scheduling is { IsActive: true } scheduling ? scheduling.Address! : context.Subscriber.Value;
+        if (address.Contains('@', StringComparison.Ordinal))
         {
             output.Raw("<d:href>mailto:"u8);
-            output.Text(context.Subscriber.Value);
+            output.Text(address);
             output.Raw("</d:href>"u8);
         }
         output.Raw("<d:href>"u8);

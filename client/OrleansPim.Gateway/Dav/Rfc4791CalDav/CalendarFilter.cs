@@ -40,7 +40,7 @@ internal sealed class CalendarFilter : IItemFilter
 
     public bool Matches(ReadOnlyMemory<byte> body)
     {
-        var view = new CalendarView(CalendarObject.Read(body), _floating, _budget.NewForObject());
+        var view = new CalendarView(CalendarObject.Read(body, mayBeMessage: true), _floating, _budget.NewForObject());
         return !_root.IsNotDefined && _root.Matches(view.Root, null, view);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class ExpandedCalendar(TimeRange range, ILocalClock floating, St
     {
         try
         {
-            var calendar = CalendarObject.Read(body);
+            var calendar = CalendarObject.Read(body, mayBeMessage: true);
             var timeline = new CalendarTimeline(calendar, floating, budget.NewForObject());
 
             // Whoever asks may know the other calendar.

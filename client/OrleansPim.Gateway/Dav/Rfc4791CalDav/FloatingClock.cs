@@ -27,8 +27,10 @@ internal static class FloatingClock
         }
         var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         var calendar = collections.FirstOrDefault(collection => collection.Id == call.Path.Collection);
-        return calendar is not null && calendar.Properties.TryGetValue(CalendarTimeZone, out var value)
-            ? ClockSet.ReadFloating(DeadPropertyCodec.TextOf(value).Trim(), budget)
-            : DatabaseClock.Utc;
+        return Of(calendar, budget) ?? DatabaseClock.Utc;
     }
+
+    /// <summary>The clock of a calendar's own time zone; <see langword="null"/> if it has none.</summary>
+    public static ILocalClock? Of(CollectionInfo? calendar, StepBudget budget) =>
+        calendar?.Properties.GetValueOrDefault(CalendarTimeZone) is { } value ? ClockSet.ReadFloating(DeadPropertyCodec.TextOf(value).Trim(), budget) : null;
 }

@@ -1,8 +1,8 @@
 using System.Text;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Gateway.Dav.Dispatch;
-using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc3253Reports;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
 
@@ -18,17 +18,14 @@ internal sealed class FreeBusyQueryReport(TimeProvider time) : IReport
     public async Task HandleAsync(DavCall call, DavElement body)
     {
         var collection = await ReportTarget.CollectionAsync(call, CollectionKind.Calendar);
+        if (SchedulingBoxes.Of(call) is not null)
+            throw HttpRefusal.Refused(Preconditions.SupportedReport, "Scheduling messages have no busy time. Query a calendar, or POST to the outbox.");
         var range = TimeRange.Read(body.Find(Range) ?? throw HttpRefusal.BadRequest("A free-busy-query must have a time-range."));
         if (range.Start == DateTime.MinValue || range.End == DateTime.MaxValue)
             throw HttpRefusal.BadRequest("The time-range of a free-busy-query must have a start and an end.");
         var budget = new StepBudget(StepBudget.ForRequest);
-        var busy = new BusyTime(range, await FloatingClock.ReadAsync(call, body, budget), budget);
-        var listing = new ItemListing(call, collection, withBodies: true);
-        for (ItemPage? page = await listing.FirstAsync(); page is not null; page = await listing.NextAsync(page))
-        {
-            foreach (var item in page.Items.Where(item => item.Info.Component == "VEVENT" && !busy.IsOver))
-                Add(busy, await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation));
-        }
+        var (busy, floating) = (new BusyTime(range, budget), await FloatingClock.ReadAsync(call, body, budget));
+        await busy.AddAsync(call, collection, floating);
 
         // Whoever is told of a part of it takes the rest for free time.
         if (!busy.CanBeTold)
@@ -37,17 +34,5 @@ internal sealed class FreeBusyQueryReport(TimeProvider time) : IReport
         call.Http.Response.ContentType = "text/calendar; charset=utf-8";
         call.Http.Response.ContentLength = answer.Length;
         await call.Http.Response.Body.WriteAsync(answer, call.Cancellation);
-    }
-
-    private static void Add(BusyTime busy, ReadOnlyMemory<byte> body)
-    {
-        try
-        {
-            busy.Add(CalendarObject.Read(body));
-        }
-        catch (ContentFormatException)
-        {
-            // What cannot be understood keeps nobody busy, and must not hide what the others do.
-        }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class LimitedCalendar(TimeRange range, ILocalClock floating, Ste
     {
         try
         {
-            var calendar = CalendarObject.Read(body);
+            var calendar = CalendarObject.Read(body, mayBeMessage: true);
             var timeline = new CalendarTimeline(calendar, floating, budget.NewForObject());
             var output = new ArrayBufferWriter<byte>(body.Length);
             ContentLineWriter.Write(output, "BEGIN:VCALENDAR");

@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918Locking;
@@ -25,7 +26,8 @@ internal static class LockProperties
         },
     ];
 
-    private static bool IsLockable(DavResource resource, PropertyContext context) => resource.Kind is DavPathKind.Collection or DavPathKind.Item;
+    private static bool IsLockable(DavResource resource, PropertyContext context) =>
+        resource.Kind is DavPathKind.Collection or DavPathKind.Item && SchedulingBoxes.Of(resource, context) is null;
 }
 
 /// <summary>Writes locks as the <c>lockdiscovery</c> property shows them (RFC 4918 section 15.8).</summary>

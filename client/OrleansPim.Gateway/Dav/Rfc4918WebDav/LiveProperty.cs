@@ -7,6 +7,7 @@ using OrleansPim.Gateway.Dav.Rfc4791CalDav;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Dav.Rfc6352CardDav;
 using OrleansPim.Gateway.Dav.Rfc6578Sync;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Gateway.Requests.Xml;
 
@@ -50,5 +51,6 @@ internal static class LiveProperties
         WebDavProperties.All, PrincipalProperties.All, LockProperties.All, SyncProperties.All, CardDavProperties.All, CalDavProperties.All, PhotoProperties.All,
         ShareProperties.All,
         PushProperties.All,
+        SchedulingProperties.All,
     }.SelectMany(family => family).ToFrozenDictionary(property => property.Name);
 }

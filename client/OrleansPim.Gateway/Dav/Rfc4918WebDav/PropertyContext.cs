@@ -3,6 +3,7 @@ using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Dav.Rfc6578Sync;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
@@ -25,10 +26,15 @@ internal sealed record PropertyContext(
 
 /// <summary>Makes what the properties of one request are made from.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
-internal sealed class PropertyContextSource(IOptions<GatewayOptions> options, SyncTokenCodec tokens, LockTable locks, TimeProvider time)
+internal sealed class PropertyContextSource(
+    IOptions<GatewayOptions> options, SyncTokenCodec tokens, LockTable locks, SchedulingSupport scheduling, TimeProvider time)
 {
     /// <param name="call">The request.</param>
     /// <param name="info">The subscriber's figures; <see langword="null"/> where only items are answered.</param>
-    public PropertyContext New(DavCall call, SubscriberInfo? info) =>
-        new(call.Subscriber.Id, info, options.Value, tokens, locks.Of(call.Subscriber.Id), time.GetUtcNow()) { Source = call.Subscriber.Source };
+    public PropertyContext New(DavCall call, SubscriberInfo? info)
+    {
+        if (info is not null)
+            scheduling.Observe(info);
+        return new(call.Subscriber.Id, info, options.Value, tokens, locks.Of(call.Subscriber.Id), time.GetUtcNow()) { Source = call.Subscriber.Source };
+    }
 }

@@ -126,8 +126,7 @@ internal static class ProtectedProperties
         PropertyName.Dav("supported-method-set"), PropertyName.Dav("supported-live-property-set"), PropertyName.Dav("supported-query-grammar-set"),
         PropertyName.CalDav("min-date-time"), PropertyName.CalDav("max-date-time"), PropertyName.CalDav("max-instances"),
         PropertyName.CalDav("max-attendees-per-instance"), PropertyName.CalDav("supported-calendar-component-sets"),
-        PropertyName.CalDav("schedule-inbox-URL"), PropertyName.CalDav("schedule-outbox-URL"), PropertyName.CalDav("calendar-user-type"),
-        PropertyName.CalDav("schedule-tag"), PropertyName.CalDav("timezone-service-set"), PropertyName.CardDav("principal-address"),
+        PropertyName.CalDav("timezone-service-set"), PropertyName.CardDav("principal-address"),
 
         // ownCloud's way to set a file's time. After a refusal, rclone uploads the file with the time; after a false success, it would not.
         PropertyName.Dav("lastmodified"),

@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
@@ -60,7 +61,7 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
             throw HttpRefusal.Refused(Preconditions.FiniteDepth, "Depth is 0 or 1 here.");
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         if (path.Kind == DavPathKind.Home && depth != Depth.Zero)
-            info = info with { Collections = await directory.ListAsync(call.Subscriber, info, call.Cancellation) };
+            info = info with { Collections = [.. await directory.ListAsync(call.Subscriber, info, call.Cancellation), .. SchedulingBoxes.List(info)] };
         var context = contexts.New(call, info);
         var output = MultistatusWriter.Begin(call, selection);
         if (depth == Depth.Zero || !selection.IsWithoutRoot)

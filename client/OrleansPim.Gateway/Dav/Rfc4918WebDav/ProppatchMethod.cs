@@ -1,6 +1,7 @@
 using OrleansPim.Client.Sharing;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
@@ -24,9 +25,10 @@ internal sealed class ProppatchMethod : IDavMethod
         var update = PropertyUpdate.Read(body, isCreation: false, call.Path.Kind);
         if (update.Values.Count == 0 && !update.Outcomes.Any())
             throw HttpRefusal.BadRequest("A PROPPATCH request must set or remove at least one property.");
-        if (call.Subscriber.Source?.Origin.Owner is not null)
+        var isBox = SchedulingBoxes.Of(call) is not null;
+        if (isBox || call.Subscriber.Source?.Origin.Owner is not null)
         {
-            foreach (var name in update.Values.Keys.Where(name => call.Path.Kind == DavPathKind.Item || !LinkProperties.IsAccepted(name)).ToList())
+            foreach (var name in update.Values.Keys.Where(name => isBox || call.Path.Kind == DavPathKind.Item || !LinkProperties.IsAccepted(name)).ToList())
                 update.Refuse(PropertyName.FromExpanded(name), StatusCodes.Status403Forbidden, Preconditions.NeedPrivileges);
         }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.Requests;
@@ -56,7 +57,11 @@ internal static class WebDavProperties
             output.Raw("<d:principal/>"u8);
         if (resource.Collection?.Id.Kind == CollectionKind.AddressBook)
             output.Raw("<a:addressbook/>"u8);
-        if (resource.Collection?.Id.Kind == CollectionKind.Calendar)
+        if (SchedulingBoxes.Of(resource, context) is { } box)
+        {
+            output.Raw(box == SchedulingBox.Inbox ? "<c:schedule-inbox/>"u8 : "<c:schedule-outbox/>"u8);
+        }
+        else if (resource.Collection?.Id.Kind == CollectionKind.Calendar)
         {
             output.Raw(KeptAddress.Is(resource.Collection) ? "<s:subscribed/>"u8 : "<c:calendar/>"u8);
             ShareProperties.WriteType(resource, context, output);

@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc6578Sync;
@@ -9,7 +10,7 @@ internal static class SyncProperties
 {
     public static IReadOnlyList<LiveProperty> All { get; } =
     [
-        new(PropertyName.Dav("sync-token"), Has, Write),
+        new(PropertyName.Dav("sync-token"), (resource, context) => Has(resource, context) && SchedulingBoxes.Of(resource, context) is null, Write),
         new(PropertyName.CalendarServer("getctag"), Has, Write),
     ];
 

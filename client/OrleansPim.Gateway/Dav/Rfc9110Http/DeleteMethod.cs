@@ -1,6 +1,7 @@
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
@@ -46,6 +47,6 @@ internal sealed class DeleteMethod(RecentDeletions deletions) : IDavMethod
             if (item is null)
                 return new DeleteCollection { Collection = await CollectionLookup.RequireFolderAsync(call) };
         }
-        return new DeleteItem { Collection = path.Collection, Name = path.Item, IfMatch = condition.IfMatch };
+        return new DeleteItem { Collection = path.Collection, Name = path.Item, IfMatch = condition.IfMatch, Scheduling = ScheduleHeaders.ReadIntent(call) };
     }
 }

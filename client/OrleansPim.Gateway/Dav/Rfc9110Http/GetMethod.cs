@@ -2,6 +2,7 @@ using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc3253Reports;
 using OrleansPim.Gateway.Dav.Rfc6352CardDav;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 
@@ -39,6 +40,8 @@ internal class GetMethod(ItemAnswer items) : IDavMethod
             }
         }
 
+        if (item.Info.ScheduleTag is { } tag)
+            ScheduleHeaders.WriteTag(call.Http.Response, tag);
         await items.WriteAsync(call.Http, call.Subscriber, item);
     }
 

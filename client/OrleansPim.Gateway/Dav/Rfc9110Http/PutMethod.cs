@@ -1,12 +1,12 @@
-using System.Security.Cryptography;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
-/// <summary>PUT: stores one item, byte for byte, once it is found to be valid.</summary>
-internal sealed class PutMethod(UploadReader uploads) : IDavMethod
+/// <summary>PUT: stores one valid item. Only a share or scheduling may alter its bytes.</summary>
+internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduling) : IDavMethod
 {
     public string Verb => "PUT";
 
@@ -31,24 +31,27 @@ internal sealed class PutMethod(UploadReader uploads) : IDavMethod
             throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "PUT is not allowed on a collection.");
         var condition = await WriteCondition.ReadAsync(call);
         var modified = FileTimeHeader.Read(call.Http.Request, path.Collection);
+        var intent = ScheduleHeaders.ReadIntent(call);
         await EarlyRefusal.CheckAsync(call, condition);
         var upload = await uploads.ReadAsync(call);
-        var change = NewChange(path, upload, condition) with { FileModifiedAt = modified };
+        var change = NewChange(path, upload, condition, intent) with { FileModifiedAt = modified };
         var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, path.Owner, path.Collection);
         var outcome = result.Outcomes[0];
-        var tag = outcome.ETag!.Value.Value;
+        var tag = outcome.ETag!.Value;
 
-        // A share may store other bytes, to keep the owner's alarms. Without a tag the client fetches them (RFC 4791 section 5.3.4).
-        if (call.Subscriber.Source is null || Convert.ToHexStringLower(SHA256.HashData(upload.Body!)).StartsWith(tag, StringComparison.Ordinal))
-            call.Http.Response.Headers.ETag = $"\"{tag}\"";
+        // A share keeps the owner's alarms, and scheduling edits answers. Without an ETag, the client fetches the stored bytes (RFC 4791 section 5.3.4).
+        if (path.Collection.Kind != CollectionKind.Calendar || upload.HasTag(tag))
+            call.Http.Response.Headers.ETag = $"\"{tag.Value}\"";
+        if (await scheduling.HasScheduleTagAsync(call, upload))
+            ScheduleHeaders.WriteTag(call.Http.Response, tag);
         if (modified is not null)
             FileTimeHeader.Confirm(call.Http.Response);
         call.Answer(outcome.Created ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
     }
 
-    public static PutItem NewChange(DavPath path, Upload upload, WriteCondition condition) => new()
+    public static PutItem NewChange(DavPath path, Upload upload, WriteCondition condition, SchedulingIntent? intent) => new()
     {
         Collection = path.Collection,
         Name = path.Item,
@@ -61,6 +64,7 @@ internal sealed class PutMethod(UploadReader uploads) : IDavMethod
         IfMatch = condition.IfMatch,
         MustNotExist = condition.MustNotExist,
         MustExist = condition.MustExist,
+        Scheduling = intent is null ? null : intent with { LacksOrganizer = !upload.MayHaveOrganizer },
     };
 }
 

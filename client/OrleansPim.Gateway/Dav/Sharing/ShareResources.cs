@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Client.Sharing;
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Rfc4791CalDav;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
@@ -20,12 +21,17 @@ internal sealed class ShareResources(PimClient client)
     {
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var link = info.Shares?.Links.LastOrDefault(one => one.Owner == call.Path.Owner) ?? throw HttpRefusal.Forbidden("You do not have access to this URL.");
-        await DescribeAsync(call, [new(call.Path.Href, new()
+        var owner = new Described(call.Path.Href, new()
         {
             [WebDavProperties.ResourceType] = "<d:collection/><d:principal/>",
             [WebDavProperties.DisplayName] = ShareXml.Text(link.OwnerName),
             [PropertyName.Dav("principal-URL")] = ShareXml.Href(call.Path.Href),
-        })]);
+        });
+
+        // An event in a shared calendar sends only with its owner as organizer. This URL names the owner without revealing the e-mail address.
+        if (info.Scheduling is not null)
+            owner.Properties[CalDavProperties.Addresses] = ShareXml.Href(call.Path.Href);
+        await DescribeAsync(call, [owner]);
     }
 
     /// <summary>Answers any request for the collection of notifications, or for one of them.</summary>

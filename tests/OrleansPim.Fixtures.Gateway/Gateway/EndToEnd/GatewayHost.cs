@@ -144,7 +144,7 @@ public sealed class GatewayHost : IAsyncLifetime
 
     private Task CountAsync(IIncomingGrainCallContext call)
     {
-        if (call.InterfaceMethod.DeclaringType == typeof(ISubscriberGrain) && call.MethodName != nameof(ISubscriberGrain.AuthenticateAsync))
+        if (typeof(ISubscriberGrain).IsAssignableTo(call.InterfaceMethod.DeclaringType) && call.MethodName != nameof(ISubscriberGrain.AuthenticateAsync))
             _calls.AddOrUpdate(call.TargetId.Key.ToString()!, 1, (_, count) => count + 1);
         return call.Invoke();
     }

@@ -90,8 +90,8 @@ public sealed class ContentFuzzTests
         if (expanded is { } text)
             ComponentReader.Read(text);
         new LimitedCalendar(Range, DatabaseClock.Utc, budget).Apply(body);
-        var busy = new BusyTime(Range, DatabaseClock.Utc, budget);
-        busy.Add(calendar);
+        var busy = new BusyTime(Range, budget);
+        busy.Add(calendar, DatabaseClock.Utc);
         ComponentReader.Read(Encoding.UTF8.GetBytes(busy.ToFreeBusy(Range.Start)));
     });
 }

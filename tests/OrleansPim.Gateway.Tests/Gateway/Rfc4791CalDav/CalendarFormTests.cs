@@ -187,8 +187,8 @@ public sealed class CalendarFormTests
 
         BusyTime Busy(string text, StepBudget budget)
         {
-            var busy = new BusyTime(range, DatabaseClock.Utc, budget);
-            busy.Add(CalendarObject.Read(Encoding.UTF8.GetBytes(text)));
+            var busy = new BusyTime(range, budget);
+            busy.Add(CalendarObject.Read(Encoding.UTF8.GetBytes(text)), DatabaseClock.Utc);
             return busy;
         }
     }

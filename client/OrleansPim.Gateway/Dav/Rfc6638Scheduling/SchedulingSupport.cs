@@ -1,0 +1,94 @@
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+
+namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
+
+/// <summary>Decides what the response headers say about scheduling.</summary>
+/// <remarks>
+/// The operator enables scheduling on the silos. A gateway learns that setting from every PROPFIND, so it makes no extra call while scheduling is off, and no
+/// call at all for an anonymous client. Thread-safe; one for a process.
+/// </remarks>
+internal sealed class SchedulingSupport(PimClient client)
+{
+    private volatile Setting _setting;
+
+    private enum Setting
+    {
+        Unknown,
+        Disabled,
+        BetweenSubscribers,
+        WithMail,
+    }
+
+    /// <summary>Notes the setting of the silo that has described a subscriber.</summary>
+    public void Observe(SubscriberInfo info)
+    {
+        var setting = info.Scheduling is null ? Setting.Disabled : info.Scheduling.IsMailEnabled ? Setting.WithMail : Setting.BetweenSubscribers;
+        if (_setting != setting)
+            _setting = setting;
+    }
+
+    /// <summary>Whether an anonymous OPTIONS must be challenged, because the response depends on the subscriber.</summary>
+    /// <remarks>
+    /// Thunderbird asks the calendar home, and sends its password there only after a challenge. Without <c>calendar-auto-schedule</c>, it would mail every
+    /// invitation a second time.
+    /// </remarks>
+    public bool NeedsUser(string target) =>
+        _setting == Setting.WithMail && DavPath.TryParse(target, out var path) is null && path.Kind != DavPathKind.Root && ConcernsCalendars(path);
+
+    /// <summary>Whether OPTIONS states <c>calendar-auto-schedule</c>, after which clients send no mail themselves.</summary>
+    /// <exception cref="PimException">The answer is unknown, and either guess could lose or repeat invitations.</exception>
+    public async Task<bool> IsAdvertisedAsync(DavCall call)
+    {
+        if (_setting is Setting.Disabled or Setting.BetweenSubscribers || !ConcernsCalendars(call.Path))
+            return false;
+        try
+        {
+            return await FindSenderAsync(call) is { Scheduling.IsComplete: true } sender && SchedulingBoxes.AreOffered(sender);
+        }
+        catch (PimException) when (_setting != Setting.WithMail)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether a committed upload has a schedule tag, which then equals the stored item's ETag.</summary>
+    public async ValueTask<bool> HasScheduleTagAsync(DavCall call, Upload upload)
+    {
+        if (_setting == Setting.Disabled || upload is not { MayHaveOrganizer: true, Component: "VEVENT" }
+            || (upload.Content?.Length ?? upload.Body!.Length) > SchedulingLimits.BodyLength)
+        {
+            return false;
+        }
+
+        try
+        {
+            return await FindSenderAsync(call) is { Scheduling.IsActive: true };
+        }
+        catch (PimException)
+        {
+            // The change is committed and must be acknowledged. Without the tag, the client uses the ETag or fetches the item.
+            return false;
+        }
+    }
+
+    private static bool ConcernsCalendars(DavPath path) =>
+        path.Kind is DavPathKind.Root or DavPathKind.Principal || path.Collection.Kind == CollectionKind.Calendar;
+
+    /// <summary>The subscriber in whose name changes at the request's URL are sent. A share has its owner, and a feed has nobody.</summary>
+    private async Task<SubscriberInfo?> FindSenderAsync(DavCall call)
+    {
+        if ((call.Subscriber.Source is null or BoxSource ? call.Subscriber.Id : call.Subscriber.Source.Origin.Owner) is not { } sender)
+            return null;
+        try
+        {
+            var info = await client.Subscriber(sender).GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
+            Observe(info);
+            return info;
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        {
+            return null;
+        }
+    }
+}
