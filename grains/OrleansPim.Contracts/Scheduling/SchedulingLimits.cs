@@ -12,6 +12,15 @@ public static class SchedulingLimits
     /// <summary>The most changes whose messages wait in one outbox. A further change that would send is refused as unavailable.</summary>
     public const int OutboxJobs = 500;
 
+    /// <summary>The most messages that wait in one outbox. A further change that would send is refused as unavailable.</summary>
+    public const int OutboxMessages = 5_000;
+
+    /// <summary>The most events of one request that send messages. A request with more is refused.</summary>
+    public const int EventsOfRequest = 20;
+
+    /// <summary>The most bytes of events that one subscriber's jobs hold in a UTC day (64 MiB). A further change is refused as unavailable.</summary>
+    public const int DailyBytes = 64 * 1024 * 1024;
+
     /// <summary>The most messages that one subscriber sends to other subscribers in a UTC day. Further ones wait for the next day.</summary>
     public const int DailyMessages = 2_000;
 

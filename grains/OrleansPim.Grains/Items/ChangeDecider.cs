@@ -18,7 +18,7 @@ internal static class ChangeDecider
     /// <exception cref="InvalidException">The request id was used for something else, or the entry would be too long.</exception>
     public static Decision<ChangeResult> Decide(
         SubscriberState state, ChangeRequest request, DateTimeOffset time, bool mayStore = true, RefusalReason? denial = null,
-        long? maximumLength = null, Func<SubscriberState, EntryContent, RefusalReason?>? amend = null)
+        long? maximumLength = null, Func<SubscriberState, EntryContent, StoredRefusal?>? amend = null)
     {
         var before = state;
         if (state.Requests.Find(request.RequestId) is { } done)
@@ -46,7 +46,7 @@ internal static class ChangeDecider
         }
 
         if (amend?.Invoke(before, content) is { } objection)
-            return Refuse(request, new StoredRefusal { Reason = (int)objection });
+            return Refuse(request, objection);
         content.Result.Targets = RequestTargets.Of(request.Changes);
         return Decision<ChangeResult>.Commit(content, sequence => Answer(sequence, content.Result));
     }

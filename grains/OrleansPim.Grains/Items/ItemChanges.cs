@@ -59,7 +59,8 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)
         {
-            var decision = DecideWithLimits(state, request, time, authorize?.Invoke(state), amendment);
+            var asked = amendment is not null && state.Requests.Find(request.RequestId) is not null ? amendment.Original : request;
+            var decision = DecideWithLimits(state, asked, time, authorize?.Invoke(state), amendment);
             stored = decision.Content is { } entry ? entry.Length + ContentChunks.LengthIn(request) : 0;
             return request.Release is { Length: > 0 and <= ChangeRequest.MaximumReleaseLength } release ? decision with { SenderRelease = release } : decision;
         }
@@ -89,6 +90,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
 /// <summary>What another feature adds to the entry of a <see cref="ChangeRequest"/>.</summary>
 /// <param name="Amend">Receives the state before the entry and the entry, which it may modify. It returns a reason to refuse the request instead.</param>
+/// <param name="Original">The request as the caller sent it, by which a repeat is recognized.</param>
 /// <param name="ArrivedAt">The timestamp of the request's arrival.</param>
 /// <param name="CondemnationsSeen">The count of condemnations before the added content was written; <see langword="null"/> if there is none.</param>
-internal sealed record Amendment(Func<SubscriberState, EntryContent, RefusalReason?> Amend, long ArrivedAt, long? CondemnationsSeen);
+internal sealed record Amendment(Func<SubscriberState, EntryContent, StoredRefusal?> Amend, ChangeRequest Original, long ArrivedAt, long? CondemnationsSeen);

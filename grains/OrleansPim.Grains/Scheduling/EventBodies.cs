@@ -5,6 +5,7 @@ using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Scheduling;
 
@@ -15,14 +16,14 @@ internal sealed class EventBodies(SubscriberLedger subscriber, ContentChunks chu
     /// <param name="state">The state that has the event.</param>
     /// <param name="stored">The event.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns><see langword="null"/> if the body exceeds <see cref="SchedulingLimits.BodyLength"/>.</returns>
-    /// <exception cref="UnavailableException">The event changed while the bodies were loaded, or its content is missing.</exception>
+    /// <returns><see langword="null"/> if the body exceeds <see cref="SchedulingLimits.BodyLength"/>, or is lost in all regions.</returns>
+    /// <exception cref="UnavailableException">The event changed while the bodies were loaded, or its content cannot be read now.</exception>
     public async Task<byte[]?> ReadAsync(SubscriberState state, CalendarEvent stored, CancellationToken cancellationToken)
     {
         if (stored.Item.Length > SchedulingLimits.BodyLength)
             return null;
         if (stored.Item.Content is { } content)
-            return await ReadAsync(content, cancellationToken);
+            return await TryReadAsync(content, cancellationToken);
 
         // Packing leaves an event with this flag alone, so it has its body in every state.
         if (!state.IsPartial || stored.Item.HasOrganizer)
@@ -38,12 +39,12 @@ internal sealed class EventBodies(SubscriberLedger subscriber, ContentChunks chu
     {
         null => put.Body,
         { Length: > SchedulingLimits.BodyLength } => null,
-        var content => await ReadAsync(content.Chunks, cancellationToken),
+        var content => await TryReadAsync(content.Chunks, cancellationToken) ?? throw Missing(),
     };
 
     /// <exception cref="UnavailableException">A chunk is missing.</exception>
-    public Task<byte[]> ReadAsync(StoredContent content, CancellationToken cancellationToken) =>
-        ReadAsync([.. SubscriberState.ChunksOf(content).Select(hash => new ChunkId(hash.ToString()))], cancellationToken);
+    public async Task<byte[]> ReadAsync(StoredContent content, CancellationToken cancellationToken) =>
+        await TryReadAsync(content.ToReference(0).Chunks, cancellationToken) ?? throw Missing();
 
     /// <summary>Puts bytes on a quorum as content.</summary>
     public async Task<StoredContent> WriteAsync(byte[] bytes, Preparation preparation, CancellationToken cancellationToken)
@@ -86,13 +87,34 @@ internal sealed class EventBodies(SubscriberLedger subscriber, ContentChunks chu
         return new Mutation { ItemPut = new ItemPut { Key = target.Calendar.ToKey(), Item = item } };
     }
 
-    private async Task<byte[]> ReadAsync(IReadOnlyList<ChunkId> names, CancellationToken cancellationToken)
+    // A lost body must not prevent the change that replaces or deletes it. The verification reports the loss.
+    private async Task<byte[]?> TryReadAsync(StoredContent content, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryReadAsync(content.ToReference(0).Chunks, cancellationToken)
+                ?? (subscriber.Settings.Regions.Restore is null ? null : throw Missing());
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            return null;
+        }
+    }
+
+    private async Task<byte[]?> TryReadAsync(IReadOnlyList<ChunkId> names, CancellationToken cancellationToken)
     {
         using var whole = new MemoryStream();
         foreach (var name in names)
-            whole.Write(await chunks.ReadAsync(name, cancellationToken) ?? throw new UnavailableException("The body of an event or message is missing."));
+        {
+            if (await chunks.ReadAsync(name, cancellationToken) is not { } chunk)
+                return null;
+            whole.Write(chunk);
+        }
+
         return whole.ToArray();
     }
+
+    private static UnavailableException Missing() => new("The body of an event or message is missing.");
 }
 
 /// <summary>An event in one of the subscriber's own calendars.</summary>
@@ -106,11 +128,11 @@ internal sealed record CalendarEvent(CollectionId Calendar, StoredItem Item)
     public static CalendarEvent? At(SubscriberState state, CollectionId calendar, string name) =>
         state.FindCollection(calendar)?.Items.Find(name) is { Component: Component } item ? new CalendarEvent(calendar, item) : null;
 
-    /// <summary>The events with a UID, in all calendars. Those that scheduling has stored come first.</summary>
+    /// <summary>The events with a UID, in all calendars. Those that scheduling has stored come first, and of these the newest.</summary>
     public static IEnumerable<CalendarEvent> WithUid(SubscriberState state, string uid) => state.Collections.Values
         .Where(collection => collection.Id.Kind == CollectionKind.Calendar)
         .Select(collection => collection.Items.FindByUid(uid) is { } name ? At(state, collection.Id, name) : null)
-        .OfType<CalendarEvent>().OrderBy(found => !found.Item.HasOrganizer);
+        .OfType<CalendarEvent>().OrderBy(found => !found.Item.HasOrganizer).ThenByDescending(found => found.Item.Sequence);
 
     /// <summary>Whether two results of a lookup are the same body in the same place.</summary>
     public static bool AreSame(CalendarEvent? one, CalendarEvent? other) =>

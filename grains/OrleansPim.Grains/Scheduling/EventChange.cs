@@ -6,9 +6,9 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>What a request does to one event that may have an organizer. All changes of one UID count as one, so a move sends nothing.</summary>
 /// <param name="Uid">The event's UID.</param>
 /// <param name="Before">The stored event; <see langword="null"/> for a new one.</param>
-/// <param name="PutIndex">The position of the last put in the request; <see langword="null"/> if the event is deleted.</param>
-/// <param name="Intent">The mark of the last change.</param>
-internal sealed record EventChange(string Uid, CalendarEvent? Before, int? PutIndex, SchedulingIntent Intent)
+/// <param name="Index">The position of the deciding change in the request: the last put that remains, or else the last deletion.</param>
+/// <param name="Returns">Whether a new event is one whose deletion has sent messages, so that everybody must be notified again.</param>
+internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index, bool Returns)
 {
     /// <summary>Whether a request has a marked change of a calendar.</summary>
     public static bool IsMarked(ChangeRequest request) => request.Changes?.Any(change => change is
@@ -19,54 +19,78 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int? PutIn
     /// <param name="state">The state before the request.</param>
     /// <param name="request">A request that is valid in that state.</param>
     /// <param name="mayLoadBodies">Whether the subscriber is small enough to load the bodies for a deletion.</param>
-    public static List<EventChange> Find(SubscriberState state, ChangeRequest request, bool mayLoadBodies)
+    /// <param name="time">The time of the request.</param>
+    public static List<EventChange> Find(SubscriberState state, ChangeRequest request, bool mayLoadBodies, DateTimeOffset time)
     {
-        var (found, deleted) = (new List<EventChange>(), new List<CalendarEvent>());
+        var found = new List<EventChange>();
         for (var index = 0; index < request.Changes.Count; index++)
         {
-            if (request.Changes[index] is PutItem { Scheduling: { } intent, Component: CalendarEvent.Component, Uid: { } uid } put)
+            var change = request.Changes[index] switch
             {
-                found.RemoveAll(earlier => earlier.Uid == uid);
-                var before = CalendarEvent.At(state, put.Collection, put.Name.Value);
-                if (MayHaveOrganizer(put) || (before is not null && HadOrganizer(state, before)))
-                    found.Add(new EventChange(uid, before?.Item.Uid == uid ? before : CalendarEvent.WithUid(state, uid).FirstOrDefault(), index, intent));
-            }
-            else if (request.Changes[index] is DeleteItem delete && CalendarEvent.At(state, delete.Collection, delete.Name.Value) is { } stored)
-            {
-                deleted.Add(stored);
-                if (delete.Scheduling is { } mark && IsGone(state, request, stored.Item.Uid, deleted) && MayHaveOrganizer(state, stored, mayLoadBodies))
-                    found.Add(new EventChange(stored.Item.Uid, stored, null, mark));
-            }
+                PutItem { Scheduling: not null, Component: CalendarEvent.Component } put when Remains(request, index) => OfPut(state, put, index),
+                DeleteItem { Scheduling: not null } delete when !IsInMassDeletion(state, request, delete.Collection, time) =>
+                    OfDeletion(state, request, index, mayLoadBodies),
+                _ => null,
+            };
+            if (change is null || IsOutsideShare(state, request, change))
+                continue;
+            found.RemoveAll(earlier => earlier.Uid == change.Uid);
+            found.Add(change);
         }
 
         return found;
     }
 
     /// <summary>Whether two results of <see cref="Find"/> for one request lead to the same plans.</summary>
-    public static bool AreSame(List<EventChange> some, List<EventChange> others) => some.Count == others.Count
-        && some.Zip(others).All(pair => (pair.First.Uid, pair.First.PutIndex) == (pair.Second.Uid, pair.Second.PutIndex)
-            && CalendarEvent.AreSame(pair.First.Before, pair.Second.Before));
+    public static bool AreSame(List<EventChange> some, List<EventChange> others) => some.Count == others.Count && some.Zip(others).All(
+        pair => pair.First with { Before = null } == pair.Second with { Before = null } && CalendarEvent.AreSame(pair.First.Before, pair.Second.Before));
 
-    /// <summary>Whether the request is, or continues, a mass deletion. A wiped phone must not cancel every meeting, because no undo recalls a mail.</summary>
-    public static bool IsInMassDeletion(SubscriberState state, ChangeRequest request, DateTimeOffset time)
+    // A put without an organizer reads nothing more than it does without scheduling, so it sees only the flag and a body in memory.
+    private static EventChange? OfPut(SubscriberState state, PutItem put, int index)
     {
-        var earlier = state.Deletions.All
-            .Where(window => window.Device == request.Device.Value && window.Key.Kind == (int)CollectionKind.Calendar)
-            .Where(window => DeletionWindows.Covers(window, time.ToUnixTimeMilliseconds())).Sum(window => window.Items);
-        return earlier + request.Changes.Count(change => change is DeleteItem) > MassDeletion.MinimumItems;
+        var (uid, replaced) = (put.Uid!, CalendarEvent.At(state, put.Collection, put.Name.Value));
+        var mayHaveOrganizer = put.Body is { } body ? SchedulePlanner.MayHaveOrganizer(body) : !put.Scheduling!.LacksOrganizer;
+        if (!mayHaveOrganizer && (replaced is null || !IsKnownToHaveOrganizer(state, replaced)))
+            return null;
+        var before = replaced ?? CalendarEvent.WithUid(state, uid).FirstOrDefault();
+        return new EventChange(uid, before, index, Returns: before is null && state.Scheduling.Withdrawn.Contains(OwnAddress.DigestOf(uid)));
     }
 
-    private static bool MayHaveOrganizer(PutItem put) => put.Body is { } body ? SchedulePlanner.MayHaveOrganizer(body) : !put.Scheduling!.LacksOrganizer;
+    private static EventChange? OfDeletion(SubscriberState state, ChangeRequest request, int index, bool mayLoadBodies)
+    {
+        var delete = (DeleteItem)request.Changes[index];
+        if (CalendarEvent.At(state, delete.Collection, delete.Name.Value) is not { } stored
+            || !(IsKnownToHaveOrganizer(state, stored) || stored.Item.Content is not null || (state.IsPartial && mayLoadBodies)))
+        {
+            return null;
+        }
 
-    // A put without an organizer reads nothing more than it did without scheduling, so it sees only the flag and a body in memory.
-    private static bool HadOrganizer(SubscriberState state, CalendarEvent stored) =>
+        // Clients move an event by storing a copy in another calendar, and then deleting the original. A copy that scheduling never saw is no such move.
+        var uid = stored.Item.Uid;
+        var isKept = request.Changes.Where((change, position) => change is PutItem put && put.Uid == uid && Remains(request, position)).Any()
+            || CalendarEvent.WithUid(state, uid).Any(
+                copy => (copy.Item.HasOrganizer || !stored.Item.HasOrganizer) && !Deletes(request.Changes, copy.Calendar, copy.Item.Name));
+        return isKept ? null : new EventChange(uid, stored, index, Returns: false);
+    }
+
+    private static bool IsKnownToHaveOrganizer(SubscriberState state, CalendarEvent stored) =>
         stored.Item.HasOrganizer || (!state.IsPartial && SchedulePlanner.MayHaveOrganizer(stored.Item.Body.Span));
 
-    private static bool MayHaveOrganizer(SubscriberState state, CalendarEvent stored, bool mayLoadBodies) =>
-        HadOrganizer(state, stored) || stored.Item.Content is not null || (state.IsPartial && mayLoadBodies);
+    private static bool Remains(ChangeRequest request, int index) =>
+        request.Changes[index] is PutItem put && !Deletes(request.Changes.Skip(index + 1), put.Collection, put.Name.Value);
 
-    // Clients move an event to another calendar by storing a copy there, and then deleting the original.
-    private static bool IsGone(SubscriberState state, ChangeRequest request, string uid, List<CalendarEvent> deleted) =>
-        !request.Changes.Any(change => change is PutItem put && put.Uid == uid)
-        && CalendarEvent.WithUid(state, uid).All(copy => deleted.Exists(one => CalendarEvent.AreSame(one, copy)));
+    private static bool Deletes(IEnumerable<Change> changes, CollectionId calendar, string name) =>
+        changes.Any(change => change is DeleteItem delete && delete.Collection == calendar && delete.Name.Value == name);
+
+    // The recipient of a share must not speak for an event in the owner's other calendars.
+    private static bool IsOutsideShare(SubscriberState state, ChangeRequest request, EventChange change) => request.Device.Person() is not null
+        && CalendarEvent.WithUid(state, change.Uid).Any(copy => copy.Calendar != request.Changes[change.Index].Collection);
+
+    // A wiped phone must not cancel every meeting, because no undo recalls a mail.
+    private static bool IsInMassDeletion(SubscriberState state, ChangeRequest request, CollectionId calendar, DateTimeOffset time)
+    {
+        var earlier = state.Deletions.All.LastOrDefault(window => window.Device == request.Device.Value && window.Key.ToId() == calendar) is { } last
+            && DeletionWindows.Covers(last, time.ToUnixTimeMilliseconds()) ? last.Items : 0;
+        return earlier + request.Changes.Count(change => change is DeleteItem && change.Collection == calendar) > MassDeletion.MinimumItems;
+    }
 }

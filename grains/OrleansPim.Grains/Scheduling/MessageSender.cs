@@ -8,8 +8,13 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Makes one attempt to deliver a message: to a subscriber's grain, or else by mail. One instance serves one pass.</summary>
 internal sealed class MessageSender(SchedulingContext context, AddressLookup lookup, UnrecordedResults results)
 {
-    // Each further attempt of this pass would only wait for the same timeout.
-    private bool _isMailDown;
+    /// <summary>The failures after which a pass gives up on lookups or on mail, since each further attempt would wait for the same timeout.</summary>
+    private const int MaximumFailures = 3;
+
+    // By event, so that one mail which always fails cannot hold up the others.
+    private readonly HashSet<string> _mailFailures = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _unreachable = new(StringComparer.Ordinal);
+    private int _timeouts;
 
     public static DeliveryStatus StatusOf(DeliveryResult result) => result switch
     {
@@ -18,7 +23,7 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         DeliveryResult.UnknownRecipient => DeliveryStatus.UnknownRecipient,
         DeliveryResult.Refused => DeliveryStatus.Refused,
         DeliveryResult.NotAllowed => DeliveryStatus.NotAllowed,
-        DeliveryResult.Expired => DeliveryStatus.Expired,
+        DeliveryResult.Expired or DeliveryResult.Dropped => DeliveryStatus.Expired,
         _ => DeliveryStatus.Waiting,
     };
 
@@ -26,6 +31,8 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
     /// <returns><see langword="null"/> for a quiet update whose recipient is not a subscriber, and gets none.</returns>
     public async Task<DeliveryResult?> SendAsync(OutgoingMessage message, SubscriberState state, OutboxLease lease)
     {
+        if (_unreachable.Contains(message.Recipient) || _timeouts >= MaximumFailures)
+            return DeliveryResult.Deferred;
         try
         {
             if (await lookup.FindAsync(message.Recipient, context.Time.GetUtcNow() - message.Time, CancellationToken.None) is { } subscriber)
@@ -35,6 +42,8 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         catch (Exception exception)
         {
             // The boundary to other silos and to the mail server. The message waits, so nothing is lost.
+            _unreachable.Add(message.Recipient);
+            _timeouts += exception is TimeoutException ? 1 : 0;
             var (logger, ledger) = (context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id);
             if (exception is PimException or Replication.Errors.ReplicationException or TimeoutException or OperationCanceledException or OrleansException)
                 SchedulingLog.DeliveryFailed(logger, ledger, exception.Message);
@@ -80,10 +89,11 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
             return DeliveryResult.NotAllowed;
         if (state.Scheduling.CountsAt(context.Time.GetUtcNow()).Mails + results.Mails >= outlet.DailyMails)
             return DeliveryResult.Limited;
-        if (_isMailDown || !lease.IsFresh)
+        if (_mailFailures.Contains(message.Job.Uid) || _mailFailures.Count >= MaximumFailures || !lease.IsFresh || context.IsStopping)
             return DeliveryResult.Deferred;
         var outcome = await outlet.SendAsync(Write(message, state, outlet), CancellationToken.None);
-        _isMailDown = outcome == MailOutcome.Unavailable;
+        if (outcome == MailOutcome.Unavailable)
+            _mailFailures.Add(message.Job.Uid);
         results.Mails += outcome is MailOutcome.Accepted or MailOutcome.Refused ? 1 : 0;
         return outcome switch
         {

@@ -62,7 +62,7 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
         RequestContext.Clear();
         try
         {
-            while (_isRequested && context is { IsEnabled: true, IsEnded: false })
+            while (_isRequested && context is { IsEnabled: true, IsStopping: false })
             {
                 _isRequested = false;
                 await PassAsync();
@@ -72,6 +72,11 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
         {
             SchedulingLog.DeliveryFailed(context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id, exception.Message);
         }
+        catch (Exception exception)
+        {
+            // No caller awaits this task.
+            SchedulingLog.DeliveryBroke(context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id, exception);
+        }
     }
 
     private async Task PassAsync()
@@ -79,14 +84,14 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
         var lease = _lease ??= new OutboxLease(context, _results);
         if (await lease.TryTakeAsync(_indexedRound))
         {
-            var (pass, jobs) = (new OutboxPass(context, lease, _results, new MessageSender(context, lookup, _results)), (await lease.ReadAsync()).Scheduling.Jobs);
-            foreach (var job in jobs)
-            {
-                if (!await pass.TryDeliverAsync(job))
-                    return;
-            }
+            var (outbox, now) = ((await lease.ReadAsync()).Scheduling, context.Time.GetUtcNow());
+            var (pass, isComplete) = (new OutboxPass(context, lease, _results, new MessageSender(context, lookup, _results)), true);
+            foreach (var job in OutboxRules.SelectDue(outbox, now))
+                isComplete = isComplete && await pass.TryDeliverAsync(job);
+            await lease.ReleaseAsync(postpones: isComplete && OutboxRules.IsRetryDue(outbox, now));
 
-            _isRequested |= await lease.ReleaseAsync(jobs);
+            // Another activation may have committed a job, and found the lease taken.
+            _isRequested |= isComplete && (await lease.ReadAsync()).Scheduling.Jobs.Any(job => !job.IsUpdate && OutboxRules.IsNew(job));
         }
 
         if ((await lease.ReadAsync()).Scheduling is { Jobs.Count: 0 } state)

@@ -33,6 +33,9 @@ internal sealed class OutboxIndex(LedgerSettings settings)
 
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>How long a write waits for the slowest region, which otherwise needs a repair.</summary>
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Adds an entry, unless the index has it.</summary>
     /// <exception cref="UnavailableException">The entry may be missing.</exception>
     public Task AddAsync(PendingOutbox entry, CancellationToken cancellationToken) => ChangeAsync(entry.Subscriber, Add(entry), cancellationToken);
@@ -90,8 +93,10 @@ internal sealed class OutboxIndex(LedgerSettings settings)
             try
             {
                 var entries = Parse(await AcquireAsync(register, cancellationToken));
-                if (edit(entries))
-                    await register.WriteAsync(Format(entries), settings.Ids.NextId(), cancellationToken);
+                if (!edit(entries))
+                    return;
+                await register.WriteAsync(Format(entries), settings.Ids.NextId(), cancellationToken);
+                await register.FlushAsync(FlushTimeout);
                 return;
             }
             catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && attempt < MaximumAttempts)

@@ -12,6 +12,10 @@ internal sealed class OutboxJobs(SchedulingContext context)
 
     public OutboxIndex Index { get; } = new(context.Subscriber.Settings);
 
+    /// <summary>Whether a plan becomes a job.</summary>
+    public static bool Sends(SubscriberState state, SchedulePlan plan) =>
+        plan.Messages.Count + plan.InvalidAddresses.Count > 0 && state.Scheduling.Options is not { SendsNothing: true };
+
     /// <summary>Stores the messages of a change as a job.</summary>
     /// <returns><see langword="null"/> if there is nothing to send or to report.</returns>
     /// <exception cref="UnavailableException">The outbox is full, or the index cannot be written.</exception>
@@ -19,10 +23,10 @@ internal sealed class OutboxJobs(SchedulingContext context)
         string uid, CalendarUser own, SchedulePlan plan, Preparation preparation, CancellationToken cancellationToken)
     {
         var state = preparation.State;
-        if ((plan.Messages.Count == 0 && plan.InvalidAddresses.Count == 0) || state.Scheduling.Options is { SendsNothing: true })
+        if (!Sends(state, plan))
             return null;
-        ThrowIfFull(state.Scheduling.Jobs.Count);
         var stored = ToStored(own, plan);
+        ThrowIfFull(state, [], state.Scheduling.CountsAt(context.Time.GetUtcNow()).PlanBytes);
         var (writing, indexing) = (context.Bodies.WriteAsync(stored.ToByteArray(), preparation, cancellationToken), IndexAsync(state, cancellationToken));
         await Task.WhenAll(writing, indexing);
         var job = new StoredJob
@@ -36,7 +40,7 @@ internal sealed class OutboxJobs(SchedulingContext context)
             Statuses = ByteString.CopyFrom([.. stored.Messages.SelectMany(message => message.Recipients).Select(_ => (byte)DeliveryStatus.Waiting)]),
             IsUpdate = plan.Messages is [{ Method: ItipMethod.Update }],
         };
-        return new PreparedJob(job, state.Scheduling.Round, [.. FindWelcome(stored).Select(OwnAddress.DigestOf)]);
+        return new PreparedJob(job, state.Scheduling.Round, [.. FindWelcome(stored).Select(OwnAddress.DigestOf)], stored.CalculateSize());
     }
 
     /// <summary>Adds a job to the mutation of its change.</summary>
@@ -47,7 +51,11 @@ internal sealed class OutboxJobs(SchedulingContext context)
         var (scheduling, job) = (state.Scheduling, prepared.Job);
         if (scheduling.Round != prepared.Round || state.Stored.Epoch != job.Epoch || scheduling.Options is { SendsNothing: true })
             return false;
-        ThrowIfFull(scheduling.Jobs.Count + change.Jobs.Count);
+        change.Counts ??= scheduling.CountsAt(context.Time.GetUtcNow());
+        ThrowIfFull(state, change.Jobs, change.Counts.PlanBytes);
+
+        // Other people's replies must not use up the subscriber's allowance.
+        change.Counts.PlanBytes += job.IsUpdate ? 0 : prepared.Length;
 
         // A newer message has all replies too.
         if (job.IsUpdate)
@@ -60,16 +68,7 @@ internal sealed class OutboxJobs(SchedulingContext context)
             change.Options.Secret = ByteString.CopyFrom([.. context.NextId().ToByteArray(), .. context.NextId().ToByteArray()]);
         }
 
-        // A new message does not wait for the retry of an older one.
-        if (!job.IsUpdate && scheduling.Delivery is { Lease.IsEmpty: true, UntilUnixMs: > 0 } waiting)
-            change.Delivery = new StoredDelivery { Attempts = waiting.Attempts };
         return true;
-    }
-
-    private static void ThrowIfFull(int jobs)
-    {
-        if (jobs >= SchedulingLimits.OutboxJobs)
-            throw new UnavailableException($"The messages of {SchedulingLimits.OutboxJobs} changes still wait for delivery. Try again later.");
     }
 
     private static JobPlan ToStored(CalendarUser own, SchedulePlan plan)
@@ -104,6 +103,16 @@ internal sealed class OutboxJobs(SchedulingContext context)
         new PlannedMessage(ItipMethod.Reply, reply.Source.ToByteArray(), reply.Recipients), reply.Recipients[0], new CalendarUser(sender, string.Empty, null),
         DateTimeOffset.UnixEpoch, organizerAddress: null);
 
+    // Jobs from before a restore do not count: they are in no index, so only the pass after a new job drops them.
+    private void ThrowIfFull(SubscriberState state, IEnumerable<StoredJob> added, long planBytes)
+    {
+        var jobs = state.Scheduling.Jobs.Where(job => job.Epoch == state.Stored.Epoch && job.Recovery == context.Recovery).Concat(added).ToList();
+        if (jobs.Count >= SchedulingLimits.OutboxJobs || jobs.Sum(OutboxRules.CountWaiting) >= SchedulingLimits.OutboxMessages)
+            throw new UnavailableException("Too many of this subscriber's invitations still wait for delivery. Try again later.");
+        if (planBytes >= SchedulingLimits.DailyBytes)
+            throw new UnavailableException("This subscriber has sent too many long invitations today. Try again tomorrow.");
+    }
+
     private async Task IndexAsync(SubscriberState state, CancellationToken cancellationToken)
     {
         var round = (state.Epoch, state.Scheduling.Round);
@@ -118,4 +127,5 @@ internal sealed class OutboxJobs(SchedulingContext context)
 /// <param name="Job">The job.</param>
 /// <param name="Round">The round that the state must still have.</param>
 /// <param name="Welcome">The digests of the addresses that become known senders.</param>
-internal sealed record PreparedJob(StoredJob Job, long Round, IReadOnlyList<ulong> Welcome);
+/// <param name="Length">The length of the plan, in bytes.</param>
+internal sealed record PreparedJob(StoredJob Job, long Round, IReadOnlyList<ulong> Welcome, int Length);

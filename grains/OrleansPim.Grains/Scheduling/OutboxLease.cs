@@ -23,9 +23,11 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
     public bool IsFresh => _renewedAt is { } renewedAt && context.Time.GetElapsedTime(renewedAt) < 2 * RenewalAge;
 
     /// <summary>Returns the committed state in memory.</summary>
-    public async Task<SubscriberState> ReadAsync() => context.IsEnded
-        ? throw new UnavailableException("The activation has ended.")
-        : (await context.Subscriber.OpenForChangeAsync(OpenPriority.Background, CancellationToken.None)).Committed;
+    public async Task<SubscriberState> ReadAsync()
+    {
+        context.ThrowIfEnded();
+        return (await context.Subscriber.OpenForChangeAsync(OpenPriority.Background, CancellationToken.None)).Committed;
+    }
 
     /// <summary>Takes the lease if jobs are due. If there are no jobs, it ends a round that the index still has.</summary>
     public async Task<bool> TryTakeAsync(long indexedRound)
@@ -67,26 +69,21 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
         }
     }
 
-    /// <summary>Releases the lease, and sets the time of the next pass.</summary>
-    /// <param name="tried">The jobs that the pass has seen.</param>
-    /// <returns>Whether another job has arrived meanwhile, so that the next pass is due at once.</returns>
-    public async Task<bool> ReleaseAsync(IReadOnlyCollection<StoredJob> tried)
+    /// <summary>Releases the lease.</summary>
+    /// <param name="postpones">Whether the pass has tried all waiting messages, so that the next retry is later.</param>
+    public async Task ReleaseAsync(bool postpones)
     {
-        var isDue = false;
-        if (IsHeldIn((await ReadAsync()).Scheduling))
+        if (IsHeldIn((await ReadAsync()).Scheduling) || results.Statuses.Count > 0)
             await CommitAsync(Release);
         _renewedAt = null;
-        return isDue;
 
         void Release(StoredScheduling state, DateTimeOffset now, SchedulingChanged change)
         {
             if (!IsHeldIn(state))
                 return;
-            var due = state.Jobs.Where(job => OutboxRules.FindDelay(job, now) is null).ToList();
-            isDue = due.ExceptBy(tried.Select(job => job.Id), job => job.Id).Any();
-            change.Delivery = due.Count == 0 ? new StoredDelivery()
-                : isDue ? new StoredDelivery { Attempts = state.Delivery.Attempts }
-                : OutboxRules.Postpone(state.Delivery.Attempts, now);
+            change.Delivery = state.Jobs.All(OutboxRules.IsNew) ? new StoredDelivery()
+                : postpones ? OutboxRules.Postpone(state.Delivery.Attempts, now)
+                : new StoredDelivery(state.Delivery) { Lease = ByteString.Empty, UntilUnixMs = 0 };
             if (state.Jobs.Count == 0)
                 change.Round = state.Round + 1;
         }
@@ -112,7 +109,8 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
             change.Progress.Remove(recorded);
         if (!isDropped && statuses.Any(status => OutboxRules.StatusOf(status) == DeliveryStatus.Waiting))
         {
-            change.Progress.Add(new JobProgress { Id = id, Statuses = ByteString.CopyFrom([.. statuses.Select(status => (byte)(status | OutboxRules.Shown))]) });
+            var shown = ByteString.CopyFrom([.. statuses.Select(status => (byte)(status | OutboxRules.Shown))]);
+            change.Progress.Add(new JobProgress { Id = id, Statuses = shown });
             return change;
         }
 
@@ -126,7 +124,7 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
     private bool IsHeldIn(StoredScheduling state) => state.Delivery?.Lease == Id;
 
     private StoredDelivery Hold(StoredScheduling state, DateTimeOffset now) =>
-        new() { Lease = Id, UntilUnixMs = (now + OutboxRules.LeaseDuration).ToUnixTimeMilliseconds(), Attempts = state.Delivery?.Attempts ?? 0 };
+        new(state.Delivery ?? new StoredDelivery()) { Lease = Id, UntilUnixMs = (now + OutboxRules.LeaseDuration).ToUnixTimeMilliseconds() };
 
     private async Task CommitAsync(Action<StoredScheduling, DateTimeOffset, SchedulingChanged> edit)
     {

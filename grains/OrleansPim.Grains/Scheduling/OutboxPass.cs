@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Google.Protobuf;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
@@ -7,7 +8,7 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Tries the jobs of an outbox once, oldest first. A recipient gets the messages of one event in order, and never waits for another recipient.</summary>
+/// <summary>Tries jobs once, oldest first. A recipient gets the messages of one event in order, and never waits for another recipient.</summary>
 internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, UnrecordedResults results, MessageSender sender)
 {
     // An earlier message of the event still waits for the recipient, or for all (null) if its plan cannot be read.
@@ -16,17 +17,12 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
     private SchedulingInstruments Instruments => context.Subscriber.Instruments.Scheduling;
 
     /// <summary>Delivers what is possible of a job, and commits the results.</summary>
-    /// <returns>Whether this activation still has the lease.</returns>
+    /// <returns>Whether the pass may continue: the activation still has the lease, and is not stopping.</returns>
     public async Task<bool> TryDeliverAsync(StoredJob job)
     {
-        if (OutboxRules.FindDelay(job, context.Time.GetUtcNow()) is not null)
-            return true;
-        var plan = await TryReadAsync(job);
-        if (IsVoid(job, plan, await lease.ReadAsync()))
-            return await DropAsync(job);
-        if (plan is null)
+        if (await TryReadAsync(job) is not { } plan)
         {
-            _behind.Add((job.Uid, null));
+            await SkipAsync(job);
             return true;
         }
 
@@ -34,57 +30,60 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
             .SelectMany(message => message.Recipients.Select(recipient => (Message: message, Recipient: recipient))).ToList();
         for (var position = 0; position < messages.Count; position++)
         {
-            if (!await lease.KeepAsync(mustRecord: results.Mails > 0))
+            if (context.IsStopping || !await lease.KeepAsync(mustRecord: results.Mails > 0))
                 return false;
             var state = await lease.ReadAsync();
-            if (state.Scheduling.Jobs.FirstOrDefault(other => other.Id == job.Id) is not { } current || IsVoid(job, plan, state))
-                return await DropAsync(job);
-            if (OutboxRules.StatusOf(results.StatusesOf(current)[position]) == DeliveryStatus.Waiting)
-                await SendAsync(state, job, position, messages[position].Message, messages[position].Recipient);
+            if (Find(state, job) is not { } current)
+                return true;
+            if (OutboxRules.StatusOf(results.StatusesOf(current)[position]) != DeliveryStatus.Waiting)
+                continue;
+            var message = new OutgoingMessage(IdOf(job, position), job, messages[position].Message, messages[position].Recipient);
+            Record(message, position, await TrySendAsync(message, plan, state));
         }
 
         await FinishAsync(job, plan, messages.ConvertAll(one => one.Recipient));
         return true;
     }
 
+    private static StoredJob? Find(SubscriberState state, StoredJob job) => state.Scheduling.Jobs.FirstOrDefault(other => other.Id == job.Id);
+
     /// <summary>The id of a message, which is the same in every attempt.</summary>
     private static Guid IdOf(StoredJob job, int position) =>
         new(SHA256.HashData([.. job.Id, (byte)(position >> 8), (byte)position]).AsSpan(0, 16), bigEndian: true);
 
     // After a restore or recovery, the lost history may have delivered the job, or replaced it.
-    private bool IsVoid(StoredJob job, JobPlan? plan, SubscriberState state) => job.Epoch != state.Stored.Epoch || job.Recovery != context.Recovery
-        || (plan is null ? OutboxRules.IsExpired(job, context.Time.GetUtcNow()) : plan.Sender != OwnAddress.Find(state, context.Subscriber.Id)?.Address);
+    private bool IsVoid(StoredJob job, SubscriberState state) => job.Epoch != state.Stored.Epoch || job.Recovery != context.Recovery;
 
-    private async Task<bool> DropAsync(StoredJob job)
+    // One unreadable plan must not hold up the other events.
+    private async Task SkipAsync(StoredJob job)
     {
-        await lease.FinishAsync(job, isDropped: true, _ => Task.FromResult<(Mutation, CalendarEvent)?>(null));
-        Instruments.Count(DeliveryResult.Dropped, job.Statuses.Count(status => OutboxRules.StatusOf(status) == DeliveryStatus.Waiting));
-        return true;
+        var isDropped = IsVoid(job, await lease.ReadAsync()) || OutboxRules.IsExpired(job, context.Time.GetUtcNow());
+        if (isDropped || OutboxRules.IsNew(job))
+            await lease.FinishAsync(job, isDropped, _ => Task.FromResult<(Mutation, CalendarEvent)?>(null));
+        Instruments.Count(isDropped ? DeliveryResult.Dropped : DeliveryResult.Deferred, OutboxRules.CountWaiting(job));
+        if (!isDropped)
+            _behind.Add((job.Uid, null));
     }
 
-    private async Task SendAsync(SubscriberState state, StoredJob job, int position, PlannedMessage message, string recipient)
-    {
-        if (_behind.Contains((job.Uid, recipient)) || _behind.Contains((job.Uid, null)))
-            return;
-        var result = OutboxRules.IsExpired(job, context.Time.GetUtcNow())
-            ? DeliveryResult.Expired
-            : await sender.SendAsync(new OutgoingMessage(IdOf(job, position), job, message, recipient), state, lease);
-        if (result is not { } known)
-        {
-            results.Statuses[(job.Id, position)] = DeliveryStatus.UnknownRecipient;
-            return;
-        }
+    private async Task<DeliveryResult?> TrySendAsync(OutgoingMessage message, JobPlan plan, SubscriberState state) =>
+        IsVoid(message.Job, state) || plan.Sender != OwnAddress.Find(state, context.Subscriber.Id)?.Address ? DeliveryResult.Dropped
+        : OutboxRules.IsExpired(message.Job, context.Time.GetUtcNow()) ? DeliveryResult.Expired
+        : _behind.Contains((message.Job.Uid, message.Recipient)) || _behind.Contains((message.Job.Uid, null)) ? DeliveryResult.Deferred
+        : await sender.SendAsync(message, state, lease);
 
-        Instruments.Count(known);
-        if (MessageSender.StatusOf(known) is not DeliveryStatus.Waiting and var status)
-            results.Statuses[(job.Id, position)] = status;
+    private void Record(OutgoingMessage message, int position, DeliveryResult? result)
+    {
+        if (result is { } known)
+            Instruments.Count(known);
+        if (MessageSender.StatusOf(result ?? DeliveryResult.UnknownRecipient) is not DeliveryStatus.Waiting and var status)
+            results.Statuses[(message.Job.Id, position)] = status;
         else
-            _behind.Add((job.Uid, recipient));
+            _behind.Add((message.Job.Uid, message.Recipient));
     }
 
     private async Task FinishAsync(StoredJob job, JobPlan plan, List<string> recipients)
     {
-        if ((await lease.ReadAsync()).Scheduling.Jobs.FirstOrDefault(other => other.Id == job.Id) is not { } current)
+        if (Find(await lease.ReadAsync(), job) is not { } current)
             return;
         var statuses = results.StatusesOf(current);
 
@@ -94,13 +93,13 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
         var shown = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (recipient, status) in recipients.Zip(statuses).Where(pair => pair.Second < OutboxRules.Shown))
             shown[recipient] = OutboxRules.TextOf((DeliveryStatus)status);
-        if (current.Statuses.All(status => status < OutboxRules.Shown))
+        if (OutboxRules.IsNew(current))
         {
             Add(plan.Invalid, DeliveryResult.UnknownRecipient);
             Add(plan.NotAllowed, DeliveryResult.NotAllowed);
         }
 
-        await lease.FinishAsync(job, isDropped: false, preparation => PrepareStatusesAsync(job, shown, preparation));
+        await lease.FinishAsync(job, isDropped: false, preparation => PrepareStatusesAsync(job, plan, shown, preparation));
 
         void Add(IReadOnlyCollection<string> addresses, DeliveryResult result)
         {
@@ -110,17 +109,17 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
         }
     }
 
-    private async Task<(Mutation, CalendarEvent)?> PrepareStatusesAsync(StoredJob job, Dictionary<string, string> statuses, Preparation preparation)
+    private async Task<(Mutation, CalendarEvent)?> PrepareStatusesAsync(
+        StoredJob job, JobPlan plan, Dictionary<string, string> statuses, Preparation preparation)
     {
-        var state = preparation.State;
-        if (job.IsUpdate || CalendarEvent.WithUid(state, job.Uid).FirstOrDefault() is not { } stored || OwnAddress.Find(state, context.Subscriber.Id) is not { } own)
+        var (state, own) = (preparation.State, new CalendarUser(plan.Sender, string.Empty, context.Subscriber.Id.Value));
+        if (job.IsUpdate || CalendarEvent.WithUid(state, job.Uid).FirstOrDefault() is not { Item.HasOrganizer: true } stored)
             return null;
         return await context.Bodies.ReadAsync(state, stored, CancellationToken.None) is { } body && ScheduleEdit.SetStatus(body, own, statuses) is { } edited
             ? (await context.Bodies.PreparePutAsync(stored, edited, keepsVersion: true, preparation, CancellationToken.None), stored)
             : null;
     }
 
-    // One unreadable plan must not hold up the other events.
     private async Task<JobPlan?> TryReadAsync(StoredJob job)
     {
         try
@@ -128,7 +127,7 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
             var plan = JobPlan.Parser.ParseFrom(await context.Bodies.ReadAsync(job.Plan, CancellationToken.None));
             return plan.Messages.Sum(message => message.Recipients.Count) == job.Statuses.Length ? plan : null;
         }
-        catch (Exception exception) when (exception is ReplicationException or UnavailableException or Google.Protobuf.InvalidProtocolBufferException)
+        catch (Exception exception) when (exception is ReplicationException or UnavailableException or InvalidProtocolBufferException)
         {
             SchedulingLog.DeliveryFailed(context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id, exception.Message);
             return null;

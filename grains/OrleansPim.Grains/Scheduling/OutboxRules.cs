@@ -28,20 +28,34 @@ internal static class OutboxRules
     /// <summary>The value of <c>SCHEDULE-STATUS</c>.</summary>
     public static string TextOf(DeliveryStatus status) => FormattableString.Invariant($"{(int)status / 10}.{(int)status % 10}");
 
+    public static int CountWaiting(StoredJob job) => job.Statuses.Count(status => StatusOf(status) == DeliveryStatus.Waiting);
+
+    /// <summary>Whether a job has not had its first turn.</summary>
+    public static bool IsNew(StoredJob job) => job.Statuses.All(status => status < Shown);
+
     /// <summary>The time until a pass may begin; <see langword="null"/> if one may begin now.</summary>
     /// <param name="state">The outbox.</param>
     /// <param name="ownLease">The lease of the asking activation, which need not wait for itself.</param>
     /// <param name="now">The time.</param>
     public static TimeSpan? FindWait(StoredScheduling state, ByteString? ownLease, DateTimeOffset now)
     {
-        if (state.Jobs.Count == 0 || (state.Delivery is { Lease.IsEmpty: false } held && held.Lease == ownLease))
+        if (state.Jobs.Count == 0)
             return null;
-        return Remaining(state.Delivery?.UntilUnixMs ?? 0, now) ?? (state.Jobs.All(job => FindDelay(job, now) is not null) ? UpdateDelay : null);
+        if (state.Delivery is { Lease.IsEmpty: false } held)
+            return held.Lease == ownLease ? null : Remaining(held.UntilUnixMs, now);
+        return state.Jobs.Min(job => FindDelay(state, job, now) ?? TimeSpan.Zero) is { Ticks: > 0 } wait ? wait : null;
     }
 
-    /// <summary>The time for which a quiet update still waits; <see langword="null"/> if the job is due.</summary>
-    public static TimeSpan? FindDelay(StoredJob job, DateTimeOffset now) =>
-        job.IsUpdate ? Remaining(job.CreatedUnixMs + (long)UpdateDelay.TotalMilliseconds, now) : null;
+    /// <summary>The jobs of a pass: those that are due, and the other jobs of their events, which keep their order.</summary>
+    public static List<StoredJob> SelectDue(StoredScheduling state, DateTimeOffset now)
+    {
+        var due = state.Jobs.Where(job => FindDelay(state, job, now) is null).ToList();
+        var events = due.Select(job => job.Uid).ToHashSet(StringComparer.Ordinal);
+        return [.. state.Jobs.Where(job => events.Contains(job.Uid) && (!job.IsUpdate || due.Contains(job)))];
+    }
+
+    /// <summary>Whether the time of the next retry has come.</summary>
+    public static bool IsRetryDue(StoredScheduling state, DateTimeOffset now) => Remaining(state.Delivery?.RetryUnixMs ?? 0, now) is null;
 
     public static bool IsExpired(StoredJob job, DateTimeOffset now) =>
         now.ToUnixTimeMilliseconds() - job.CreatedUnixMs > SchedulingLimits.DeliveryPeriod.TotalMilliseconds;
@@ -50,8 +64,11 @@ internal static class OutboxRules
     public static StoredDelivery Postpone(int attempts, DateTimeOffset now) => new()
     {
         Attempts = attempts + 1,
-        UntilUnixMs = (now + TimeSpan.FromTicks(Math.Min(FirstWait.Ticks << Math.Clamp(attempts, 0, 16), LongestWait.Ticks))).ToUnixTimeMilliseconds(),
+        RetryUnixMs = (now + TimeSpan.FromTicks(Math.Min(FirstWait.Ticks << Math.Clamp(attempts, 0, 16), LongestWait.Ticks))).ToUnixTimeMilliseconds(),
     };
+
+    private static TimeSpan? FindDelay(StoredScheduling state, StoredJob job, DateTimeOffset now) => Remaining(
+        !IsNew(job) ? state.Delivery?.RetryUnixMs ?? 0 : job.IsUpdate ? job.CreatedUnixMs + (long)UpdateDelay.TotalMilliseconds : 0, now);
 
     // A time further ahead than any wait comes from a wrong clock.
     private static TimeSpan? Remaining(long untilUnixMs, DateTimeOffset now) =>

@@ -21,6 +21,6 @@ internal static class OwnAddress
         ? new CalendarUser(CalendarAddress.Normalize(profile.Email!)!, profile.Name ?? string.Empty, id.Value)
         : null;
 
-    /// <summary>The digest under which the list of known senders has a normalized address.</summary>
+    /// <summary>The digest under which a stored list has a normalized address or a UID.</summary>
     public static ulong DigestOf(string address) => BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(address)));
 }

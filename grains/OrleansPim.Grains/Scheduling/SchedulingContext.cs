@@ -31,6 +31,9 @@ internal sealed class SchedulingContext(SubscriberLedger subscriber, SubscriberC
     /// <summary>Whether the activation has ended, so that nothing may open its ledger any more.</summary>
     public bool IsEnded { get; set; }
 
+    /// <summary>Whether the activation is about to end, so that a pass only records its results and releases the lease.</summary>
+    public bool IsStopping { get; set; }
+
     /// <summary>The id of the deployment's latest recovery or full restore; empty if it had none.</summary>
     public ByteString Recovery => subscriber.Settings.Regions.Recoveries.Latest is { } recovery ? FormerEpochs.ToBytes(recovery.Id) : ByteString.Empty;
 
@@ -38,6 +41,13 @@ internal sealed class SchedulingContext(SubscriberLedger subscriber, SubscriberC
     public static UnavailableException Contended() => new("The event kept changing while its messages were prepared. Try again.");
 
     public Guid NextId() => subscriber.Settings.Ids.NextId();
+
+    /// <exception cref="UnavailableException">The activation has ended.</exception>
+    public void ThrowIfEnded()
+    {
+        if (IsEnded)
+            throw new UnavailableException("The activation has ended.");
+    }
 
     /// <summary>Commits a change that must read or write bodies before it can be decided.</summary>
     /// <param name="requestId">The idempotency key.</param>
@@ -54,8 +64,10 @@ internal sealed class SchedulingContext(SubscriberLedger subscriber, SubscriberC
         var arrivedAt = Time.GetTimestamp();
         for (var attempt = 0; attempt < MaximumPreparations; attempt++)
         {
+            ThrowIfEnded();
             var preparation = new Preparation(await changes.OpenAsync(arrivedAt, cancellationToken));
             var decide = await prepare(preparation);
+            ThrowIfEnded();
             try
             {
                 return await changes.RunAsync(

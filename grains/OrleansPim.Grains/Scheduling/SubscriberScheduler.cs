@@ -5,6 +5,9 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Connects the parts of scheduling in one activation. Most subscribers never send, so the parts are created on first use.</summary>
 internal sealed class SubscriberScheduler(SchedulingContext context, ItemChanges items)
 {
+    /// <summary>How long a deactivation waits for a delivery.</summary>
+    public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
+
     public SchedulingContext Context => context;
 
     public ScheduledChanges Changes => field ??= new ScheduledChanges(context, items, Jobs, Delivery);
@@ -26,10 +29,20 @@ internal sealed class SubscriberScheduler(SchedulingContext context, ItemChanges
     {
         ChangeRules.Check(requestId, device);
         return change is NotifyGuests notify
-            ? Changes.NotifyAsync(requestId, device, notify, cancellationToken)
+            ? new GuestNotification(context, Jobs, Delivery).RunAsync(requestId, device, notify, cancellationToken)
             : Inbox.ChangeAsync(requestId, device, change, cancellationToken);
     }
 
-    /// <summary>Ends the background work with the activation.</summary>
-    public void End() => context.IsEnded = true;
+    /// <summary>Lets a running attempt finish and record its result, so that the next activation does not repeat a mail. Then ends the work.</summary>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        context.IsStopping = true;
+        if (!Delivery.Idle.IsCompleted)
+            await Delivery.Idle.WaitAsync(StopTimeout, context.Time, cancellationToken).ContinueWith(static task => task.Exception, TaskScheduler.Current);
+        End();
+    }
+
+    /// <summary>Ends the background work at once.</summary>
+    public void End() => (context.IsStopping, context.IsEnded) = (true, true);
 }

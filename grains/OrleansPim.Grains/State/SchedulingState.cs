@@ -8,7 +8,7 @@ namespace OrleansPim.Grains.State;
 /// <summary>Applies and checks the state of scheduling. Pure, and the same in every version.</summary>
 internal static class SchedulingState
 {
-    /// <summary>The length of the lists of received ids and known senders. It is part of the stored format.</summary>
+    /// <summary>The length of each list of digests. It is part of the stored format.</summary>
     public const int Remembered = 1_024;
 
     /// <summary>More jobs, messages or blocked senders than any version keeps.</summary>
@@ -32,6 +32,7 @@ internal static class SchedulingState
         Received = { Append(state.Received, change.Received) },
         KnownSenders = { Append(state.KnownSenders, change.KnownSenders) },
         BlockedSenders = { state.BlockedSenders.Except(change.UnblockedSenders).Union(change.BlockedSenders) },
+        Withdrawn = { Append(state.Withdrawn, change.Withdrawn) },
         Round = change.HasRound ? change.Round : state.Round,
         Delivery = change.Delivery ?? state.Delivery,
         Counts = change.Counts ?? state.Counts,
@@ -40,7 +41,7 @@ internal static class SchedulingState
     /// <summary>Refuses what no version writes.</summary>
     public static StoredScheduling Check(StoredScheduling state) =>
         state is { Jobs.Count: <= MaximumCount, Messages.Count: <= MaximumCount, BlockedSenders.Count: <= MaximumCount }
-        && StoredShape.IsTime(state.Delivery?.UntilUnixMs ?? 0)
+        && StoredShape.IsTime(state.Delivery?.UntilUnixMs ?? 0) && StoredShape.IsTime(state.Delivery?.RetryUnixMs ?? 0)
         && state.Jobs.All(job => job.Id.Length == IdLength && StoredShape.IsTime(job.CreatedUnixMs) && IsRight(job.Plan))
         && state.Messages.All(message => message is { Id.Length: IdLength, Length: > 0 } && StoredShape.IsTime(message.ReceivedUnixMs)
             && IsRight(message.Content))
@@ -61,7 +62,8 @@ internal static class SchedulingState
 
     /// <summary>The heap that the state keeps, in bytes.</summary>
     public static long EstimateMemory(StoredScheduling state) =>
-        (800L * (state.Jobs.Count + state.Messages.Count)) + (100L * state.BlockedSenders.Count) + (8L * (state.Received.Count + state.KnownSenders.Count));
+        (800L * (state.Jobs.Count + state.Messages.Count)) + (100L * state.BlockedSenders.Count)
+        + (8L * (state.Received.Count + state.KnownSenders.Count + state.Withdrawn.Count));
 
     /// <summary>A copy of the counts of the day of <paramref name="time"/>, to edit.</summary>
     public static StoredDailyCounts CountsAt(this StoredScheduling state, DateTimeOffset time)

@@ -172,7 +172,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     /// <summary>Moves the activation to the silo that placement chooses now. Unless the move is urgent, a busy or held subscriber stays.</summary>
     internal void Move(bool isUrgent)
     {
-        if (!isUrgent && (_calls > 0 || _ledger.Hold is not null))
+        if (!isUrgent && (_calls > 0 || _ledger.Hold is not null || !Deliveries.IsCompleted))
             return;
         _wait.Close();
         MigrateOnIdle();
@@ -186,12 +186,12 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     }
 
     /// <inheritdoc/>
-    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         _offload.End();
         _restores.End();
-        _scheduler.End();
-        return _ledger.FinishAsync(FlushTimeout);
+        await _scheduler.StopAsync(cancellationToken);
+        await _ledger.FinishAsync(FlushTimeout);
     }
 
     /// <inheritdoc/>

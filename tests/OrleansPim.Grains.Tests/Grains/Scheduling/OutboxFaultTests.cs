@@ -133,6 +133,7 @@ public sealed class OutboxFaultTests
 
         Assert.Empty(_world.Mails);
         Assert.Equal(1, _world.Meters.Read("pim.scheduling.messages", "result=dropped"));
+        Assert.Contains("SCHEDULE-STATUS=5.1", await _world.ReadAsync("ann"), StringComparison.Ordinal);
         await AssertIndexIsEmptyAsync();
     });
 
@@ -160,6 +161,53 @@ public sealed class OutboxFaultTests
 
         Assert.Null(await _world.ReadAsync("ann"));
         await _world.PutAsync("ann", Event("ann", []));
+    });
+
+    [Fact]
+    public Task Deactivation_during_a_mail_records_it_and_frees_the_lease() => RunAsync(async () =>
+    {
+        var (reached, server) = (new TaskCompletionSource(), new TaskCompletionSource<MailOutcome>());
+        _world.MailServer = _ => reached.TrySetResult() ? server.Task : Task.FromResult(MailOutcome.Accepted);
+        await _world["ann"].ChangeAsync(_world.NewRequest(await _world.NewPutAsync("ann", Event("ann", [Gus, Hal]))), Stop);
+        await reached.Task;
+
+        var deactivation = _world["ann"].OnDeactivateAsync(default, Stop);
+        server.SetResult(MailOutcome.Accepted);
+        await deactivation;
+        Assert.Single(_world.Mails);
+        _world.Activate("ann");
+        await _world.SweepAsync();
+
+        Assert.Equal([Gus, Hal], _world.Mails.Select(mail => mail.Recipient));
+    });
+
+    [Fact]
+    public Task Mail_that_always_fails_holds_up_no_other_event_and_is_not_retried_for_it() => RunAsync(async () =>
+    {
+        var failures = 0;
+        _world.MailServer = mail => Task.FromResult(mail.Recipient == Gus && ++failures > 0 ? MailOutcome.Unavailable : MailOutcome.Accepted);
+        await _world.PutAsync("ann", Event("ann", [Gus]));
+
+        await _world.PutAsync("ann", Event("ann", [Hal], "picnic"));
+
+        Assert.Equal((Hal, 1), (Assert.Single(_world.Mails).Recipient, failures));
+    });
+
+    [Fact]
+    public Task Event_whose_body_is_lost_holds_up_no_delivery_and_can_be_deleted() => RunAsync(async () =>
+    {
+        Respond(MailOutcome.Unavailable);
+        await _world.PutAsync("ann", Event("ann", [Gus], more: $"DESCRIPTION:{new string('x', 9_000)}\r\n"));
+        await _world.PutAsync("ann", Event("ann", [Hal], "picnic"));
+        var chunk = (await _world["ann"].GetItemsAsync(Delete().Collection, [Delete().Name], Stop))[0]!.Info.Content!.Chunks[0].Value;
+        foreach (var store in _world.Cluster.Stores)
+            store.Lose(store.TakeSnapshot()!.Keys.Single(key => key.Value.EndsWith(chunk, StringComparison.Ordinal)));
+        Respond(MailOutcome.Accepted);
+
+        await _world.SweepAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal([Gus, Hal], _world.Mails.Select(mail => mail.Recipient));
+        Assert.True((await _world.ChangeAsync("ann", Delete())).IsCommitted);
     });
 
     private static bool IsMoved(InvitationMail mail) => Unfold(mail.Body).Contains("T200000Z", StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
@@ -221,6 +222,85 @@ public sealed class OutboxTests
             Assert.Null(await _world["ann"].ChangeSchedulingAsync(id, Phone, new NotifyGuests("party", null), Stop));
         await _world.SettleAsync();
         Assert.Equal([$"REQUEST {Gus}", $"CANCEL {Gus}", $"REQUEST {Gus}"], Sent());
+    });
+
+    [Fact]
+    public Task Event_that_is_deleted_and_stored_again_invites_again() => RunAsync(async () =>
+    {
+        await _world.PutAsync("ann", Event("ann", [Gus]));
+        var withStatus = await _world.ReadAsync("ann");
+        await _world.ChangeAsync("ann", Delete());
+
+        await _world.PutAsync("ann", withStatus!);
+
+        Assert.Equal([$"REQUEST {Gus}", $"CANCEL {Gus}", $"REQUEST {Gus}"], Sent());
+    });
+
+    [Fact]
+    public Task Put_and_deletion_in_one_request_count_as_the_deletion() => RunAsync(async () =>
+    {
+        await _world.ChangeAsync("ann", await _world.NewPutAsync("ann", Event("ann", [Hal], "brief")), Delete("brief"));
+        await _world.PutAsync("ann", Event("ann", [Gus]));
+
+        await _world.ChangeAsync("ann", await _world.NewPutAsync("ann", Event("ann", [Gus, Hal])), Delete());
+
+        Assert.Equal([$"REQUEST {Gus}", $"CANCEL {Gus}"], Sent());
+    });
+
+    [Fact]
+    public Task Recipient_of_a_share_cannot_speak_for_an_event_in_another_calendar() => RunAsync(async () =>
+    {
+        var family = new CollectionId(CollectionKind.Calendar, "family");
+        await _world.PutAsync("ann", Event("ann", [Gus, Hal]));
+        await _world.ChangeAsync("ann", new CreateCollection { Collection = family, Components = ["VEVENT"] });
+        foreach (var text in new[] { Event("ann", [Gus]), Event("ann", [Hal], "picnic") })
+        {
+            var request = _world.NewRequest(await _world.NewPutAsync("ann", text) with { Collection = family });
+            Assert.True((await _world["ann"].ChangeAsync(request with { Device = DeviceId.OfPerson(SubscriberId.Parse("bob")) }, Stop)).IsCommitted);
+        }
+
+        await _world.ChangeAsync("ann", Delete());
+
+        Assert.Equal([$"REQUEST {Gus}", $"REQUEST {Hal}", $"REQUEST {Hal}", $"CANCEL {Gus}", $"CANCEL {Hal}"], Sent());
+    });
+
+    [Fact]
+    public Task Repeat_on_a_stale_activation_gets_the_first_result_although_it_rewrote_the_body_otherwise() => RunAsync(async () =>
+    {
+        var stale = _world["ann"];
+        await _world.PutAsync("ann", Event("ann", [Gus]));
+        _world.Activate("ann");
+        await _world.PutAsync("ann", Event("ann", [Gus], hour: 19));
+        var request = _world.NewRequest(await _world.NewPutAsync("ann", Event("ann", [Gus], hour: 20)));
+        var first = await _world["ann"].ChangeAsync(request, Stop);
+        await _world.SettleAsync();
+
+        var second = await stale.ChangeAsync(request with { IsRepeated = true }, Stop);
+        await _world.SettleAsync();
+
+        Assert.Equal((first.Sequence, first.Outcomes[0]), (second.Sequence, second.Outcomes[0]));
+        Assert.Equal(3, _world.Mails.Count);
+    });
+
+    [Theory, InlineData(300), InlineData(5)]
+    public Task Notification_with_an_overlong_or_foreign_UID_is_refused(int length) => RunAsync(async () =>
+    {
+        var notify = new NotifyGuests(new string('u', length), System.Text.Encoding.UTF8.GetBytes(Event("ann", [Gus])));
+
+        await Assert.ThrowsAsync<InvalidException>(() => _world["ann"].ChangeSchedulingAsync(_world.NewId(), Phone, notify, Stop));
+    });
+
+    [Fact]
+    public Task Request_that_would_notify_the_guests_of_too_many_events_stores_nothing() => RunAsync(async () =>
+    {
+        var puts = new List<Change>();
+        for (var index = 0; index <= SchedulingLimits.EventsOfRequest; index++)
+            puts.Add(await _world.NewPutAsync("ann", Event("ann", [Gus], $"e{index}")));
+        var blobs = _world.Cluster.Stores[0].TakeSnapshot()!.Count;
+
+        await Assert.ThrowsAsync<InvalidException>(() => _world.ChangeAsync("ann", [.. puts]));
+
+        Assert.Equal(blobs, _world.Cluster.Stores[0].TakeSnapshot()!.Count);
     });
 
     private static string[] Guests(int count) => [.. Enumerable.Range(0, count).Select(index => $"guest{index}@mail.example")];

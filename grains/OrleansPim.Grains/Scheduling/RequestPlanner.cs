@@ -1,0 +1,109 @@
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Scheduling;
+
+/// <summary>Plans the messages of a request's marked changes, and stores what the entry will name. A request that is refused stores nothing.</summary>
+internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
+{
+    /// <summary>The most bytes of events with an organizer that one request may have to compare.</summary>
+    private const int MaximumBytes = 4 * SchedulingLimits.BodyLength;
+
+    /// <summary>Returns all that the plans of a request depend on in a state.</summary>
+    public Premise FindPremise(SubscriberState state, ChangeRequest request)
+    {
+        var mayLoadBodies = !(state.StoredLength > context.Subscriber.Residency?.Capacity.MaximumStateLength);
+        var changes = EventChange.Find(state, request, mayLoadBodies, context.Time.GetUtcNow());
+        return changes.Count > 0 && OwnAddress.Find(state, context.Subscriber.Id) is { } own
+            ? new Premise(own, state.Scheduling.Options is { SendsNothing: true }, changes)
+            : Premise.None;
+    }
+
+    /// <exception cref="InvalidException">The request changes too many events with guests.</exception>
+    public async Task<PreparedRequest> PrepareAsync(ChangeRequest request, Preparation preparation, CancellationToken cancellationToken)
+    {
+        var (premise, events, bytes) = (FindPremise(preparation.State, request), new List<PreparedEvent>(), 0L);
+        foreach (var change in premise.Changes)
+        {
+            if (await TryPlanAsync(request, change, premise.Own!, preparation.State, cancellationToken) is not { } planned)
+                continue;
+            if (planned.Plan.Violation is { } violation)
+                return new PreparedRequest(request, premise, []) { Refusal = new StoredRefusal { Index = change.Index, Reason = (int)ReasonOf(violation) } };
+            events.Add(planned);
+            if ((bytes += planned.Length) > MaximumBytes || events.Count(one => one.Plan.Messages.Count > 0) > SchedulingLimits.EventsOfRequest)
+            {
+                throw new InvalidException(
+                    InvalidReason.TooLarge, $"One request can notify the guests of {SchedulingLimits.EventsOfRequest} events, or of {MaximumBytes} bytes.");
+            }
+        }
+
+        var changes = request.Changes.ToArray();
+        for (var index = 0; index < events.Count; index++)
+        {
+            var (change, plan) = (events[index].Change, events[index].Plan);
+            events[index] = events[index] with { Job = await jobs.PrepareAsync(change.Uid, premise.Own!, plan, preparation, cancellationToken) };
+            if (plan.Rewritten is { } body)
+                changes[change.Index] = await WithBodyAsync((PutItem)changes[change.Index], body, changes.Length == 1, preparation, cancellationToken);
+        }
+
+        return new PreparedRequest(request with { Changes = changes }, premise, events) { Condemnations = preparation.Condemnations };
+    }
+
+    private static RefusalReason ReasonOf(ScheduleViolation violation) => violation switch
+    {
+        ScheduleViolation.DifferentOrganizers => RefusalReason.DifferentOrganizers,
+        ScheduleViolation.OrganizerChanged => RefusalReason.OrganizerChanged,
+        _ => RefusalReason.LimitReached,
+    };
+
+    // Null if a side is too long to compare, or is lost.
+    private async Task<PreparedEvent?> TryPlanAsync(
+        ChangeRequest request, EventChange change, CalendarUser own, SubscriberState state, CancellationToken cancellationToken)
+    {
+        var put = request.Changes[change.Index] as PutItem;
+        var intent = put?.Scheduling ?? ((DeleteItem)request.Changes[change.Index]).Scheduling!;
+        var before = change.Before is null ? null : await context.Bodies.ReadAsync(state, change.Before, cancellationToken);
+        var after = put is null ? null : await context.Bodies.ReadAsync(put, cancellationToken);
+        if ((change.Before is not null && before is null) || (put is not null && after is null))
+            return null;
+        var plan = SchedulePlanner.Plan(new ScheduleChange(before, after, own, context.Time.GetUtcNow())
+        {
+            KeepsOtherAnswers = intent.IfScheduleTagMatch is not null,
+            SendsReply = !intent.OmitsReply,
+            IsForced = change.Returns,
+        });
+        var hasOrganizer = SchedulePlanner.MayHaveOrganizer(after);
+        return new PreparedEvent(change, plan, hasOrganizer, hasOrganizer || plan.Messages.Count > 0 ? (before?.Length ?? 0) + (after?.Length ?? 0) : 0);
+    }
+
+    // Among other changes, a longer inline body could exceed the limit of the request.
+    private async Task<PutItem> WithBodyAsync(PutItem put, byte[] body, bool isAlone, Preparation preparation, CancellationToken cancellationToken) =>
+        body.Length <= (isAlone ? PutItem.MaximumInlineLength : put.Body?.Length ?? 0)
+            ? put with { Body = body, Content = null }
+            : put with { Body = null, Content = (await context.Bodies.WriteAsync(body, preparation, cancellationToken)).ToReference(body.Length) };
+}
+
+/// <summary>The parts of a state that the plans of a request depend on.</summary>
+internal sealed record Premise(CalendarUser? Own, bool SendsNothing, List<EventChange> Changes)
+{
+    /// <summary>The premise of a request that needs no plan.</summary>
+    public static Premise None { get; } = new(null, false, []);
+
+    public bool IsSameAs(Premise other) => (Own, SendsNothing) == (other.Own, other.SendsNothing) && EventChange.AreSame(Changes, other.Changes);
+}
+
+/// <summary>A request with the bodies that scheduling has rewritten, and its plans.</summary>
+internal sealed record PreparedRequest(ChangeRequest Request, Premise Premise, List<PreparedEvent> Events)
+{
+    public StoredRefusal? Refusal { get; init; }
+
+    /// <inheritdoc cref="Preparation.Condemnations"/>
+    public long? Condemnations { get; init; }
+}
+
+/// <summary>The plan of one change, with the length of the compared bodies.</summary>
+internal sealed record PreparedEvent(EventChange Change, SchedulePlan Plan, bool HasOrganizer, int Length)
+{
+    public PreparedJob? Job { get; init; }
+}
