@@ -14,7 +14,7 @@ internal sealed class GuestNotification(SchedulingContext context, OutboxJobs jo
         if (notify.Uid is not { Length: > 0 and <= CalendarObject.MaximumUidLength })
             throw new InvalidException(InvalidReason.Property, $"A UID has 1 to {CalendarObject.MaximumUidLength} characters.");
         if (notify.Previous is { } previous && (previous.Length > SchedulingLimits.BodyLength || CalendarObject.TryRead(previous)?.Uid != notify.Uid))
-            throw new InvalidException(InvalidReason.Content, $"The previous body must be an event with that UID, of at most {SchedulingLimits.BodyLength} bytes.");
+            throw new InvalidException(InvalidReason.Content, $"The previous body must have that UID, and at most {SchedulingLimits.BodyLength} bytes.");
         var refusal = await context.CommitAsync(requestId, device, one => PrepareAsync(requestId, notify, one, cancellationToken), cancellationToken);
         if (refusal is null)
             delivery.Begin();

@@ -1,3 +1,4 @@
+using OrleansPim.Formats;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
@@ -38,6 +39,11 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
             if (await lookup.FindAsync(message.Recipient, context.Time.GetUtcNow() - message.Time, CancellationToken.None) is { } subscriber)
                 return await DeliverAsync(message, subscriber, state);
             return message.Job.IsUpdate ? null : await MailAsync(message, state, lease);
+        }
+        catch (ContentFormatException)
+        {
+            // The message cannot be written, now or later.
+            return DeliveryResult.Refused;
         }
         catch (Exception exception)
         {

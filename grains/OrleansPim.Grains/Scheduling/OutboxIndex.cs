@@ -65,7 +65,8 @@ internal sealed class OutboxIndex(LedgerSettings settings)
     private static List<PendingOutbox> Parse(RegisterValue? value) => value is null ? [] :
     [
         .. Encoding.UTF8.GetString(value.Payload.Span).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line =>
-            line.Split(' ') is [var round, var id] && long.TryParse(round, CultureInfo.InvariantCulture, out var number) && SubscriberId.TryParse(id, out var one)
+            line.Split(' ') is [var round, var id] && long.TryParse(round, CultureInfo.InvariantCulture, out var number)
+                && SubscriberId.TryParse(id, out var one)
                 ? new PendingOutbox(one, number)
                 : throw new CorruptReplicasException("A shard of the index of pending outboxes cannot be parsed.")),
     ];

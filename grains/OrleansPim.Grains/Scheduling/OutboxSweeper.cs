@@ -100,7 +100,8 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
                 after = page.After;
             }
             while (after is not null && blobs.Count < 8 * OutboxIndex.Shards);
-            return after is null ? blobs.FindAll(blob => blob.Key.Value[OutboxIndex.Prefix.Length..] is [_, _] name && name.All(char.IsAsciiHexDigitLower)) : null;
+            blobs.RemoveAll(blob => blob.Key.Value[OutboxIndex.Prefix.Length..] is not [_, _] name || !name.All(char.IsAsciiHexDigitLower));
+            return after is null ? blobs : null;
         }
         catch (RegionUnavailableException)
         {

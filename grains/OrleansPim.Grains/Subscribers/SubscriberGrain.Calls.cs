@@ -10,11 +10,11 @@ using OrleansPim.Grains.Sync;
 
 namespace OrleansPim.Grains.Subscribers;
 
-// The methods of ISubscriberGrain, in this order: items, account, holds, devices, access, history, shares, feeds, push, scheduling.
+// The methods of ISubscriberGrain, in this order: items, account, holds, devices, access, history, shares, feeds, push.
 internal sealed partial class SubscriberGrain
 {
     public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) =>
-        _scheduler.Changes.RunAsync(request, null, cancellationToken);
+        Scheduler.Changes.RunAsync(request, null, cancellationToken);
 
     public Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken) => _items.WriteChunkAsync(chunk, cancellationToken);
 
@@ -43,7 +43,7 @@ internal sealed partial class SubscriberGrain
     }
 
     public Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, _scheduler.Context, consistency, cancellationToken);
+        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, Scheduler.Context, consistency, cancellationToken);
 
     public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
     {
@@ -201,25 +201,4 @@ internal sealed partial class SubscriberGrain
 
     public Task<ChangeMarks> WaitForChangeAsync(DeviceId device, long sequence, long hints, CancellationToken cancellationToken) =>
         PushRequests.WaitForChangeAsync(device, sequence, hints, cancellationToken);
-
-    public Task<SchedulingInfo> GetSchedulingAsync(CancellationToken cancellationToken) => _scheduler.Lookup.DescribeAsync(cancellationToken);
-
-    public Task<SchedulingInbox> GetInboxAsync(CancellationToken cancellationToken) => _scheduler.Inbox.ListAsync(cancellationToken);
-
-    public Task<RefusalReason?> ChangeSchedulingAsync(RequestId requestId, DeviceId device, SchedulingChange change, CancellationToken cancellationToken) =>
-        _scheduler.ChangeAsync(requestId, device, change, cancellationToken);
-
-    public Task<SubscriberId?> FindByAddressAsync(string address, CancellationToken cancellationToken) =>
-        _scheduler.Lookup.FindAsync(address, cancellationToken);
-
-    public Task<DeliveryStatus> ReceiveAsync(IncomingMessage message, CancellationToken cancellationToken) =>
-        _scheduler.Receiver.ReceiveAsync(message, cancellationToken);
-
-    public Task<GuestInvitation?> OpenInvitationAsync(GuestToken token, CancellationToken cancellationToken) =>
-        _scheduler.Guests.OpenAsync(token, cancellationToken);
-
-    public Task<GuestResponseOutcome> RespondAsync(RequestId requestId, GuestToken token, GuestResponse response, CancellationToken cancellationToken) =>
-        _scheduler.Guests.RespondAsync(requestId, token, response, cancellationToken);
-
-    public Task<TimeSpan?> DeliverAsync(long round, CancellationToken cancellationToken) => _scheduler.Delivery.WakeAsync(round, cancellationToken);
 }

@@ -30,7 +30,8 @@ namespace OrleansPim.Grains.Subscribers;
 /// full name is the logger category that operators configure.
 /// </remarks>
 [Reentrant, PreferLocalPlacement]
-internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausableWriter, IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
+internal sealed partial class SubscriberGrain
+    : SchedulingGrain, ISubscriberGrain, IPausableWriter, IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
 {
     /// <summary>How long a deactivation waits for the slowest region.</summary>
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
@@ -42,7 +43,6 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     private readonly InlineBodies _bodies;
     private readonly InlineOffload _offload;
     private readonly ItemChanges _items;
-    private readonly SubscriberScheduler _scheduler;
     private readonly ItemReads _reads;
     private readonly HistoryRestore _historyRestore;
     private readonly RestoreQueue _restores;
@@ -84,7 +84,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         _bodies = new InlineBodies(chunks);
         _offload = new InlineOffload(_ledger, _changes, _bodies);
         _items = new ItemChanges(_ledger, _changes, chunks, _bodies);
-        _scheduler = new SubscriberScheduler(new SchedulingContext(_ledger, _changes, chunks), _items);
+        Scheduler = new SubscriberScheduler(new SchedulingContext(_ledger, _changes, chunks), _items);
         _reads = new ItemReads(_ledger, chunks, _bodies);
         _historyRestore = new HistoryRestore(_ledger, _changes, chunks);
         _restores = new RestoreQueue(_ledger, _historyRestore);
@@ -109,11 +109,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         set => _changes.FindSubscriber = value;
     }
 
-    /// <inheritdoc cref="SchedulingContext.Outlet"/>
-    internal ISchedulingOutlet? SchedulingOutlet { get => _scheduler.Context.Outlet; set => _scheduler.Context.Outlet = value; }
-
-    /// <inheritdoc cref="OutboxDelivery.Idle"/>
-    internal Task Deliveries => _scheduler.Delivery.Idle;
+    private protected override SubscriberScheduler Scheduler { get; }
 
     private Pin Pin => _ledger.Hold is { IsProven: true } hold
         ? (_ledger.Marks.HasOnlyCopy(hold) ? Pin.Mark : Pin.Hold)
@@ -124,7 +120,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     private PushRequests PushRequests => field ??= new PushRequests(_ledger, _changes, _wait, _hints);
 
     private ShareRequests ShareRequests => field ??= new(
-        _ledger, _changes, _items, _scheduler.Changes, new(_ledger, _bodies, _syncs), new(_ledger, _history, _undoing), _wait);
+        _ledger, _changes, _items, Scheduler.Changes, new(_ledger, _bodies, _syncs), new(_ledger, _history, _undoing), _wait);
 
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)
@@ -190,7 +186,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     {
         _offload.End();
         _restores.End();
-        await _scheduler.StopAsync(cancellationToken);
+        await Scheduler.StopAsync(cancellationToken);
         await _ledger.FinishAsync(FlushTimeout);
     }
 
@@ -208,7 +204,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     public ValueTask DisposeAsync()
     {
         _restores.Dispose();
-        _scheduler.End();
+        Scheduler.End();
         return _ledger.DisposeAsync();
     }
 
