@@ -18,6 +18,9 @@ internal sealed record ReplicaAnswer(AnswerKind Kind, RegisterRecord? Record, Bl
     /// <summary>Whether the store is working, and is unavailable only because this record is in an offline tier.</summary>
     public bool IsArchived { get; init; }
 
+    /// <summary>Whether the store is working, and is unavailable only because a recreated key ring lacks the key of this record.</summary>
+    public bool IsKeyOutsideRing { get; init; }
+
     /// <summary>Whether the store is working, and is unavailable only because it cannot return this record, which has <see cref="Version"/>.</summary>
     /// <remarks>
     /// The record may be intact, so decisions treat the replica as silent. A lane treats it as a hole: overwriting it under rule B4 is the same as if it had

@@ -37,6 +37,10 @@ internal static class ReplicaReader
         {
             return ReplicaAnswer.Unavailable($"{exception.Reason}: {exception.Message}") with { IsArchived = true };
         }
+        catch (RegionUnavailableException exception) when (exception.IsKeyOutsideRing)
+        {
+            return ReplicaAnswer.Unavailable($"{exception.Reason}: {exception.Message}") with { IsKeyOutsideRing = true };
+        }
         catch (RegionUnavailableException exception)
         {
             region.Figures.Latency.Add(clock.ReplicaTimeout);

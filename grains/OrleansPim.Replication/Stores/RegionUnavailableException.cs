@@ -33,6 +33,12 @@ public sealed class RegionUnavailableException(RegionFailure reason, string mess
     /// <summary>With <see cref="RegionFailure.KeyMissing"/> after a read: the blob as it is stored.</summary>
     internal Blob? Undecrypted { get; init; }
 
+    /// <summary>
+    /// With <see cref="RegionFailure.KeyMissing"/>: whether the key is one that a recreated ring lacks. The failure then concerns this blob alone, and lasts
+    /// until an operator supplies the key.
+    /// </summary>
+    internal bool IsKeyOutsideRing { get; init; }
+
     /// <summary>The meaning of the failure.</summary>
     internal StoreAnswer Answer => Reason switch
     {

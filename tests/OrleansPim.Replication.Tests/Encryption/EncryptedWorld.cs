@@ -14,6 +14,7 @@ using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.TestKit.Simulation;
 using OrleansPim.TestKit.Stores;
+using OrleansPim.Tests.Replication.Garbage;
 
 namespace OrleansPim.Tests.Replication.Encryption;
 
@@ -51,6 +52,9 @@ internal sealed class EncryptedWorld
     public SimulatedNetwork Network { get; }
 
     public IReadOnlyList<SimulatedRegionStore> Stores => Cluster.Stores;
+
+    /// <summary>A blob that no store lets anyone write, as under an immutability policy.</summary>
+    public BlobKey? Protected { get; set; }
 
     public static BlobKey KeyOf(byte[] content) => new LedgerKeys(new LedgerId("ann")).Content(BlobHash.Of(content));
 
@@ -143,12 +147,18 @@ internal sealed class EncryptedWorld
 
     public void Replace(Process process, int old, int standby)
     {
+        var replacer = BeginReplacement(process, old, standby);
+        Run(replacer.WaitAsync);
+        Assert.Equal(ReplacementStage.Done, replacer.Status!.Stage);
+    }
+
+    public RegionReplacer BeginReplacement(Process process, int old, int standby)
+    {
         var region = new Region(NameOf(standby), new SimulatedNetworkStore(process.Gate, Network, standby, Stores[standby]), process.Regions.Seals);
         var replacer = new RegionReplacer(
             process.Regions, process.Supervisor, region, Cluster.Ids, process.Context.Time, Cluster.Options, NullLogger.Instance, Stop);
         Assert.Null(Run(() => replacer.OrderAsync(new RegionChange(NameOf(old), NameOf(standby)), Stop)));
-        Run(replacer.WaitAsync);
-        Assert.Equal(ReplacementStage.Done, replacer.Status!.Stage);
+        return replacer;
     }
 
     public void Resize(Process process, params int[] target)
@@ -196,12 +206,16 @@ internal sealed class EncryptedWorld
     private QuorumRegister NewRegister(Process process, string name) =>
         new(new RegisterName(new BlobKey(name)), process.Regions, Cluster.Ids, process.Context.Time, Cluster.Options);
 
+    private HookedRegionStore NewStore(ProcessGate gate, int region) => new(new SimulatedNetworkStore(gate, Network, region, Stores[region]))
+    {
+        BeforeWrite = key => key == Protected ? throw new RegionUnavailableException(RegionFailure.Denied, "The blob is protected.") : Task.CompletedTask,
+    };
+
     private Process Prepare(RecordSeals seals, int[] settings, SupervisorOptions options)
     {
         var gate = new ProcessGate(_scheduler, $"p{_started.Count}");
         var (clock, log) = (new ProcessClock(gate), NullLogger.Instance);
-        var regions = new RegionSet(
-            [.. settings.Select(index => new Region(NameOf(index), new SimulatedNetworkStore(gate, Network, index, Stores[index]), seals))]);
+        var regions = new RegionSet([.. settings.Select(index => new Region(NameOf(index), NewStore(gate, index), seals))]);
         var supervisor = new RegionSupervisor(regions, Cluster.Ids, clock, Cluster.Options, options, log);
         var context = new RepairContext(Cluster.Ids, clock, Cluster.Options, new ReplicaClock(clock, Cluster.Options.ReplicaTimeout), log);
         var view = new ClusterView(gate.Name, HasJoined: () => true, IsDead: name => _started.Exists(other => other.Gate.Name == name && other.Gate.IsDead));

@@ -26,4 +26,12 @@ internal static partial class EncryptionLog
     [LoggerMessage(1604, LogLevel.Warning,
         "Blob {Key} in region {Region}, and perhaps others, could not be encrypted with the active key. The next scrub tries again. {Reason}")]
     public static partial void NotConverted(ILogger logger, BlobKey key, RegionName region, string reason);
+
+    [LoggerMessage(1606, LogLevel.Error,
+        "Region {Region} is being rebuilt without blob {Key}, which cannot be decrypted. The region is incomplete until the blob is copied. {Reason}")]
+    public static partial void RebuiltWithoutKey(ILogger logger, RegionName region, BlobKey key, string reason);
+
+    [LoggerMessage(1607, LogLevel.Information,
+        "Region {Region} is being rebuilt from a store with data in plaintext or under an earlier key. The conversion has started again.")]
+    public static partial void Restarted(ILogger logger, RegionName region);
 }

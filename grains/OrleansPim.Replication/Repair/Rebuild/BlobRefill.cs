@@ -43,6 +43,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>The regions that are asked for an immutable blob, if they vote. By default all.</summary>
     public IReadOnlyList<Region> Sources { get; init; } = regions.Regions;
 
+    /// <summary>Is told about the store's own blobs before they are rewritten; <see langword="null"/> outside a rebuild.</summary>
+    public ConversionRestart? Restart { get; set; }
+
     /// <summary>Puts what the other stores hold under one key into the store, and reads it back.</summary>
     /// <exception cref="ReplicationException">The other stores do not suffice now, or another proposer won the race for the register.</exception>
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
@@ -146,6 +149,8 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         {
             var found = await Store.ReadAsync(name.Key, cancellationToken);
             var there = ReadOfThisIncarnation(found, name);
+            if (Restart is not null && found is { } old && RegisterRecordCodec.TryRead(old.Content, name, target.Seals, out _) == RecordDamage.None)
+                await Restart.NoteAsync(old, cancellationToken);
 
             // One of the new incarnation is there already when a rebuild broke off, and when a lane was faster: at worst a laggard now.
             if (there is { IsBlank: false })
@@ -266,7 +271,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             var found = await ReadOwnCopyAsync(key, cancellationToken);
             if (found is { } there && IsIntact(key, there.Content.Span))
             {
-                // The store may be a copy from before the conversion.
+                // The store may be a copy from before the conversion. If it refuses the write, the restarted conversion tries again.
+                if (Restart is not null)
+                    await Restart.NoteAsync(there, cancellationToken);
                 await new BlobConversion(target, Store, context).TryConvertAsync(key, there, cancellationToken);
                 return;
             }
@@ -293,6 +300,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         {
             throw new ArchivedBlobException($"{target.Name}: {exception.Message}");
         }
+        catch (RegionUnavailableException exception) when (exception.IsKeyOutsideRing)
+        {
+            throw new UndecryptableBlobException($"{target.Name}: {exception.Message}");
+        }
     }
 
     /// <summary>An immutable blob as any voting region holds it intact, or the one that leaves: its name proves it.</summary>
@@ -300,11 +311,13 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <exception cref="CorruptReplicasException">All that hold it hold it damaged.</exception>
     /// <exception cref="QuorumUnavailableException">None that answered holds it intact; another may.</exception>
     /// <exception cref="ArchivedBlobException">No copy can be read, and a region that stays has an archived one.</exception>
+    /// <exception cref="UndecryptableBlobException">All regions responded, and one that stays has a copy whose key is missing.</exception>
     public async Task<ReadOnlyMemory<byte>?> ReadIntactAsync(BlobKey key, CancellationToken cancellationToken)
     {
         var (damaged, hasUnreadable) = (0, false);
         string? failure = null;
         string? archived = null;
+        string? undecryptable = null;
         var holders = Sources.Where(region => region.Standing.HasVote).OrderBy(region => (_silent.ContainsKey(region), region == target));
         foreach (var region in Leaving is null ? holders : holders.Append(Leaving))
         {
@@ -326,6 +339,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             {
                 archived = $"{region.Name}: {exception.Message}";
             }
+            catch (RegionUnavailableException exception) when (exception.IsKeyOutsideRing && region != Leaving)
+            {
+                undecryptable = $"{region.Name}: {exception.Message}";
+            }
             catch (RegionUnavailableException exception)
             {
                 // A region that is silent keeps its vote, for days if need be. The others can complete each other without it.
@@ -338,6 +355,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             throw new ArchivedBlobException(archived);
         if (failure is not null)
             throw new QuorumUnavailableException($"No region that responded has an intact copy of blob {key}. {failure}");
+
+        // Nobody can verify such a copy, so it is no reason to go on without a region that is silent or leaves (rule K3).
+        if (undecryptable is not null)
+            throw new UndecryptableBlobException(undecryptable);
 
         // Listed a moment ago and gone from all of them: it was collected. Damaged everywhere is not the same as gone.
         return damaged == 0

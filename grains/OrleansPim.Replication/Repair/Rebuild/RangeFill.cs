@@ -4,6 +4,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Stores;
@@ -60,8 +61,11 @@ internal sealed class RangeFill : IDisposable
     /// <inheritdoc cref="RegionRebuild.Host"/>
     public RebuildHost? Host { get; init; }
 
-    /// <summary>Is called for each blob that was skipped because it is archived.</summary>
-    public Action<BlobKey>? OnArchived { get; init; }
+    /// <summary>Is called for each blob that was skipped because it is archived, or its key is missing.</summary>
+    public Action<BlobKey>? OnUnavailable { get; init; }
+
+    /// <inheritdoc cref="BlobRefill.Restart"/>
+    public ConversionRestart? Restart { get => _refill.Restart; init => _refill.Restart = value; }
 
     /// <summary>Returns whether the deployment no longer wants the store, which ends the work.</summary>
     public Func<bool>? IsDismissed { get; init; }
@@ -307,7 +311,13 @@ internal sealed class RangeFill : IDisposable
         {
             // An archived blob carries no vote either, and rehydration takes hours.
             RepairLog.RebuiltWithoutArchived(_context.Logger, _target.Name, key, exception.Message);
-            OnArchived?.Invoke(key);
+            OnUnavailable?.Invoke(key);
+        }
+        catch (UndecryptableBlobException exception)
+        {
+            // Every copy stays as it is (rule K3).
+            EncryptionLog.RebuiltWithoutKey(_context.Logger, _target.Name, key, exception.Message);
+            OnUnavailable?.Invoke(key);
         }
         catch (QuorumUnavailableException exception) when (Pass is RebuildPass.CopyBodies or RebuildPass.FillContent)
         {

@@ -3,6 +3,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Standing;
@@ -41,7 +42,8 @@ internal sealed class RegionRebuild(
     RegionName? place = null)
 {
     private readonly StoreRenewal _renewal = new(target.Name, place ?? target.Name, configuration, context);
-    private readonly ConcurrentDictionary<BlobKey, bool> _archived = [];
+    private readonly ConversionRestart _restart = new(target, configuration, context);
+    private readonly ConcurrentDictionary<BlobKey, bool> _unavailable = [];
     private readonly DateTimeOffset _startedAt = context.Time.GetUtcNow();
     private readonly long _began = context.Time.GetTimestamp();
     private volatile SharedRebuild? _shared;
@@ -120,6 +122,7 @@ internal sealed class RegionRebuild(
             await shared.RunAsync(fill, cancellationToken);
         }
 
+        await _restart.RunIfDueAsync(cancellationToken);
         if (lacksContent)
         {
             await _renewal.CompleteAsync(shared.Incarnation, cancellationToken);
@@ -127,7 +130,7 @@ internal sealed class RegionRebuild(
         }
 
         target.Figures.Missed.ForgetUntil(_began);
-        foreach (var key in _archived.Keys)
+        foreach (var key in _unavailable.Keys)
             target.MissWrite(key, context.Time.GetTimestamp());
     }
 
@@ -163,17 +166,18 @@ internal sealed class RegionRebuild(
         {
             Sources = regions,
             Host = Host,
-            OnArchived = NoteArchived,
+            Restart = _restart,
+            OnUnavailable = NoteUnavailable,
             IsDismissed = () => !_renewal.IsOfNewcomer && configuration.Known?.Incarnations.ContainsKey(target.Name) == false,
         };
         _unrecorded = () => fill.Unrecorded;
         return fill;
     }
 
-    private void NoteArchived(BlobKey key)
+    private void NoteUnavailable(BlobKey key)
     {
-        if (_archived.Count < MissedWrites.MaximumCount)
-            _archived[key] = true;
+        if (_unavailable.Count < MissedWrites.MaximumCount)
+            _unavailable[key] = true;
         target.MissWrite(key, context.Time.GetTimestamp());
     }
 

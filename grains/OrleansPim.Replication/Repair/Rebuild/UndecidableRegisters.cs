@@ -73,6 +73,7 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
     {
         var trusted = answers.Where((_, index) => !_others[index].Standing.IsForgetful).ToList();
         return trusted.Exists(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided || answer.IsUnreadable)
+            || trusted.Exists(static answer => answer.IsKeyOutsideRing)
             || AwaitsRehydration(trusted);
     }
 
@@ -89,7 +90,7 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
 
     // An unreachable region is expected to respond again, at worst without a record. Then the register needs all N responses (rule V2b).
     private static ReplicaAnswer ExpectedResponse(ReplicaAnswer answer, Region region) =>
-        answer is { Kind: AnswerKind.Unavailable, IsArchived: false, IsUnreadable: false } && !region.Standing.IsQuarantined
+        answer is { Kind: AnswerKind.Unavailable, IsArchived: false, IsUnreadable: false, IsKeyOutsideRing: false } && !region.Standing.IsQuarantined
             ? ReplicaAnswer.Absent with { IsForgetful = region.Standing.IsForgetful }
             : answer;
 }

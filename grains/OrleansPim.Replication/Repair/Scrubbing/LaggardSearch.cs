@@ -189,6 +189,11 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
             RepairLog.SkippedArchived(context.Logger, key, region.Name);
             return new Answer(region, null, IsDamaged: false, IsUndecided: false, IsSkipped: true);
         }
+        catch (RegionUnavailableException exception) when (exception.IsKeyOutsideRing)
+        {
+            RepairLog.NotCompleted(context.Logger, key, exception.Message);
+            return new Answer(region, null, IsDamaged: false, IsUndecided: false, IsSkipped: true);
+        }
         catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Unreadable)
         {
             if (exception.DamagedVersion is null)

@@ -117,7 +117,7 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
     {
         var current = Ring?.HasUsed(id) == true ? _known : await TryReadConfigurationAsync(cancellationToken);
         var mayBeUsed = current is null || current.Ring?.HasUsed(id) == true || (current.Ring is { MayLackKeys: true } && lost?.Contains(id) != true);
-        return Find(id) ?? (mayBeUsed ? throw Missing(id, stored) : null);
+        return Find(id) ?? (mayBeUsed ? throw Missing(id, stored, isOutsideRing: current?.Ring?.HasUsed(id) == false) : null);
     }
 
     private async Task<DeploymentKeys?> TryReadConfigurationAsync(CancellationToken cancellationToken)
@@ -133,8 +133,8 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
         }
     }
 
-    private static RegionUnavailableException Missing(RecordKeyId key, Blob? stored = null) =>
-        new(RegionFailure.KeyMissing, DescribeMissing(key)) { Undecrypted = stored };
+    private static RegionUnavailableException Missing(RecordKeyId key, Blob? stored = null, bool isOutsideRing = false) =>
+        new(RegionFailure.KeyMissing, DescribeMissing(key)) { Undecrypted = stored, IsKeyOutsideRing = isOutsideRing };
 }
 
 /// <summary>What a configuration says about encryption.</summary>

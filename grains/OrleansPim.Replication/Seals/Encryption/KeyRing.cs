@@ -22,7 +22,7 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
     /// <summary>Whether blobs may be under keys that the ring does not name, because it replaces a lost one.</summary>
     public bool MayLackKeys { get; init; }
 
-    /// <summary>How often the active key has changed.</summary>
+    /// <summary>How many conversions have begun. Each change of the active key begins one.</summary>
     public long Generation { get; init; }
 
     /// <summary>Whether all blobs were found or rewritten under the active key.</summary>
@@ -43,6 +43,9 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
     /// <summary>Changes the active key. <see cref="Wrapping"/> of the former must precede, and <see cref="Rewrapped"/> must follow in the same write.</summary>
     public KeyRing Activating(RecordKeyId next) =>
         this with { Active = next, Wraps = [.. Wraps.Where(wrap => wrap.Pair is null)], Generation = Generation + 1, IsConverted = false };
+
+    /// <summary>Begins another conversion to the same key. The new <see cref="Stamp"/> voids the results of the previous one.</summary>
+    public KeyRing Reconverting() => this with { Generation = Generation + 1, IsConverted = false };
 
     /// <summary>Drops the pair wraps of regions whose secrets may have changed.</summary>
     public KeyRing Without(IReadOnlyCollection<string> regions) =>
