@@ -58,6 +58,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         var secrets = await ServiceSecrets.ReadAsync(vault, cancellationToken);
         var damaged = await DamagedFiles.FindGapsAsync(vault, cancellationToken);
         var (note, attempt) = await ClaimAsync(reader.View.Identity.Deployment, shard, secrets, report, cancellationToken);
+        await report.TellPlaintextAsync(node.GetRequiredService<RegionSet>().Seals.DataKeys.Ring);
 
         // The first backup of the restored regions supersedes the damaged files, so a resumed restore cannot find them again.
         foreach (var gap in damaged)

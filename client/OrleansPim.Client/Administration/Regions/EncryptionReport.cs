@@ -31,7 +31,8 @@ public sealed record EncryptionReport(string Stage, double ConvertedShare)
         Encrypted => $"The regions are encrypted (key {Key}).",
         Converting => string.Create(
             CultureInfo.InvariantCulture, $"The regions are being encrypted with key {Key}: about {Math.Floor(ConvertedShare * 100):0} % is converted."),
-        Waiting => "The regions are not encrypted yet. Encryption begins once all records are sealed (pim region seal) and all regions are healthy.",
+        Waiting => "The regions are not encrypted yet: one region's credential can read all subscriber data. Unless all records are sealed, give a "
+            + "cluster an integrity key (Pim:Replication:RecordKeys:0), and run pim region seal. Encryption then begins once all regions are healthy.",
         _ => "The regions are not encrypted: one region's credential can read all subscriber data. pim upgrade finalize encrypts them.",
     };
 }
