@@ -30,9 +30,9 @@ internal sealed class PacedRegionStore(IRegionStore store, StorePace pace, TimeP
 
     public async ValueTask<BlobVersion?> TryWriteAsync(BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken)
     {
-        // The caller reuses the buffer of a record or of a short envelope after a result, while an attempt that timed out may still read it.
+        // The caller reuses the buffer of a record after a result, while an attempt that timed out may still read it.
         var (isImmutable, attempts) = (LedgerKeys.IsImmutable(key), 0);
-        var bytes = isImmutable && content.Length > RecordBuffers.MaximumLength ? content : content.ToArray();
+        var bytes = key.EndsInHash ? content : content.ToArray();
         var written = await SendAsync(isWrite: true, AttemptAsync, cancellationToken);
         if (written is not null || attempts == 1)
             return written;

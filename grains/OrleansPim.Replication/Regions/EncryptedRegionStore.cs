@@ -59,9 +59,9 @@ internal sealed class EncryptedRegionStore(IRegionStore store, Region region) : 
     {
         if (Keys.Writing is not { } dataKey)
             return await store.TryWriteAsync(key, content, expected, cancellationToken);
+        if (key.EndsInHash)
+            return await store.TryWriteAsync(key, BlobEnvelope.Share(dataKey, key, content), expected, cancellationToken);
         var length = content.Length + BlobEnvelope.Overhead;
-        if (length > RecordBuffers.MaximumLength)
-            return await store.TryWriteAsync(key, BlobEnvelope.OfLarge(dataKey, key, content), expected, cancellationToken);
         var buffer = RecordBuffers.Take(length);
         BlobEnvelope.Write(dataKey, key.Value, content.Span, buffer.AsSpan(0, length));
         var version = await store.TryWriteAsync(key, buffer.AsMemory(0, length), expected, cancellationToken);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -9,6 +10,8 @@ public readonly record struct BlobKey : IComparable<BlobKey>
 {
     /// <summary>The maximum key length that every provider accepts, in UTF-8 bytes.</summary>
     public const int MaximumLength = 512;
+
+    private static readonly SearchValues<char> HashDigits = SearchValues.Create("0123456789abcdef");
 
     private readonly string? _value;
 
@@ -26,8 +29,15 @@ public readonly record struct BlobKey : IComparable<BlobKey>
     public string Value => _value ?? string.Empty;
 
     /// <summary>Whether the key has the form of an immutable blob's: its kind, its ledger, and 64 hexadecimal digits.</summary>
-    internal bool EndsInHash =>
-        Value.Split('/') is ["content" or "segments" or "snapshots" or "indexes", _, { Length: 64 } hash] && hash.All(char.IsAsciiHexDigitLower);
+    internal bool EndsInHash
+    {
+        get
+        {
+            var text = Value.AsSpan();
+            return text.Count('/') == 2 && text[..text.IndexOf('/')] is "content" or "segments" or "snapshots" or "indexes"
+                && text[(text.LastIndexOf('/') + 1)..] is { Length: 64 } hash && !hash.ContainsAnyExcept(HashDigits);
+        }
+    }
 
     /// <summary>Determines whether <paramref name="value"/> is a valid key.</summary>
     public static bool IsValid(string? value)

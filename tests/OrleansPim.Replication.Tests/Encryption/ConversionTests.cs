@@ -140,12 +140,12 @@ public sealed class ConversionTests
         Assert.Equal([First.Id], world.KeysInUse());
     }
 
-    [Fact]
-    public void Regions_share_the_envelope_of_a_large_blob_but_not_that_of_a_reused_buffer()
+    [Theory, InlineData(2_000), InlineData(200_000)]
+    public void Regions_share_the_envelope_of_an_immutable_blob_but_not_that_of_a_reused_buffer(int length)
     {
         var world = new EncryptedWorld();
         var silo = world.StartIdle(new RecordSeals([First]));
-        var (large, name, store) = (new byte[200_000], new BlobKey("states/shop/cart"), silo.Regions.Regions[0].Store);
+        var (large, name, store) = (new byte[length], new BlobKey("states/shop/cart"), silo.Regions.Regions[0].Store);
         world.Put(silo, large);
         world.Pass(1);
         Assert.Single(world.Stores.Take(3).Select(one => Convert.ToHexString(one.Peek(KeyOf(large))!.Value.Content.Span)).Distinct());

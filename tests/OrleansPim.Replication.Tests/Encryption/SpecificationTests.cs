@@ -24,6 +24,17 @@ public sealed class SpecificationTests
         Assert.All(keys, data => Assert.Equal("Hello, Ann"u8.ToArray(), BlobEnvelope.TryOpen(data, Field("name"), Bytes("envelope"))));
     }
 
+    [Fact]
+    public void No_nonce_repeats_under_a_salt_across_threads_and_processes()
+    {
+        DataKey[] processes = [EncryptedWorld.First.DeriveDataKey(Guid.Empty), EncryptedWorld.First.DeriveDataKey(Guid.Empty)];
+
+        var saltsAndNonces = Enumerable.Range(0, 2_000).AsParallel().WithDegreeOfParallelism(4)
+            .Select(number => Convert.ToHexString(BlobEnvelope.Of(processes[number % 2], "heads/ann", []), 17, DataKey.SaltLength + DataKey.NonceLength));
+
+        Assert.Distinct(saltsAndNonces.ToList());
+    }
+
     [Fact, Trait("Category", "Integration")]
     public async Task Script_decrypts_the_test_vector() => await AssertDecryptsAsync(Path.Combine(Repository.Root, Page), "Hello, Ann");
 

@@ -26,20 +26,20 @@ internal static class BlobEnvelope
     /// <summary>Encrypts content into an array of its own.</summary>
     public static byte[] Of(DataKey key, string name, ReadOnlySpan<byte> content)
     {
-        var envelope = new byte[content.Length + Overhead];
+        var envelope = GC.AllocateUninitializedArray<byte>(content.Length + Overhead);
         Write(key, name, content, envelope);
         return envelope;
     }
 
-    /// <summary>Like <see cref="Of"/>, but the regions share one envelope of an immutable blob, so a photo is in memory only twice.</summary>
+    /// <summary>Like <see cref="Of"/>, for an immutable blob. The regions share its envelope, so it is encrypted once, and in memory only twice.</summary>
     /// <returns>An array that nobody may modify.</returns>
-    public static byte[] OfLarge(DataKey key, BlobKey name, ReadOnlyMemory<byte> content)
+    public static byte[] Share(DataKey key, BlobKey name, ReadOnlyMemory<byte> content)
     {
         // The content under a hash never changes, so the same memory under the same name is the same content.
-        if (key.LastLarge is { } last && last.Name == name && last.Content.Equals(content) && name.EndsInHash)
+        if (key.LastShared is { } last && last.Content.Equals(content) && last.Name == name)
             return last.Envelope;
         var envelope = Of(key, name.Value, content.Span);
-        key.LastLarge = new LargeEnvelope(name, content, envelope);
+        key.LastShared = new SharedEnvelope(name, content, envelope);
         return envelope;
     }
 
@@ -79,4 +79,4 @@ internal static class BlobEnvelope
 }
 
 /// <summary>An envelope, with the name and the content from which it was made.</summary>
-internal sealed record LargeEnvelope(BlobKey Name, ReadOnlyMemory<byte> Content, byte[] Envelope);
+internal sealed record SharedEnvelope(BlobKey Name, ReadOnlyMemory<byte> Content, byte[] Envelope);

@@ -6,8 +6,10 @@ namespace OrleansPim.Replication.Seals.Encryption;
 
 /// <summary>A 256-bit key for <see cref="BlobEnvelope"/>s.</summary>
 /// <remarks>
-/// Random 96-bit nonces are safe for 2^32 messages under one AES-GCM key (NIST SP 800-38D, 8.3), which a large deployment writes in months. So the key itself
-/// encrypts nothing: each cipher has its own subkey, the HMAC-SHA-256 of a random salt. Thread-safe.
+/// <para>The key itself encrypts nothing, because processes cannot coordinate nonces. No nonce repeats under an AES key (NIST SP 800-38D, 8.2.1):</para>
+/// <para>1. Each cipher has its own subkey, the HMAC-SHA-256 of a random 128-bit salt. No cipher is stored, so a restart draws new salts.</para>
+/// <para>2. The nonce is the cipher's count of messages. A cipher belongs to one thread at a time, and is dropped if an encryption fails.</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class DataKey(RecordKeyId id, byte[] secret)
 {
@@ -28,8 +30,8 @@ internal sealed class DataKey(RecordKeyId id, byte[] secret)
     /// <summary>The key's bytes, for wrapping it under another key.</summary>
     public ReadOnlySpan<byte> Secret => secret;
 
-    /// <summary>The last result of <see cref="BlobEnvelope.OfLarge"/>. A writer sends a blob to all regions in direct succession.</summary>
-    public LargeEnvelope? LastLarge { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    /// <summary>The last result of <see cref="BlobEnvelope.Share"/>. A writer sends a blob to all regions in direct succession.</summary>
+    public SharedEnvelope? LastShared { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Derives the key that only a holder of two regions' secrets can compute.</summary>
     public static DataKey OfPair(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
@@ -44,9 +46,10 @@ internal sealed class DataKey(RecordKeyId id, byte[] secret)
         var cipher = _idle.TryTake(out var idle) ? idle : NewCipher();
         cipher.Salt.CopyTo(body);
         var nonce = body.Slice(SaltLength, NonceLength);
-        RandomNumberGenerator.Fill(nonce);
+        BinaryPrimitives.WriteInt64BigEndian(nonce, 0);
+        BinaryPrimitives.WriteInt32BigEndian(nonce[sizeof(long)..], ++cipher.Uses);
         cipher.Aes.Encrypt(nonce, plaintext, body[(SaltLength + NonceLength)..^TagLength], body[^TagLength..], associated);
-        if (++cipher.Uses < MaximumUses)
+        if (cipher.Uses < MaximumUses)
             _idle.Add(cipher);
         else
             cipher.Aes.Dispose();
