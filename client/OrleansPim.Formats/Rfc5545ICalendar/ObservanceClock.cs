@@ -13,6 +13,8 @@ internal sealed class ObservanceClock : ILocalClock
     private readonly Dictionary<int, List<(DateTime Onset, TimeSpan Offset)>> _years = [];
     private readonly List<Component> _definition = [];
     private readonly StepBudget _budget;
+    private readonly TimeSpan _firstOffset;
+    private List<(DateTime Onset, TimeSpan Offset)>? _starts;
 
     public ObservanceClock(Component zone, StepBudget budget)
     {
@@ -31,6 +33,7 @@ internal sealed class ObservanceClock : ILocalClock
                 _definition.Add(component);
             }
         }
+        _firstOffset = _observances.MinBy(observance => observance.Start)?.From ?? default;
     }
 
     /// <summary>The <c>STANDARD</c> and <c>DAYLIGHT</c> components that are well-formed.</summary>
@@ -40,15 +43,21 @@ internal sealed class ObservanceClock : ILocalClock
     {
         if (local.Year <= 2 || local.Year >= DateTime.MaxValue.Year || _observances.Count == 0)
             return local;
-        var offset = _observances.MinBy(observance => observance.Start)!.From;
-        foreach (var (onset, next) in OnsetsOf(local.Year))
+
+        // A binary search, because a rule can give a year hundreds of thousands of onsets.
+        var onsets = OnsetsOf(local.Year);
+        var (passed, high) = (0, onsets.Count);
+        while (passed < high)
         {
-            // A skipped time has the offset before the gap (RFC 5545 section 3.3.5).
-            if (onset > local || local - onset < next - offset)
-                break;
-            offset = next;
+            var middle = (passed + high) / 2;
+            (passed, high) = onsets[middle].Onset <= local ? (middle + 1, high) : (passed, middle);
         }
-        return local - offset;
+        if (passed == 0)
+            return local - _firstOffset;
+
+        // A skipped time has the offset before the gap (RFC 5545 section 3.3.5).
+        var ((onset, offset), before) = (onsets[passed - 1], passed > 1 ? onsets[passed - 2].Offset : _firstOffset);
+        return local - (local - onset < offset - before ? before : offset);
     }
 
     /// <summary>The changes that matter in a year: those within it, and the last one before.</summary>
@@ -56,6 +65,10 @@ internal sealed class ObservanceClock : ILocalClock
     {
         if (_years.TryGetValue(year, out var known))
             return known;
+
+        // Without steps a rule yields only its start, so all further years share one list.
+        if (!_budget.TrySpend(_observances.Count))
+            return _starts ??= [.. _observances.OrderBy(observance => observance.Start).Select(observance => (observance.Start, observance.To))];
         var onsets = new List<(DateTime Onset, TimeSpan Offset)>();
         foreach (var observance in _observances)
             onsets.AddRange(observance.Onsets(year, _budget).Select(onset => (onset, observance.To)));
