@@ -43,9 +43,18 @@ internal sealed class AttendeePlanner(ScheduledEvent? before, ScheduledEvent? af
 
         // The organizer applies an answer for the series to the instances that the reply does not name.
         if (answers.Find(answer => answer.Key is null) is { } series)
-            answers.AddRange(edited.Overrides.Keys.Select(key => AnswerAt(edited, key)).OfType<InstanceAnswer>().Where(one => one.Answer != series.Answer));
+        {
+            answers.AddRange(edited.Overrides.Keys.Select(key => AnswerAt(edited, key)).OfType<InstanceAnswer>()
+                .Concat(AnswersToDeletedInstances(edited)).Where(one => one.Answer != series.Answer));
+        }
+
         return [.. answers.DistinctBy(answer => answer.Key).OrderBy(answer => answer.Key)];
     }
+
+    /// <summary>The organizer may have reset these answers, or never have got them, while the instances stay deleted.</summary>
+    private IEnumerable<InstanceAnswer> AnswersToDeletedInstances(ScheduledEvent edited) => ReceivedExceptions.Of(edited) is not { } received ? []
+        : edited.Excluded.Where(key => key > change.Now.UtcDateTime.AddDays(-1) && edited.PartOf(key) is null && !received.IsRemoved(key))
+            .Select(key => new InstanceAnswer(edited, key, Guest.Declined));
 
     private InstanceAnswer? ChangedAnswerAt(ScheduledEvent edited, DateTime? key)
     {

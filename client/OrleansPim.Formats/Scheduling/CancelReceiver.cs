@@ -26,6 +26,7 @@ internal static class CancelReceiver
         {
             foreach (var part in complete.Parts.Where(part => part.Key is { } key && named.ContainsKey(key)))
                 Cancel(edit, part, named[part.Key!.Value]);
+            ReceivedExceptions.AddRemoved(edit, complete, named.Keys);
 
             // An instance for whose override there is no room is removed.
             foreach (var key in named.Keys.Where(key => complete.PartOf(key) is null && complete.HasInstance(key)))

@@ -35,9 +35,12 @@ internal static class GuestCopy
         writer.Write("BEGIN:VEVENT");
         foreach (var line in part.Component.Lines.Where(line => line.Name is not ("ORGANIZER" or "ATTENDEE") && !IsOwn(line)))
             writer.Write(line);
-        foreach (var line in old?.Component.Lines.Where(line => IsOwn(line) && line.Name != ReceivedVersion.Property) ?? [])
+        var ownLines = old?.Component.Lines.Where(IsOwn) ?? [];
+        foreach (var line in ownLines.Where(line => line.Name is not (ReceivedVersion.Property or ReceivedExceptions.Property)))
             writer.Write(line);
         writer.Write($"{ReceivedVersion.Property}:{ReceivedVersion.OfMessage(part)}");
+        if (part == message.Master && part.Timing is { IsRecurring: true, Start: not null } && ReceivedExceptions.TextOf(message) is { } exceptions)
+            writer.Write($"{ReceivedExceptions.Property}:{exceptions}");
         WritePeople(writer, stored, message, part);
         foreach (var alarm in old?.Component.Components.Where(inner => inner.Name == "VALARM") ?? [])
             writer.Write(alarm);

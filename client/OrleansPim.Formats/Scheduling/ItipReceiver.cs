@@ -16,6 +16,8 @@ internal static class ItipReceiver
             var method = ItipMessage.MethodOf(incoming);
             if (incoming.Calendar.ComponentName != "VEVENT" || !(method == "REQUEST" || (!isQuiet && method is "ADD" or "CANCEL" or "REPLY")))
                 return IncomingResult.Of(IncomingOutcome.Invalid);
+            if (incoming.Parts.Count(part => part.Key is null) > 1)
+                return IncomingResult.Of(IncomingOutcome.Invalid);
 
             // An item that cannot be read is never replaced.
             var stored = ScheduledEvent.TryRead(existing, own);

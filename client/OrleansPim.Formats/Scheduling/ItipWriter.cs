@@ -58,7 +58,7 @@ internal static class ItipWriter
             common.Add($"{NamedHeader("ORGANIZER", organizer)}:mailto:{organizer.Key}");
         foreach (var (version, key, answer) in answers.Take(MaximumAnswers))
         {
-            var attendee = $"{NamedHeader("ATTENDEE", version.PartAt(key)!.Find(guest)).With($"PARTSTAT={answer}")}:mailto:{guest}";
+            var attendee = $"{NamedHeader("ATTENDEE", (version.PartOf(key) ?? version.Master!).Find(guest)).With($"PARTSTAT={answer}")}:mailto:{guest}";
             WriteOutline(writer, version, key, version.SequenceAt(key), [.. common, attendee]);
         }
 
@@ -135,7 +135,7 @@ internal static class ItipWriter
     /// <summary>Writes a component that identifies an instance, with the times and texts that mail programs need to show it.</summary>
     private static void WriteOutline(MessageWriter writer, ScheduledEvent scheduled, DateTime? key, int sequence, List<string> more)
     {
-        var part = scheduled.PartAt(key)!;
+        var part = scheduled.PartOf(key) ?? scheduled.Master!;
         var start = part.Key == key ? part.Timing.Start!.Value : scheduled.DateOf(key!.Value);
         writer.Write("BEGIN:VEVENT");
         writer.Write($"UID:{scheduled.Calendar.Uid}");

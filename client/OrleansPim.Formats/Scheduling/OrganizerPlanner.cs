@@ -53,7 +53,7 @@ internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? a
                 _cancelledKeys.UnionWith(needs.Cancelled);
             }
 
-            // A new item that already has a delivery status is a copy of an event whose invitations were sent elsewhere.
+            // A new item that still has a delivery status (see StatusMark) is a copy of an event whose invitations were sent already.
             var isCopy = before is null && lines.Any(guest => guest.Status is not null);
             if ((needs.NeedsRequest && !isCopy) || invited[lines.Key].Any(guest => change.IsForced || guest.Forces("REQUEST")))
                 _requested.Add(lines.First());

@@ -10,19 +10,20 @@ internal readonly record struct ReceivedVersion(int Sequence, DateTime? Stamp)
 
     public static ReceivedVersion OfMessage(EventPart part) => new(part.Sequence, part.Stamp);
 
-    /// <summary>The version of a guest's component. If the client has dropped the property, the stamp is unknown and does not hold a message back.</summary>
-    public static ReceivedVersion OfCopy(EventPart part) =>
+    /// <summary>The version of a guest's component.</summary>
+    /// <returns><see langword="null"/> without the property. Such a component holds no message back, because subscribers' messages arrive in order.</returns>
+    public static ReceivedVersion? OfCopy(EventPart part) =>
         part.Component.Find(Property)?.Value.Trim().Split('/') is [var number, var time]
         && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence)
-            ? new(sequence, ICalendarDate.TryParse(time, null, out var stamp) ? stamp.Local : null)
-            : new(part.Sequence, null);
+            ? new ReceivedVersion(sequence, ICalendarDate.TryParse(time, null, out var stamp) ? stamp.Local : null)
+            : null;
 
     /// <summary>Whether this message is older than a component. Two messages may share a second; the later delivery then wins.</summary>
     public bool IsOlderThan(EventPart copy) =>
-        OfCopy(copy) is var known && (Sequence < known.Sequence || (Sequence == known.Sequence && Stamp < known.Stamp));
+        OfCopy(copy) is { } known && (Sequence < known.Sequence || (Sequence == known.Sequence && Stamp < known.Stamp));
 
     /// <summary>Whether this invitation was sent after a cancellation. It then wins with any sequence, which a restore may have lowered.</summary>
-    public bool Revives(EventPart copy) => copy.IsCancelled && Stamp > OfCopy(copy).Stamp;
+    public bool Revives(EventPart copy) => copy.IsCancelled && Stamp > OfCopy(copy)?.Stamp;
 
     public override string ToString() => $"{Sequence}/{(Stamp is { } stamp ? MessageWriter.TextOf(stamp) : null)}";
 }

@@ -16,18 +16,27 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
         if (!stored.IsOrganizedByOwn || _invitedTo.Count == 0)
             return IncomingResult.Of(IncomingOutcome.NotAuthorized);
         var (answers, refusal) = (new List<Answer>(), (IncomingOutcome?)null);
+        var taken = FindTakenAddresses();
         foreach (var part in reply.Parts)
         {
-            // A mail program may write an alias of the address to which the invitation went.
-            var (key, guest) = (KeyOf(part), part.Find(sender) ?? (part.Guests is [var only] ? only : null));
+            // A mail program may write an alias of the address to which the invitation went, but so does somebody to whom it was forwarded.
+            var (key, guest) = (KeyOf(part), part.Find(sender) ?? (part.Guests is [var only] && taken?.Contains(only.Key) == false ? only : null));
             if (FindRefusal(part, key, guest) is { } reason)
                 refusal ??= reason;
             else
-                answers.Add(new(key, guest!.Answer, part.Stamp));
+                answers.Add(new(key, guest!.Answer, part.Stamp, IsByAlias: guest.Key != sender));
         }
 
         return answers.Count == 0 ? IncomingResult.Of(refusal!.Value) : Record([.. answers.DistinctBy(answer => answer.Key)]);
     }
+
+    /// <summary>The addresses that are no alias of the sender; <see langword="null"/> if none is, as the sender has replied under their own.</summary>
+    private HashSet<string>? FindTakenAddresses() => _invitedTo.Exists(part => IsOwnReply(part.Find(sender)!))
+        ? null
+        : [.. stored.Parts.SelectMany(part => part.Guests.Concat(part.Organizers)).Select(person => person.Key)];
+
+    private static bool IsOwnReply(Guest guest) =>
+        guest.Answer != Guest.NeedsAction && (guest.Status == "2.0" || RepliedAt(guest) is not null) && guest.Line.Parameter(Guest.AliasParameter) is null;
 
     private DateTime? KeyOf(EventPart part)
     {
@@ -44,6 +53,10 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
             return part.Guests.Count == 0 ? IncomingOutcome.Invalid : IncomingOutcome.NotAuthorized;
         if (Guest.AnswerOf(guest.Line.Parameter("PARTSTAT")) is null)
             return IncomingOutcome.Invalid;
+
+        // A guest of single instances learns nothing about the rest of the series.
+        if (stored.PartOf(key)?.Find(sender) is null && stored.Master?.Find(sender) is null)
+            return IncomingOutcome.NotAuthorized;
         if (stored.PartAt(key) is not { } target || (key is { } instance && !stored.HasInstance(instance)))
             return part.WrittenSequence < stored.SequenceAt(key) ? IncomingOutcome.Outdated : IncomingOutcome.UnknownEvent;
         if (target.Find(sender) is not { } known)
@@ -52,18 +65,24 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
         return isOutdated ? IncomingOutcome.Outdated : null;
     }
 
-    /// <summary>The sequence also rises for reasons that leave an answer valid, so a reply with another one is judged by the times that it repeats.</summary>
+    /// <summary>Judges a reply by the times that it repeats, if it has any.</summary>
+    /// <remarks>The sequence decides little: it also rises for reasons that leave an answer valid, and a guest's own edits raise that of the reply.</remarks>
     private bool IsForCurrentTime(EventPart part, DateTime? key, EventPart target)
     {
-        if (part.WrittenSequence == target.Sequence || (part.WrittenSequence is null && target.Sequence == 0))
-            return true;
         if (part.Timing.Start is not { } start)
             return !(part.WrittenSequence < target.Sequence);
         var (time, form) = (stored.MeaningAt(key).Time, target.Timing.Start!.Value);
-        var hasEnd = ComponentTiming.Date(part.Component, "DTEND") is not null || part.Component.Find("DURATION") is not null;
+
+        // Mail programs give a floating time a zone, invent a missing end, and write the rule for another zone. The current sequence excuses that.
+        var isSameSequence = part.Sequence == target.Sequence;
+        if (isSameSequence && form.IsFloating && !start.IsFloating)
+            return true;
+        var comparesEnd = HasEnd(part) && (HasEnd(target) || !isSameSequence);
         return stored.InstantOf(start, form, reply.Clocks) == time.Start
-            && (!hasEnd || stored.InstantOf(part.Timing.At(start.Local).End!.Value, form, reply.Clocks) == time.End)
-            && !(key is null && reply.Rules.HasRule && stored.Rules.RuleAddsTo(reply.Rules));
+            && (!comparesEnd || stored.InstantOf(part.Timing.At(start.Local).End!.Value, form, reply.Clocks) == time.End)
+            && (isSameSequence || !(key is null && reply.Rules.HasRule && stored.Rules.RuleAddsTo(reply.Rules)));
+
+        static bool HasEnd(EventPart one) => ComponentTiming.Date(one.Component, "DTEND") is not null || one.Component.Find("DURATION") is not null;
     }
 
     private static DateTime? RepliedAt(Guest guest) =>
@@ -73,7 +92,7 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
     {
         var (series, usual) = (answers.Find(answer => answer.Key is null), stored.Master?.Find(sender)?.Answer);
         var exceptions = answers.Where(answer => answer.Key is not null && answer.Value != series?.Value).Select(answer => answer.Key!.Value).ToList();
-        var complete = AddedOverrides.Add(stored, exceptions);
+        var complete = AddedOverrides.AddForReply(stored, exceptions, sender);
         var named = answers.Where(answer => answer.Key is not null).ToDictionary(answer => answer.Key!.Value);
         var result = complete.Edit(edit =>
         {
@@ -85,7 +104,7 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
         });
         return result == stored && exceptions.Exists(key => stored.PartOf(key) is null)
             ? IncomingResult.Of(IncomingOutcome.Invalid)
-            : IncomingResult.Of(stored, result, changesOnlyAnswers: true);
+            : IncomingResult.Of(stored, result == stored ? stored : StatusMark.Set(result), changesOnlyAnswers: true);
 
         // The guest may not know an override, such as one that another guest's reply has made.
         bool FollowsSeries(EventPart part) => series is not null && series.Value != usual
@@ -97,9 +116,9 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
         foreach (var guest in part.LinesOf(sender))
         {
             var replied = answer.Stamp is { } stamp ? (Guest.RepliedParameter, MessageWriter.TextOf(stamp)) : guest.Copy(Guest.RepliedParameter);
-            guest.Set(edit, ("PARTSTAT", answer.Value), ("SCHEDULE-STATUS", "2.0"), replied);
+            guest.Set(edit, ("PARTSTAT", answer.Value), ("SCHEDULE-STATUS", "2.0"), replied, (Guest.AliasParameter, answer.IsByAlias ? "TRUE" : null));
         }
     }
 
-    private sealed record Answer(DateTime? Key, string Value, DateTime? Stamp);
+    private sealed record Answer(DateTime? Key, string Value, DateTime? Stamp, bool IsByAlias);
 }

@@ -11,6 +11,7 @@ internal static class RequestReceiver
         var result = message.Master is null ? ReplaceInstances(stored, message, addsInstances)
             : IsOutdated(stored, message, message.Master) ? stored
             : ReplaceAll(stored, message);
+        result = GuestInstances.KeepClass(stored, result);
         return result == stored || LinesOf(result).SetEquals(LinesOf(stored)) ? stored : result;
     }
 
@@ -47,20 +48,27 @@ internal static class RequestReceiver
         var version = ReceivedVersion.OfMessage(master);
         if (stored.Parts.All(version.Revives))
             return false;
-        if (stored.Master is { } known && ReceivedVersion.OfCopy(known).Sequence is var sequence && sequence != version.Sequence)
+        if (stored.Master is { } known && ReceivedVersion.OfCopy(known)?.Sequence is { } sequence && sequence != version.Sequence)
             return version.Sequence < sequence;
         var pairs = stored.Parts.Where(part => message.PartAt(part.Key) is not null)
             .Select(part => (Copy: part, Version: ReceivedVersion.OfMessage(message.PartAt(part.Key)!))).ToList();
         return pairs.Exists(pair => pair.Version.IsOlderThan(pair.Copy) && !pair.Version.Revives(pair.Copy))
-            && !pairs.Exists(pair => pair.Version.Sequence > ReceivedVersion.OfCopy(pair.Copy).Sequence);
+            && !pairs.Exists(pair => pair.Version.Sequence > ReceivedVersion.OfCopy(pair.Copy)?.Sequence);
     }
 
     /// <summary>Replaces the set of instances. An answer for one instance stays, because its reply may not have reached the organizer yet.</summary>
     private static ScheduledEvent ReplaceAll(ScheduledEvent stored, ScheduledEvent message)
     {
         var copy = GuestCopy.Write(stored, message);
-        var complete = KeptAnswers.WithAnsweredInstances(stored, copy, guest => guest.Key == stored.OwnAddress);
-        return complete == copy ? copy : GuestCopy.Write(stored, complete);
+        var answered = KeptAnswers.WithAnsweredInstances(stored, copy, guest => guest.Key == stored.OwnAddress);
+        var complete = AddedOverrides.Add(answered, GuestInstances.FindPersonalized(stored, copy));
+        var written = complete == copy ? copy : GuestCopy.Write(stored, complete);
+        return GuestInstances.KeepDeletions(stored, written.Edit(edit =>
+        {
+            // An override that stays only for its settings has the answer of the series, which new instances may have reset.
+            foreach (var own in written.Parts.Where(part => answered.PartOf(part.Key) is null).SelectMany(part => part.LinesOf(stored.OwnAddress)))
+                own.Set(edit, KeptAnswers.AnswerFor(own, copy.Master!.Find(own.Key)!));
+        }));
     }
 
     private static ScheduledEvent ReplaceInstances(ScheduledEvent stored, ScheduledEvent message, bool addsInstances)

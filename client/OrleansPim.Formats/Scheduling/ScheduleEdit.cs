@@ -23,7 +23,7 @@ internal static class ScheduleEdit
                 }
             }
         });
-        return result == stored ? null : result.Body;
+        return result == stored ? null : (stored.IsOrganizedByOwn ? StatusMark.Set(result) : result).Body;
     });
 
     /// <summary>Sets a guest's own answer.</summary>

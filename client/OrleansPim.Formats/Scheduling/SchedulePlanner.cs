@@ -49,6 +49,8 @@ internal static class SchedulePlanner
         if ((after ?? before)!.HasDifferentOrganizers)
             return Nothing;
         var merged = change.KeepsOtherAnswers && before is not null && after is not null ? KeptAnswers.OfOthers(before, after) : after;
+        if (before is null && after is { IsOrganizedByOwn: true } && StatusMark.IsOfAnotherEvent(after) && !after.IsPast(change.Now))
+            merged = StatusMark.Reset(after);
         var plan = before is { IsOrganizedByOwn: true } || after is { IsOrganizedByOwn: true }
             ? new OrganizerPlanner(before, merged, change).Plan()
             : new AttendeePlanner(before, merged, change).Plan();

@@ -107,7 +107,7 @@ public sealed class AttendeePlanTests
     [InlineData("CN=B", "1.2\r\nX", null)]
     [InlineData("CN=a=\"b", "1.1", "CN=a=\"b;SCHEDULE-STATUS=1.1")]
     public void Status_is_set_on_a_guest_unless_a_reply_came_first(string before, string status, string? after) => Assert.Equal(
-        after is null ? null : Event($"{Once} ATTENDEE;{after}:mailto:b@x.org {ToCat}"),
+        after is null ? null : Event($"{Once} ATTENDEE;{after}:mailto:b@x.org {ToCat} {Mark}"),
         ScheduleEdit.SetStatus(Event($"{Once} ATTENDEE;{before}:mailto:b@x.org {ToCat}"), Ann, new Dictionary<string, string> { ["b@x.org"] = status }));
 
     [Fact]

@@ -79,6 +79,14 @@ public sealed class GuestReceiverTests
     public void Update_wins_over_the_stamp_of_a_client_that_drops_unknown_properties() => Assert.Equal("Hall", Values(
         Applied(Event($"{Series} DTSTAMP:20320101T000000Z"), Event($"{Series} LOCATION:Hall DTSTAMP:20310101T000000Z", "REQUEST"), Ann, Bob), "LOCATION"));
 
+    [Theory]
+    [InlineData("REQUEST", Series)]
+    [InlineData("REQUEST", $"{ThirdMoved} {ToBob}")]
+    [InlineData("CANCEL", Series)]
+    [InlineData("CANCEL", $"{Third} {ToBob}")]
+    public void Message_wins_over_a_sequence_that_the_guest_may_have_raised(string method, string message) =>
+        Applied(Event($"{Series} SEQUENCE:5"), Event($"{message} LOCATION:Hall SEQUENCE:1", method), Ann, Bob);
+
     [Fact]
     public void Request_for_an_instance_keeps_the_rest_and_a_full_one_replaces_it()
     {

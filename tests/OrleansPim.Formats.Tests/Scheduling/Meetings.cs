@@ -24,6 +24,9 @@ internal static class Meetings
     public const string ThirdMoved = $"RECURRENCE-ID{Zone}:20310331T190000 DTSTART{Zone}:20310401T190000 DTEND{Zone}:20310401T200000 SUMMARY:Choir {Organizer}";
     public const string WithoutThird = $"EXDATE{Zone}:20310331T190000";
 
+    /// <summary>The line that binds statuses to the UID of these events.</summary>
+    public const string Mark = "X-PIM-STATUS-OF:0BFE935E70C321C7";
+
     public static readonly DateTimeOffset Now = new(2031, 1, 1, 0, 0, 0, TimeSpan.Zero);
     public static readonly CalendarUser Ann = User("ann"), Bob = User("bob"), Cat = User("cat");
 

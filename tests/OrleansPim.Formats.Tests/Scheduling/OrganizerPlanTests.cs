@@ -196,7 +196,7 @@ public sealed class OrganizerPlanTests
         Assert.Equal(("Request:bob", Broken), (Sent(plan), Assert.Single(plan.InvalidAddresses)));
         Assert.DoesNotContain("eve", Text(Render(plan, Bob)), StringComparison.Ordinal);
         Assert.Equal(
-            Event($"{Once} {ToBob} ATTENDEE;SCHEDULE-STATUS=3.7:{Broken}"),
+            Event($"{Once} {ToBob} ATTENDEE;SCHEDULE-STATUS=3.7:{Broken} {Mark}"),
             ScheduleEdit.SetStatus(change.After!, Ann, new Dictionary<string, string> { [Broken] = "3.7" }));
     }
 

@@ -27,7 +27,8 @@ public sealed class ReplyReceiverTests
         var stored = Applied(Event(Series), Event(reply, "REPLY"), Bob, Ann);
 
         Assert.Equal((answers, new string('N', answers.Length)), (Answers(stored, Bob), Answers(stored, Cat)));
-        Assert.Contains("ATTENDEE;PARTSTAT=DECLINED;SCHEDULE-STATUS=2.0:mailto:bob@x.org", Text(stored), StringComparison.Ordinal);
+        var alias = reply.Contains("alias@", StringComparison.Ordinal) ? ";X-PIM-BY-ALIAS=TRUE" : null;
+        Assert.Contains($"ATTENDEE;PARTSTAT=DECLINED;SCHEDULE-STATUS=2.0{alias}:mailto:bob@x.org", Text(stored), StringComparison.Ordinal);
         Assert.Equal(answers.Length == 1 ? "-" : "- 20310331T190000", Values(stored, "RECURRENCE-ID"));
         Assert.True(Receive(Event(Series), Event(reply, "REPLY"), Bob, Ann).ChangesOnlyAnswers);
     }
@@ -100,6 +101,74 @@ public sealed class ReplyReceiverTests
         Assert.Equal(IncomingOutcome.Invalid, Receive(full, Event(days[^1], "REPLY"), Bob, Ann).Outcome);
     }
 
+    [Theory]
+    [InlineData(Series, Later, "Outdated")]
+    [InlineData(Series, $"{Start} DURATION:PT2H", "Outdated")]
+    [InlineData(Series, "DTSTART:20310317T180000Z DURATION:PT1H RRULE:FREQ=WEEKLY;COUNT=4", "Applied")]
+    [InlineData($"{Start} SEQUENCE:2 {Organizer} {ToBob}", $"{Start} {End}", "Applied")]
+    [InlineData($"DTSTART:20310317T190000 SEQUENCE:2 {Organizer} {ToBob}", "DTSTART:20310317T180000Z", "Applied")]
+    public void Reply_with_the_current_sequence_needs_the_current_time_too(string existing, string times, string outcome) =>
+        Assert.Equal(outcome, $"{Receive(Event(existing), Event($"SEQUENCE:2 {times} {BobAccepts}", "REPLY"), Bob, Ann).Outcome}");
+
+    [Fact]
+    public void Message_with_several_masters_is_invalid() =>
+        Assert.Equal(IncomingOutcome.Invalid, Receive(Event(Series), Event($"{BobAccepts}|{BobDeclines}", "REPLY"), Bob, Ann).Outcome);
+
+    [Theory]
+    [InlineData("20310324T180000Z")]
+    [InlineData("20310325T180000Z")]
+    [InlineData("20310407T170000Z")]
+    public void Guest_of_one_instance_cannot_probe_the_series(string instance)
+    {
+        var stored = Event($"{Weekly} SEQUENCE:2 EXDATE:20310407T170000Z {ToCat}|{Third} {ToBob}");
+
+        Assert.All([0, 2], sequence => Assert.Equal(
+            IncomingOutcome.NotAuthorized, Receive(stored, Event($"SEQUENCE:{sequence} RECURRENCE-ID:{instance} {BobAccepts}", "REPLY"), Bob, Ann).Outcome));
+    }
+
+    [Theory]
+    [InlineData(null, "alias", "D")]
+    [InlineData("alias", "alias", "D")]
+    [InlineData("alias", "bob", "D")]
+    [InlineData("bob", "alias", "A")]
+    [InlineData("alias bob", "alias", "A")]
+    [InlineData(null, "cat", "N")]
+    [InlineData(null, "ann", "N")]
+    public void Reply_to_a_forwarded_invitation_does_not_replace_the_guests_own(string? earlier, string name, string answer)
+    {
+        var stored = Event(Series);
+        foreach (var one in earlier?.Split(' ') ?? [])
+            stored = Applied(stored, Event($"ATTENDEE;PARTSTAT=ACCEPTED:mailto:{one}@x.org", "REPLY"), Bob, Ann);
+        stored = SchedulePlanner.Plan(new(stored, Event(Series), Ann, Now) { KeepsOtherAnswers = true }).Rewritten ?? stored;
+
+        var result = Receive(stored, Event($"ATTENDEE;PARTSTAT=DECLINED:mailto:{name}@x.org", "REPLY"), Bob, Ann);
+
+        Assert.Equal(answer, Answers(result.Body ?? stored, Bob));
+    }
+
+    [Fact]
+    public void Replies_leave_a_long_event_small_enough_to_be_scheduled()
+    {
+        var full = Receive(Daily($"DESCRIPTION:{new string('x', 6_500)} {ToBob}"), ReplyForDays(1, 160, BobDeclines), Bob, Ann).Body!;
+
+        Assert.InRange(full.Length, 200 * 1024, 264 * 1024);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(6_500)]
+    public void One_guest_cannot_use_up_the_overrides(int length)
+    {
+        var stored = Daily($"DESCRIPTION:{new string('x', length)} {ToBob} {ToCat}");
+
+        // Taking an answer back does not return its override to the guest's share.
+        foreach (var reply in new[] { ReplyForDays(1, 200, BobDeclines), ReplyForDays(1, 200, BobAccepts), Event(BobAccepts, "REPLY") })
+            stored = Receive(stored, reply, Bob, Ann).Body!;
+
+        Assert.Equal(IncomingOutcome.Invalid, Receive(stored, ReplyForDays(201, 1, BobDeclines), Bob, Ann).Outcome);
+        Assert.EndsWith("NA", Answers(Applied(stored, ReplyForDays(201, 1, CatAccepts), Cat, Ann), Cat), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Answer_page_replies_for_everything_that_the_guest_is_invited_to()
     {
@@ -109,4 +178,9 @@ public sealed class ReplyReceiverTests
         Assert.Equal(IncomingOutcome.NotAuthorized, Receive(stored, ScheduleEdit.ReplyOf(stored, "dan@x.org", "ACCEPTED", Now), User("dan"), Ann).Outcome);
         Assert.Equal(IncomingOutcome.Invalid, Receive(stored, ScheduleEdit.ReplyOf(stored, Bob.Address, "PERHAPS", Now), Bob, Ann).Outcome);
     }
+
+    private static byte[] Daily(string lines) => Event($"DTSTART:20310101T100000Z RRULE:FREQ=DAILY {Organizer} {lines}");
+
+    private static byte[] ReplyForDays(int first, int count, string guest) =>
+        Event(string.Join('|', Enumerable.Range(first, count).Select(day => $"RECURRENCE-ID:{Now.AddDays(day):yyyyMMdd}T100000Z {guest}")), "REPLY");
 }

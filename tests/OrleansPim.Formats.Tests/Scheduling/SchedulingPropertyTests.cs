@@ -33,15 +33,22 @@ public sealed class SchedulingPropertyTests
     public void Copies_converge_for_many_seeds(bool delays) => Converge(10, 500, delays);
 
     [Fact]
+    public void Copies_converge_when_guests_delete_instances() => Converge(0, 5, delays: false, deletes: true);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void Copies_converge_with_deletions_for_many_seeds() => Converge(5, 300, delays: false, deletes: true);
+
+    [Fact]
     public void Mutated_input_gets_a_result_that_parses() => Mutate(0, 100);
 
     [Fact]
     [Trait("Category", "Slow")]
     public void Mutated_input_gets_a_result_for_many_seeds() => Mutate(100, 3_000);
 
-    private static void Converge(int first, int count, bool delays)
+    private static void Converge(int first, int count, bool delays, bool deletes = false)
     {
-        var applied = Enumerable.Range(first, count).Sum(seed => new SchedulingTrial(seed, delays).Run(steps: 25));
+        var applied = Enumerable.Range(first, count).Sum(seed => new SchedulingTrial(seed, delays) { Deletes = deletes }.Run(steps: 25));
 
         Assert.True(applied > 10 * count);
     }

@@ -17,8 +17,12 @@ internal sealed class SchedulingTrial(int seed, bool delays)
     private readonly Dictionary<CalendarUser, byte[]?> _items = Guests.Append(Ann).ToDictionary(user => user, _ => (byte[]?)null);
     private readonly Queue<(CalendarUser From, CalendarUser To, ItipMethod Method, byte[] Message)> _outbox = [];
     private readonly List<string> _log = [];
+    private readonly HashSet<(CalendarUser Guest, string Time)> _deleted = [];
     private DateTimeOffset _now = Now;
     private int _applied;
+
+    /// <summary>Whether guests also delete instances. The organizer must then have those as declined or unanswered.</summary>
+    public bool Deletes { get; init; }
 
     /// <returns>The number of messages that had an effect.</returns>
     public int Run(int steps)
@@ -79,7 +83,16 @@ internal sealed class SchedulingTrial(int seed, bool delays)
         var series = new EventSeries(body, DatabaseClock.Utc);
         var name = _random.Next(2) == 0 ? PickInstance(series) : null;
         var (answer, instance) = (Pick(Choices), name is null ? null : DateLines.TextOf(series.Anchor!.Value with { Local = name.Value }));
-        Put(guest, ScheduleEdit.Answer(body, guest, answer, instance), $"{answer} {instance}");
+        if (Deletes && name is not null && series.NameOf(series.Main) is null && _random.Next(2) == 0)
+            Delete(guest, body, name.Value);
+        else
+            Put(guest, ScheduleEdit.Answer(body, guest, answer, instance), $"{answer} {instance}");
+    }
+
+    private void Delete(CalendarUser guest, byte[] body, DateTime name)
+    {
+        Put(guest, SeriesInstances.Delete(body, DatabaseClock.Utc, name) ?? body, $"delete {name:MMdd}");
+        _deleted.UnionWith(Agenda(body, guest).Except(Agenda(_items[guest], guest)).Select(instance => (guest, instance.Split(' ')[0])));
     }
 
     private void Organize(byte[] body)
@@ -156,6 +169,7 @@ internal sealed class SchedulingTrial(int seed, bool delays)
         foreach (var guest in Guests)
         {
             var (expected, actual) = (Agenda(_items[Ann], guest, withAnswers: !delays), Agenda(_items[guest], guest, withAnswers: !delays));
+            expected.RemoveAll(instance => instance[^1] is 'D' or 'N' && _deleted.Contains((guest, instance.Split(' ')[0])) && !actual.Contains(instance));
             Check(expected.SequenceEqual(actual), $"{guest.Name} has\n{string.Join('\n', actual)}\nbut the organizer has\n{string.Join('\n', expected)}\n");
         }
     }

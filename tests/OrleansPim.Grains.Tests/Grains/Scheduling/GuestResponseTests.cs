@@ -55,14 +55,17 @@ public sealed class GuestResponseTests
     [Fact]
     public Task Mailed_reply_counts_for_the_guest_of_the_token_and_a_wrong_clock_does_not_lock_the_page() => RunAsync(async () =>
     {
-        var reply = Mailed(Reply("replies@pim.example", Hal, "TENTATIVE").Replace("DTSTAMP:2000", "DTSTAMP:2090", StringComparison.Ordinal));
+        const string Alias = "alias@mail.example";
+        var reply = Mailed(Reply("replies@pim.example", Alias, "TENTATIVE").Replace("DTSTAMP:2000", "DTSTAMP:2090", StringComparison.Ordinal));
 
+        Assert.Equal(GuestResponseOutcome.Invalid, await RespondAsync(Mailed(Reply("replies@pim.example", Hal, "TENTATIVE"))));
         Assert.Equal(GuestResponseOutcome.Recorded, await RespondAsync(reply));
         Assert.Equal(GuestResponseOutcome.Recorded, await RespondAsync(reply));
 
         Assert.Contains("PARTSTAT=TENTATIVE", LineOf(await _world.ReadAsync("ann"), Gus), StringComparison.Ordinal);
         Assert.Contains("PARTSTAT=NEEDS-ACTION", LineOf(await _world.ReadAsync("ann"), Hal), StringComparison.Ordinal);
-        Assert.DoesNotContain(Hal, Unfold(await _world.ReadAsync("ann", Assert.Single(await _world.InboxAsync("ann")).Content)), StringComparison.Ordinal);
+        var filed = Unfold(await _world.ReadAsync("ann", Assert.Single(await _world.InboxAsync("ann")).Content));
+        Assert.All([Hal, Alias], address => Assert.DoesNotContain(address, filed, StringComparison.Ordinal));
         await RespondAsync(No);
         Assert.Contains("PARTSTAT=DECLINED", LineOf(await _world.ReadAsync("ann"), Gus), StringComparison.Ordinal);
     });
