@@ -8,7 +8,7 @@ namespace OrleansPim.Grains.History;
 /// <summary>What one entry did to items and collections, found by comparing the states around it. Pure.</summary>
 /// <remarks>
 /// So it holds for every kind of mutation, and for the entries of every release. A body that is stored again as it was, and dead properties of items,
-/// are no change that anybody could see.
+/// are no change that anybody could see. Neither are the delivery statuses and quiet updates of scheduling.
 /// </remarks>
 internal sealed class EntryChanges
 {
@@ -55,6 +55,10 @@ internal sealed class EntryChanges
         ? 0
         : ItemsOnlyIn(Before, After) + ItemsOnlyIn(After, Before);
 
+    // Scheduling keeps an event's version for replies and statuses alike. Only a reply also adds a message to the inbox.
+    private bool ListsAnswers =>
+        Entry.Device != DeviceId.Scheduling.Value || _content.Mutations.Any(mutation => mutation.SchedulingChanged is { Messages.Count: > 0 });
+
     /// <summary>Its changes, always in the same order: a collection comes before what is in it. The first entry, which makes the subscriber, has none.</summary>
     public IReadOnlyList<StoredChange> List()
     {
@@ -89,7 +93,7 @@ internal sealed class EntryChanges
         foreach (var name in names)
         {
             var (old, fresh) = (then?.Items.Find(name), now?.Items.Find(name));
-            if (!StoredVersion.AreSame(old, fresh))
+            if (!StoredVersion.AreSame(old, fresh) || (RestoreComparison.DifferInAnswers(old, fresh) && ListsAnswers))
                 yield return new StoredChange(old is null ? null : new StoredVersion(then!.Stored, old), fresh is null ? null : new StoredVersion(now!.Stored, fresh));
         }
     }

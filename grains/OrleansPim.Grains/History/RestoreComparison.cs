@@ -39,14 +39,19 @@ internal static class RestoreComparison
     public static bool IsToComeBack(CollectionState now, StoredItem then, RestoreScope scope)
     {
         var existing = now.Items.Find(then.Name);
-        return (existing is null || (!IsSame(existing, then) && (scope.Overwrites || scope.Own.Contains(existing.Sequence) || ItemReturn.IsUnfinished(existing, then))))
+        return (existing is null || scope.TakesBackAnswers(existing, then)
+                || (!IsSame(existing, then) && (scope.Overwrites || scope.Own.Contains(existing.Sequence) || ItemReturn.IsUnfinished(existing, then))))
             && !scope.IsNewer(now, then.Name);
     }
 
-    /// <summary>Whether two items differ at most in their properties, and in the stamps that <see cref="RestoredEvents"/> wrote.</summary>
+    /// <summary>Whether two items differ at most in their properties, and in what <see cref="RestoredEvents"/> or scheduling wrote.</summary>
     public static bool IsSameVersion(StoredItem now, StoredItem then) =>
         (ItemTag.Of(now) == ItemTag.Of(then) || ItemTag.OfVersion(now) == ItemTag.OfVersion(then)) && now.ContentType == then.ContentType
         && now.TakenAt == then.TakenAt;
+
+    /// <summary>Whether two items are one version of a scheduled event, with other replies or statuses.</summary>
+    public static bool DifferInAnswers(StoredItem? one, StoredItem? other) => one is not null && other is not null
+        && (one.HasOrganizer || other.HasOrganizer) && ItemTag.Of(one) != ItemTag.Of(other) && IsSameVersion(one, other);
 
     private static bool IsSame(StoredItem now, StoredItem then) =>
         IsSameVersion(now, then) && (then.Properties is null || then.Properties.Equals(now.Properties));

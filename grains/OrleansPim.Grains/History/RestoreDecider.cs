@@ -158,7 +158,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
 
         // Those that no entry has room for follow one by one.
         var isWhole = length <= ItemReturn.MaximumBytes;
-        if (isWhole || existing is null || !RestoreComparison.IsSameVersion(existing, item))
+        if (isWhole || existing is null || !RestoreComparison.IsSameVersion(existing, item) || scope.TakesBackAnswers(existing, item))
         {
             _restored++;
             var put = item.Clone();

@@ -1,4 +1,5 @@
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
@@ -31,6 +32,12 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
 
     /// <summary>Where the items came from, if the past is assembled from several states; <see langword="null"/> if it is one state.</summary>
     public ItemOrigins? Origins { get; init; }
+
+    /// <summary>The UIDs of the events whose replies are undone. Any other event keeps the replies to its present version.</summary>
+    public IReadOnlySet<string> Answered { get; init; } = System.Collections.Immutable.ImmutableHashSet<string>.Empty;
+
+    /// <summary>Whether an event comes back although only its replies differ.</summary>
+    public bool TakesBackAnswers(StoredItem now, StoredItem then) => Answered.Contains(then.Uid) && RestoreComparison.DifferInAnswers(now, then);
 
     /// <summary>Whether each entry may be committed only while the account is deleted.</summary>
     public bool NeedsDeletedAccount { get; init; }

@@ -40,7 +40,7 @@ internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSee
         foreach (var some in edits.Chunk(InlineBodies.Concurrency)
             .SelectMany(some => some.Sum(edit => edit.Present.Length + edit.Earlier.Length) > MaximumParallelBytes ? some.Chunk(1) : [some]))
         {
-            var items = await Task.WhenAll(some.Select(edit => MarkAsync(edit.Present, edit.Earlier, cancellationToken)));
+            var items = await Task.WhenAll(some.Select(edit => MarkAsync(edit.Present, edit.Earlier, scope, cancellationToken)));
             foreach (var (edit, marked) in some.Zip(items).Where(pair => pair.Second is not null))
             {
                 var collection = past.FindCollection(edit.Collection)!;
@@ -73,13 +73,13 @@ internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSee
         ? (past.FindCollection(place.Collection) is null ? now.FindCollection(place.Collection)?.Items.Items : null) ?? []
         : StoredVersion.At(now, place)?.Item is { } item ? [item] : [];
 
-    private async Task<StoredItem?> MarkAsync(StoredItem present, StoredItem earlier, CancellationToken cancellationToken)
+    private async Task<StoredItem?> MarkAsync(StoredItem present, StoredItem earlier, RestoreScope scope, CancellationToken cancellationToken)
     {
         var marked = earlier.Clone();
         marked.Version = ItemTag.OfVersion(earlier).ToStored();
 
         // Only the name or the properties go back.
-        if (RestoreComparison.IsSameVersion(present, earlier))
+        if (RestoreComparison.IsSameVersion(present, earlier) && !scope.TakesBackAnswers(present, earlier))
             return WithBody(marked, ItemTag.Of(present), present.Length, present.Body, present.Content);
         if (await TryReadAsync(present, cancellationToken) is not { } stored || await TryReadAsync(earlier, cancellationToken) is not { } old
             || EventStamps.Raise(stored.Span, old.Span, time.UtcDateTime) is not { } body)

@@ -18,8 +18,15 @@ internal sealed class UndoPlan
             origins.Add(version!.Collection, version.Item!);
         _now = now;
         Past = PastOf(now, steps);
-        Scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true) { LastSeen = now.Sequence, Places = PlacesOf(steps), Origins = origins };
         Changes = ChangesOf(now, steps);
+        var answered = Changes.Where(change => change.Kind == ChangeKind.Changed && RestoreComparison.DifferInAnswers(change.Before!.Item, change.After!.Item));
+        Scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true)
+        {
+            LastSeen = now.Sequence,
+            Places = PlacesOf(steps),
+            Origins = origins,
+            Answered = answered.Select(change => change.After!.Item!.Uid).ToHashSet(StringComparer.Ordinal),
+        };
     }
 
     /// <summary>Holds only what comes back. A place of <see cref="Scope"/> that is not in it is emptied.</summary>

@@ -79,8 +79,8 @@ internal sealed class UndoTrace(UndoRequest request)
     /// <summary>Plans against a state; whatever is committed after it stays.</summary>
     public UndoPlan Plan(SubscriberState now)
     {
-        var open = _notes.Where(note => !AreSame(At(now, note.Key), note.Value.Before)).ToList();
-        var steps = open.Where(note => request.Overwrites || AreSame(At(now, note.Key), note.Value.After))
+        var open = _notes.Where(note => !Holds(note.Key, note.Value.Before)).ToList();
+        var steps = open.Where(note => request.Overwrites || Holds(note.Key, note.Value.After))
             .ToDictionary(note => note.Key, note => note.Value.Before);
         LeaveOutRivals(now, steps);
         var left = open.Select(note => note.Key).Where(place => place.Item is not null && !steps.ContainsKey(place)).ToHashSet();
@@ -99,7 +99,13 @@ internal sealed class UndoTrace(UndoRequest request)
 
         var since = steps.Keys.Where(place => place.Item is not null).Min(place => (DateTimeOffset?)_notes[place].At);
         return new UndoPlan(now, steps) { Kept = kept, Since = since };
+
+        bool Holds(RestoreDifference place, StoredVersion? version) => AreSameFor(_notes[place].Before, _notes[place].After, At(now, place), version);
     }
+
+    /// <summary>Compares two versions for the undo of a change. Later replies count only if the change is a reply too, whose undo must keep them.</summary>
+    private static bool AreSameFor(StoredVersion? before, StoredVersion? after, StoredVersion? one, StoredVersion? other) => AreSame(one, other)
+        && !(RestoreComparison.DifferInAnswers(before?.Item, after?.Item) && RestoreComparison.DifferInAnswers(one?.Item, other?.Item));
 
     private static bool AreSame(StoredVersion? one, StoredVersion? other) => one is { Item: null } && other is not null
         ? PropertyList.ToDictionary(one.Collection.Properties).ToHashSet().SetEquals(PropertyList.ToDictionary(other.Collection.Properties))
@@ -223,7 +229,10 @@ internal sealed class UndoTrace(UndoRequest request)
     // The oldest past counts as long as each chosen change went on from the one before.
     private void Note(RestoreDifference place, StoredVersion? before, StoredVersion? after, DateTimeOffset at)
     {
-        var goesOn = _notes.TryGetValue(place, out var noted) && (request.Overwrites || AreSame(noted.After, before));
+        var goesOn = _notes.TryGetValue(place, out var noted)
+            && (request.Overwrites || (RestoreComparison.DifferInAnswers(before?.Item, after?.Item)
+                ? AreSameFor(noted.Before, noted.After, noted.After, before)
+                : AreSame(noted.After, before)));
         _notes[place] = (goesOn ? noted.Before : before, after, at);
         if (before?.Item is { Uid.Length: > 0 } item)
             _placesByUid[(place.Collection, item.Uid)] = place;
