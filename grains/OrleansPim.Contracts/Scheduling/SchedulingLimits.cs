@@ -30,6 +30,9 @@ public static class SchedulingLimits
     /// <summary>The most messages of strangers that one subscriber receives in a UTC day. Further ones are dropped.</summary>
     public const int DailyReceivedFromStrangers = 200;
 
+    /// <summary>A received message counts once more towards its daily limit for each 16 KiB, which bounds the storage that others can fill.</summary>
+    public const int CountedLength = 16 * 1024;
+
     /// <summary>The most responses of guests by mail that one subscriber records in a UTC day.</summary>
     public const int DailyResponses = 1_000;
 

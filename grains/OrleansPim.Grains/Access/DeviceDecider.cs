@@ -50,6 +50,8 @@ internal static class DeviceDecider
     public static IEnumerable<Mutation> Found(Guid epoch, ClusterRecovery? recovery, SubscriberProfile? profile = null)
     {
         var subscriber = new StoredSubscriber { Epoch = ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true)), Profile = profile.ToStored() };
+        if (subscriber.Profile is { Email.Length: > 0 })
+            subscriber.Profile.IsEmailProvisioned = true;
         RecoveryRelease.Record(subscriber, recovery);
         return CollectionDecider.CreateDefaults().Prepend(AccountRecord.Replace(subscriber));
     }

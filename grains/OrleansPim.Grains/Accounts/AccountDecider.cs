@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
@@ -13,7 +14,7 @@ internal static class AccountDecider
     public static SubscriberState Bare { get; } = CollectionDecider.CreateDefaults()
         .Aggregate(SubscriberState.Empty, (state, mutation) => state.With(new CollectionState(mutation.CollectionCreated.Collection, ItemIndex.Empty)));
 
-    /// <summary>Deletes it: lets no device in any more, forgets the profile, shares, all links and feeds, and remembers when that was.</summary>
+    /// <summary>Deletes it: lets no device in any more, forgets the profile, shares, links, feeds and invitations, and remembers when that was.</summary>
     public static Decision<DateTimeOffset> DecideDeletion(SubscriberState state, DateTimeOffset time)
     {
         if (state.Stored.Deletion is { } done)
@@ -29,6 +30,8 @@ internal static class AccountDecider
         subscriber.Deletion = new StoredAccountDeletion { AtUnixMs = time.ToUnixTimeMilliseconds(), BeforeSequence = state.Sequence };
         var content = AccountRecord.ToEntry(subscriber);
         content.Mutations.AddRange(state.Devices.Keys.Select(id => new Mutation { DeviceRevoked = new DeviceRevoked { Id = id } }));
+        if (state.SchedulingSummary is not null)
+            content.Mutations.Add(new SchedulingChanged { Clears = true }.ToMutation());
         return Decision<DateTimeOffset>.Commit(content, _ => time) with { NeedsOwner = true };
     }
 
@@ -39,6 +42,23 @@ internal static class AccountDecider
         var content = new EntryContent();
         content.Mutations.AddRange(past.Devices.Values.Where(device => !state.Devices.ContainsKey(device.Id)).Select(DeviceDecider.Return));
         return state.Stored.Deletion is null || content.Mutations.Count == 0 ? Decision<bool>.Nothing(true) : Decision<bool>.Commit(content, _ => true);
+    }
+
+    /// <summary>A step of a return: brings back the choices for invitations, but no message and no secret.</summary>
+    /// <returns>Whether it has an entry. Repeat it until it has none, because the blocked senders may need several.</returns>
+    public static Decision<bool> DecideSchedulingReturn(SubscriberState state, SubscriberState past)
+    {
+        const int SendersPerEntry = 40;
+        var (now, then) = (state.Scheduling, past.Scheduling);
+        var change = new SchedulingChanged
+        {
+            Options = now.Options is null && then.Options is { } options ? new StoredSchedulingOptions(options) { Secret = ByteString.Empty } : null,
+            KnownSenders = { now.KnownSenders.Count == 0 ? then.KnownSenders : [] },
+            BlockedSenders = { then.BlockedSenders.Except(now.BlockedSenders).Take(SendersPerEntry) },
+        };
+        return state.Stored.Deletion is null || change.CalculateSize() == 0
+            ? Decision<bool>.Nothing(false)
+            : Decision<bool>.Commit(new EntryContent { Mutations = { change.ToMutation() } }, _ => true);
     }
 
     /// <summary>Brings it back, with the profile, the shares and the feeds that it had, and without secret or one-time links.</summary>

@@ -41,7 +41,7 @@ internal sealed class AccountDevices(
     /// <inheritdoc cref="ISubscriberGrain.AddDeviceAsync"/>
     public Task<AddDeviceResult> AddAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
     {
-        ChangeRules.Check(requestId, device);
+        ChangeRules.CheckNew(requestId, device);
         var (password, isByStaff) = (AppPassword.Generate(subscriber.Settings.Ids), DeviceOrigin.IsStaff);
         return changes.RunAsync(
             requestId, DeviceId.Administration, (state, _) => DeviceDecider.Decide(state, requestId, device, password, isByStaff), cancellationToken);

@@ -107,11 +107,13 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         var request = new RestoreRequest { Sequence = deletion.BeforeSequence, Order = NewRequest() };
         await historyRestore.RunAsync(request, needsDeletedAccount: true, cancellationToken);
         await CommitAsync(AccountDecider.DecideDeviceReturn);
+        for (var hasMore = past.SchedulingSummary is not null; hasMore;)
+            hasMore = await CommitAsync(AccountDecider.DecideSchedulingReturn);
         await CommitAsync(DecideCompleteReturn);
         await _profile.FollowAsync(cancellationToken);
 
         // After a later deletion, this past is outdated: it may have a device or a share that was revoked in between.
-        Task CommitAsync(Func<SubscriberState, SubscriberState, Decision<bool>> decide) => changes.RunAsync(
+        Task<bool> CommitAsync(Func<SubscriberState, SubscriberState, Decision<bool>> decide) => changes.RunAsync(
             NewRequest(),
             DeviceId.Administration,
             (state, _) => state.Stored.Deletion is { } latest && latest.BeforeSequence != deletion.BeforeSequence

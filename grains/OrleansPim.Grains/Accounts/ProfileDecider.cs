@@ -26,7 +26,9 @@ internal static class ProfileDecider
         var former = state.Stored.Profile ?? new StoredProfile();
         var own = former.HasOwnEmail ? former.OwnEmail : former.Email;
         if (subscriber.Profile is { } next && next.Email != own && (device == DeviceId.Administration || next.Email == former.Email))
-            next.OwnEmail = own;
+            (next.OwnEmail, next.IsOwnEmailProvisioned) = (own, former.HasOwnEmail ? former.IsOwnEmailProvisioned : former.IsEmailProvisioned);
+        if (subscriber.Profile is { Email.Length: > 0 } edited)
+            edited.IsEmailProvisioned = IsProvisioned(former, edited, device, isUnchanged: profile.Trimmed() == StoredProfiles.Of(state));
 
         // Links to the account password are mailed to the address.
         var changesAddress = (subscriber.Profile?.Email ?? string.Empty) != former.Email;
@@ -41,4 +43,10 @@ internal static class ProfileDecider
 
         return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Profile), _ => true) with { NeedsOwner = changesAddress ? true : null };
     }
+
+    // Staff send the whole profile, so two of their edits vouch for nothing: one of another field, and the return to the subscriber's own address.
+    // An edit that changes nothing sets the address again.
+    private static bool IsProvisioned(StoredProfile former, StoredProfile next, DeviceId device, bool isUnchanged) => next.Email == former.Email
+        ? former.IsEmailProvisioned || (device == DeviceId.Administration && isUnchanged)
+        : device == DeviceId.Administration && (next.Email != former.OwnEmail || former.IsOwnEmailProvisioned);
 }

@@ -41,6 +41,15 @@ internal static class ChangeRules
             throw new InvalidException(InvalidReason.DeviceId, $"A device id must have 1 to {DeviceId.MaximumLength} characters from a-z 0-9 . _ -.");
     }
 
+    /// <summary>Checks a request that creates a device. The history must not attribute a device's changes to the service.</summary>
+    /// <exception cref="InvalidException">It breaks a rule.</exception>
+    public static void CheckNew(RequestId requestId, DeviceId device)
+    {
+        Check(requestId, device);
+        if (device == DeviceId.Scheduling)
+            throw new InvalidException(InvalidReason.DeviceId, $"The device id {device} is reserved for the service.");
+    }
+
     /// <summary>Checks a collection's name.</summary>
     /// <exception cref="InvalidException">It breaks a rule.</exception>
     public static void Check(CollectionId collection)

@@ -17,12 +17,14 @@ namespace OrleansPim.Grains.Items;
 [GenerateSerializer, Immutable, Alias("pim.RequestEffects")]
 internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [property: Id(1)] ulong[] Allowed)
 {
+    private static readonly ulong Scheduling = Hash("scheduling", CollectionId.Calendar);
+
     /// <summary>Returns the effects of a valid request's changes.</summary>
     public static RequestEffects Of(IReadOnlyList<Change> changes) => new([.. changes.Select(RequiredBy)], [.. changes.SelectMany(AllowedBy)]);
 
     /// <summary>Describes the damage that an entry does without any request to change items; <see langword="null"/> if there is none.</summary>
-    /// <remarks>Restores, and the move of inline bodies to content blobs, change items too. They cannot be checked without the state.</remarks>
-    public static string? FindUnrequested(EntryContent entry) => entry.Result?.Kind is RequestKind.Change or RequestKind.Restore
+    /// <remarks>Restores, scheduling, and the move of inline bodies to content blobs change items too. They cannot be checked without the state.</remarks>
+    public static string? FindUnrequested(EntryContent entry) => entry.Result?.Kind is RequestKind.Change or RequestKind.Restore || IsOfScheduling(entry)
         ? null
         : entry.Mutations.Where(mutation => IsDestructive(mutation) && !(entry.Result is null && mutation.ItemPut?.Item?.Content is not null))
             .Select(mutation => $"{Describe(mutation)} without any request").FirstOrDefault();
@@ -37,7 +39,7 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
             var mutation = entry.Mutations[index];
             if (mutation.KindCase == Mutation.KindOneofCase.TombstonesForgotten)
                 continue;
-            var effect = Of(mutation);
+            var effect = FindRewritten(entry, mutation) ?? Of(mutation);
             if (!Required.Contains(effect) && !Allowed.Contains(effect) && !Allowed.Contains(AnyPropertiesOf(mutation)))
                 return $"{Describe(mutation)}, which its request did not ask for";
             missing.Remove(effect);
@@ -45,6 +47,24 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
 
         return missing.Count == 0 ? null : "omits a change that its request asked for";
     }
+
+    // A message or a status writes one event and nothing else.
+    private static bool IsOfScheduling(EntryContent entry) => entry.Result?.Kind is null or RequestKind.Scheduling
+        && entry.Mutations.Where(IsDestructive).ToList() is [{ ItemPut: { Key.Kind: (int)CollectionKind.Calendar, Item: { HasOrganizer: true } item } }]
+        && HasItsTag(item) && (item.Version is not null || entry.Mutations.Any(mutation => mutation.SchedulingChanged is not null));
+
+    private static bool HasItsTag(StoredItem item) => item.Content is not null || ItemTag.Of(item.Body.Span) == ItemTag.Of(item);
+
+    // Scheduling may store another body for a marked put. The entry then names both bodies, and the put counts as the requested one.
+    private ulong? FindRewritten(EntryContent entry, Mutation mutation) => mutation.ItemPut is { Key: { } key, Item: { } item } && entry.Result is { } result
+        ? result.Outcomes.Zip(Required)
+            .Where(pair => pair.First is { SentTag: { } sent, Tag: { } stored } && ItemTag.Of(stored) == ItemTag.Of(item) && HasItsTag(item)
+                && Allowed.Contains(Rewritten(key.ToId(), item.Name, ItemTag.Of(sent), pair.Second)))
+            .Select(pair => (ulong?)pair.Second).FirstOrDefault()
+        : null;
+
+    private static ulong Rewritten(CollectionId collection, string name, ItemTag sent, ulong required) =>
+        Hash("rewritten", collection, name, sent.ToETag().Value, $"{required}");
 
     private static ulong RequiredBy(Change change) => change switch
     {
@@ -64,6 +84,9 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
     // A retry gets the first attempt's result even if it differs in a put's properties or in Overwrite (RequestTargets), so neither is compared.
     private static ulong[] AllowedBy(Change change) => change switch
     {
+        PutItem { Scheduling: not null } put =>
+            [Hash("any properties", put.Collection, put.Name.Value), Scheduling, Rewritten(put.Collection, put.Name.Value, ItemTag.Of(put), RequiredBy(put))],
+        DeleteItem { Scheduling: not null } => [Scheduling],
         PutItem put => [Hash("any properties", put.Collection, put.Name.Value)],
         TransferCollection { Destination: var destination } => FolderTree.ParentOf(destination) is { } parent
             ? [Hash("delete collection", destination), Hash("delete", parent, FolderTree.LeafOf(destination))]
@@ -84,6 +107,7 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
         { CollectionDeleted.Key: { } key } => Hash("delete collection", key.ToId()),
         { CollectionTransferred: { Key: { } key, Destination: { } to } transfer } =>
             Hash("transfer", key.ToId(), Text(to.ToId()), $"{transfer.Copy}", $"{transfer.WithoutItems}"),
+        { SchedulingChanged.Clears: false } => Scheduling,
         _ => 0,
     };
 

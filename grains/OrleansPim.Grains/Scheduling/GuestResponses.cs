@@ -30,7 +30,8 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
         if (!context.IsEnabled)
             throw new UnavailableException("Scheduling is disabled, so the response cannot be recorded now.");
         return ResponseRules.IsWellFormed(response)
-            ? await context.CommitAsync(requestId, DeviceId.Scheduling, one => PrepareAsync(requestId, token, response, one, cancellationToken), cancellationToken)
+            ? await context.CommitAsync(
+                requestId, DeviceId.Scheduling, one => PrepareAsync(requestId, token, response, one, cancellationToken), cancellationToken)
             : GuestResponseOutcome.Invalid;
     }
 
@@ -55,7 +56,8 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
     private async Task<GuestView?> FindGuestAsync(SubscriberState state, CalendarEvent? stored, GuestToken token, CancellationToken cancellationToken) =>
         stored is not null && OwnAddress.Find(state, context.Subscriber.Id) is { } own
         && await context.Bodies.ReadAsync(state, stored, cancellationToken) is { } body
-            ? GuestView.Find(body, own, guest => token == GuestToken.Create(context.Subscriber.Id, state.Scheduling.Options.Secret.Span, stored.Item.Uid, guest))
+            ? GuestView.Find(
+                body, own, guest => token == GuestToken.Create(context.Subscriber.Id, state.Scheduling.Options.Secret.Span, stored.Item.Uid, guest))
             : null;
 
     private async Task<Func<SubscriberState, DateTimeOffset, Decision<GuestResponseOutcome>?>> PrepareAsync(

@@ -10,11 +10,12 @@ namespace OrleansPim.Grains.Scheduling;
 internal static class OwnAddress
 {
     /// <summary>The proof of the profile's address.</summary>
+    /// <remarks>Versions before 0.5.0 did not record who entered an address, so one from that time has no proof.</remarks>
     public static AddressProof ProofOf(SubscriberState state) =>
         StoredProfiles.Of(state).Email is not { } email || CalendarAddress.Normalize(email) is null ? AddressProof.None
         : MailedLinks.FindConfirmer(state) is not null ? AddressProof.Confirmed
-        : MailedLinks.IsUnverified(state) ? AddressProof.None
-        : AddressProof.Provisioned;
+        : state.Stored.Profile.IsEmailProvisioned ? AddressProof.Provisioned
+        : AddressProof.None;
 
     /// <summary>The subscriber as an organizer or guest; <see langword="null"/> without a proved address.</summary>
     public static CalendarUser? Find(SubscriberState state, SubscriberId id) => ProofOf(state) != AddressProof.None && StoredProfiles.Of(state) is var profile

@@ -15,12 +15,13 @@ namespace OrleansPim.Grains.Scheduling;
 /// </remarks>
 internal static class ReceptionRules
 {
-    // Quiet updates do not count towards their sender's limit. With this share, no single sender can use up the recipient's.
+    // Quiet updates do not count towards their sender's limit. With this share, they cannot use up the recipient's.
     private const int DailyQuietUpdates = SchedulingLimits.DailyReceived / 4;
 
     /// <summary>The status for a result that must change nothing; <see langword="null"/> if the message is acceptable.</summary>
     public static DeliveryStatus? FindRefusal(Arrival arrival, IncomingResult result) =>
-        result.Outcome is IncomingOutcome.NotAuthorized or IncomingOutcome.Invalid || (result.Outcome, arrival.Method) is (IncomingOutcome.UnknownEvent, "REPLY")
+        result.Outcome is IncomingOutcome.NotAuthorized or IncomingOutcome.Invalid
+        || (result.Outcome, arrival.Method) is (IncomingOutcome.UnknownEvent, "REPLY")
             ? DeliveryStatus.Refused
             : null;
 
@@ -64,9 +65,10 @@ internal static class ReceptionRules
         // A cancellation that only removes a waiting invitation is bounded by those.
         if (effect is { IsWaiting: true, Text: null })
             return change;
+        var weight = 1 + (arrival.Message.Body.Length / SchedulingLimits.CountedLength);
         var isWithinLimit = isKnown
-            ? ++change.Counts.Received <= (arrival.Message.IsQuiet ? DailyQuietUpdates : SchedulingLimits.DailyReceived)
-            : ++change.Counts.ReceivedFromStrangers <= SchedulingLimits.DailyReceivedFromStrangers;
+            ? (change.Counts.Received += weight) <= (arrival.Message.IsQuiet ? DailyQuietUpdates : SchedulingLimits.DailyReceived)
+            : (change.Counts.ReceivedFromStrangers += weight) <= SchedulingLimits.DailyReceivedFromStrangers;
         return isWithinLimit && (!effect.IsWaiting || waiting is not null || TryMakeRoom(state, arrival.Sender, time, change)) ? change : null;
     }
 

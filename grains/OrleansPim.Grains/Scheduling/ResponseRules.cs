@@ -29,7 +29,8 @@ internal static class ResponseRules
         if (guest.HasReplied)
             return (GuestResponseOutcome.Outdated, null);
         var statuses = new Dictionary<string, string> { [guest.Address] = OutboxRules.TextOf(DeliveryStatus.Refused) };
-        return (GuestResponseOutcome.Recorded, ScheduleEdit.SetStatus(guest.Event.Body, effect.Own, statuses) is { } body ? effect with { Event = body } : null);
+        var body = ScheduleEdit.SetStatus(guest.Event.Body, effect.Own, statuses);
+        return (GuestResponseOutcome.Recorded, body is null ? null : effect with { Event = body });
     }
 
     private static (GuestResponseOutcome, ReceivedEffect?) JudgeReply(GuestView guest, byte[] reply, ReceivedEffect effect, DateTimeOffset now)

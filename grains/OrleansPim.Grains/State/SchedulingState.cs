@@ -23,20 +23,8 @@ internal static class SchedulingState
     public static Mutation ToMutation(this SchedulingChanged change) => new() { SchedulingChanged = change };
 
     /// <summary>The state after a mutation. Jobs and messages are shared between states.</summary>
-    public static StoredScheduling Apply(StoredScheduling state, SchedulingChanged change, EntryStamp stamp) => Check(new StoredScheduling
-    {
-        Options = change.Options ?? state.Options,
-        Jobs = { Merge(state.Jobs, change.RemovedJobs, change.Jobs, job => job.Id).Select(job => Advance(job, change)) },
-        Messages = { Merge(state.Messages, change.RemovedMessages, change.Messages, message => message.Id).Select(message => Hide(message, change)) },
-        InboxSequence = change.Messages.Count + change.RemovedMessages.Count + change.HiddenMessages.Count > 0 ? stamp.Sequence : state.InboxSequence,
-        Received = { Append(state.Received, change.Received) },
-        KnownSenders = { Append(state.KnownSenders, change.KnownSenders) },
-        BlockedSenders = { state.BlockedSenders.Except(change.UnblockedSenders).Union(change.BlockedSenders) },
-        Withdrawn = { Append(state.Withdrawn, change.Withdrawn) },
-        Round = change.HasRound ? change.Round : state.Round,
-        Delivery = change.Delivery ?? state.Delivery,
-        Counts = change.Counts ?? state.Counts,
-    });
+    public static StoredScheduling Apply(StoredScheduling state, SchedulingChanged change, EntryStamp stamp) =>
+        Edit(change.Clears ? new StoredScheduling { Round = state.Round, InboxSequence = stamp.Sequence } : state, change, stamp);
 
     /// <summary>Refuses what no version writes.</summary>
     public static StoredScheduling Check(StoredScheduling state) =>
@@ -71,6 +59,21 @@ internal static class SchedulingState
         var day = (int)(time - DateTimeOffset.UnixEpoch).TotalDays;
         return state.Counts?.Day == day ? state.Counts.Clone() : new StoredDailyCounts { Day = day };
     }
+
+    private static StoredScheduling Edit(StoredScheduling state, SchedulingChanged change, EntryStamp stamp) => Check(new StoredScheduling
+    {
+        Options = change.Options ?? state.Options,
+        Jobs = { Merge(state.Jobs, change.RemovedJobs, change.Jobs, job => job.Id).Select(job => Advance(job, change)) },
+        Messages = { Merge(state.Messages, change.RemovedMessages, change.Messages, message => message.Id).Select(message => Hide(message, change)) },
+        InboxSequence = change.Messages.Count + change.RemovedMessages.Count + change.HiddenMessages.Count > 0 ? stamp.Sequence : state.InboxSequence,
+        Received = { Append(state.Received, change.Received) },
+        KnownSenders = { Append(state.KnownSenders, change.KnownSenders) },
+        BlockedSenders = { state.BlockedSenders.Except(change.UnblockedSenders).Union(change.BlockedSenders) },
+        Withdrawn = { Append(state.Withdrawn, change.Withdrawn) },
+        Round = change.HasRound ? change.Round : state.Round,
+        Delivery = change.Delivery ?? state.Delivery,
+        Counts = change.Counts ?? state.Counts,
+    });
 
     private static StoredJob Advance(StoredJob job, SchedulingChanged change) =>
         change.Progress.FirstOrDefault(progress => progress.Id == job.Id) is { } found ? new StoredJob(job) { Statuses = found.Statuses } : job;

@@ -35,7 +35,7 @@ internal sealed partial class SubscriberGrain
 
     public Task<ProvisionResult> ProvisionAsync(ProvisionRequest request, CancellationToken cancellationToken)
     {
-        ChangeRules.Check(request.RequestId, request.Device);
+        ChangeRules.CheckNew(request.RequestId, request.Device);
         request.Profile?.Check();
         return request.Run is null
             ? _provisioning.RunAsync(request, cancellationToken)

@@ -27,15 +27,18 @@ internal sealed record MissingData(SubscriberState? State)
     public static string DescribeContent(int chunks) =>
         chunks == 1 ? "1 part of a photo or large item" : string.Create(CultureInfo.InvariantCulture, $"{chunks:N0} parts of photos or large items");
 
-    /// <summary>The current items that lack a chunk, as <c>kind/collection/name</c>.</summary>
+    /// <summary>The current items that lack a chunk, as <c>kind/collection/name</c>, and such messages as <c>inbox/id</c> or <c>outbox/id</c>.</summary>
     public IEnumerable<string> FindItems()
     {
-        var missing = Current.ToHashSet();
-        return from collection in State?.Collections.Values ?? []
-               from item in collection.Items.WithContent
-               where SubscriberState.ChunksOf(item.Content).Any(missing.Contains)
-               let kind = JsonNamingPolicy.CamelCase.ConvertName($"{collection.Id.Kind}")
-               select collection.Id.Name.Length == 0 ? $"{kind}/{item.Name}" : $"{kind}/{collection.Id.Name}/{item.Name}";
+        var (missing, scheduling) = (Current.ToHashSet(), State?.Scheduling ?? SchedulingState.Empty);
+        var items = from collection in State?.Collections.Values ?? []
+                    from item in collection.Items.WithContent
+                    where SubscriberState.ChunksOf(item.Content).Any(missing.Contains)
+                    let kind = JsonNamingPolicy.CamelCase.ConvertName($"{collection.Id.Kind}")
+                    select collection.Id.Name.Length == 0 ? $"{kind}/{item.Name}" : $"{kind}/{collection.Id.Name}/{item.Name}";
+        return items.Concat(scheduling.Messages.Select(message => (Box: "inbox", message.Id, message.Content))
+            .Concat(scheduling.Jobs.Select(job => (Box: "outbox", job.Id, Content: job.Plan)))
+            .Where(one => SubscriberState.ChunksOf(one.Content).Any(missing.Contains)).Select(one => $"{one.Box}/{new Guid(one.Id.Span, bigEndian: true)}"));
     }
 
     /// <summary>Describes all of it, as part of a sentence. It names no item.</summary>

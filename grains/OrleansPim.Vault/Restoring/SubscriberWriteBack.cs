@@ -101,10 +101,11 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
 
     private Task<bool> Idle(LedgerBlobs blobs) => blobs.Blobs.Background.WhenIdleAsync(ContentCopy.LaggardPatience, settings.Time);
 
-    // The bodies of long contacts and events are content too, and a phone cannot sync without them.
+    // The bodies of long contacts and events and the messages of the inbox are content too, and a phone cannot sync without them.
     private Task<IReadOnlyList<DamagedPackException>> CopyBodiesAsync(VaultHistory history, SubscriberState state, CancellationToken cancellationToken)
     {
-        var bodies = state.Collections.Values.Where(collection => collection.Id.Kind != CollectionId.Photos.Kind).SelectMany(SubscriberState.ChunksOf);
+        var bodies = state.Collections.Values.Where(collection => collection.Id.Kind != CollectionId.Photos.Kind).SelectMany(SubscriberState.ChunksOf)
+            .Concat(SchedulingState.ChunksOf([], state.Scheduling.Messages));
         var copies = bodies.Distinct().Where(history.Content.ContainsKey).Select(hash => history.Content[hash]);
         return ContentCopy.RunAsync(settings, packs, history, copies, cancellationToken);
     }

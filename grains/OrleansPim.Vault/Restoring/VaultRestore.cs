@@ -73,7 +73,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
 
         var condemnationsSeen = ledger.Condemnations;
         var chunks = new ContentChunks(subscriber.Blobs);
-        foreach (var chunk in past.Chunks().Except(state.Chunks()).Where(history.Content.ContainsKey))
+        foreach (var chunk in past.Collections.Values.SelectMany(SubscriberState.ChunksOf).Except(state.Chunks()).Where(history.Content.ContainsKey))
             await chunks.WriteAsync(await _packs.ReadChunkAsync(history, history.Content[chunk], cancellationToken), condemnationsSeen, cancellationToken);
         var restoration = new HistoryRestore(subscriber, new SubscriberChanges(subscriber), chunks);
         var identity = RestoreIdentity.OfWords("vault", past.Sequence, onlyMissing);

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
@@ -28,6 +29,7 @@ internal sealed class SpecimenHistory(IIdSource ids)
         for (var index = 0; index < 14; index++)
             yield return Change(NewContact($"c{index}.vcf", new string('x', 40 * index)));
         yield return Change(NewPhoto("a.jpg"));
+        yield return (state, now) => Draft(now, _ => Commit(FillScheduling(now)));
         yield return (state, now) => Draft(now, id => DeviceDecider.Decide(state, id, new DeviceId("tablet"), AppPassword.Generate(ids)).Content);
     }
 
@@ -53,7 +55,36 @@ internal sealed class SpecimenHistory(IIdSource ids)
             new TransferCollection { Collection = Trip, Destination = Trip with { Name = "journey" } });
         yield return (state, now) => Draft(now, id => SignOutDecider.DecideRevocation(state, id, new DeviceId("tablet"), now).Content);
         yield return (state, now) => Draft(now, _ => ForgetTombstones());
+        yield return (state, now) => Draft(now, _ => Commit(FillScheduling(now), EditScheduling(state.Scheduling)));
         yield return Change(NewPhoto("b.jpg"));
+    }
+
+    private static ReadOnlyMemory<byte>? Commit(params SchedulingChanged[] changes) =>
+        Decision<int>.Commit(new EntryContent { Mutations = { changes.Select(change => change.ToMutation()) } }, _ => 0).Content;
+
+    private static SchedulingChanged EditScheduling(StoredScheduling state) => new()
+    {
+        Progress = { new JobProgress { Id = state.Jobs[0].Id, Statuses = ByteString.CopyFrom(12) } },
+        HiddenMessages = { state.Messages[0].Id },
+        UnblockedSenders = { state.BlockedSenders },
+    };
+
+    private SchedulingChanged FillScheduling(DateTimeOffset now)
+    {
+        var (id, hash, time) = (FormerEpochs.ToBytes(ids.NextId()), ByteString.CopyFromUtf8(new string('c', 32)), now.ToUnixTimeMilliseconds());
+        var content = new StoredContent { Sha256 = hash, Chunks = { hash } };
+        return new SchedulingChanged
+        {
+            Options = new StoredSchedulingOptions { SharesBusyTime = true, Secret = hash },
+            Jobs = { new StoredJob { Id = id, Uid = "party", CreatedUnixMs = time, Plan = content, Statuses = ByteString.CopyFrom(10) } },
+            Messages = { new StoredInboxMessage { Id = id, Sender = "bob@example.org", Uid = "trip", ReceivedUnixMs = time, Content = content, Length = 300 } },
+            Received = { 1 },
+            KnownSenders = { 2 },
+            BlockedSenders = { "eve@example.org" },
+            Round = 1,
+            Delivery = new StoredDelivery { Lease = id, UntilUnixMs = time },
+            Counts = new StoredDailyCounts { Day = 1, Received = 1 },
+        };
     }
 
     private static ReadOnlyMemory<byte>? ForgetTombstones()

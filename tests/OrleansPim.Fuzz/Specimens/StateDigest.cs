@@ -26,6 +26,9 @@ internal static class StateDigest
     {
         _ = StateReads.Describe(state, Ann, segments: 0);
         _ = AppPassword.Find(state.Devices.Values, "no password");
+        _ = SchedulingState.ChunksOf(state.Scheduling.Jobs, state.Scheduling.Messages).Count();
+        _ = state.Scheduling.Messages
+            .Select(message => (message.Content.ToReference(message.Length), StateViews.ToTime(message.ReceivedUnixMs), new Guid(message.Id.Span))).ToList();
         foreach (var request in state.Requests.ToRecords())
             _ = state.Requests.Find(new RequestId(new Guid(StateRecord.Parser.ParseFrom(request.Span).Request.RequestId.Span, bigEndian: true)));
         foreach (var collection in state.Collections.Values)

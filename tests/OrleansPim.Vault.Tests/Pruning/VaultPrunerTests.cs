@@ -1,6 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
@@ -54,6 +55,23 @@ public sealed class VaultPrunerTests : IDisposable
         await _ann.ChangeAsync("later");
         Assert.Empty(await _ann.KeepAsync());
         Assert.Equal(VaultedSubscriber.ContentsOf(await _ann.ReadAsync()), (await ReadAsync([Time.GetUtcNow()]))[0]);
+    });
+
+    [Fact]
+    public Task Chunks_of_inbox_and_outbox_stay_while_they_are_named_and_go_afterwards() => GrainScheduler.RunAsync(async () =>
+    {
+        await ProvisionAsync();
+        await _ann.ScheduleAsync();
+        await _ann.KeepAsync();
+        await LiveAsync(months: 15);
+        await PruneAsync();
+        Assert.Equal(2, (await _vault.ReadIndexAsync()).Subscribers["ann"].Content.Count);
+
+        await _ann.ChangeAsync(new SchedulingChanged { Clears = true });
+        await LiveAsync(months: 15);
+        await PruneAsync();
+
+        Assert.Empty((await _vault.ReadIndexAsync()).Subscribers["ann"].Content);
     });
 
     [Fact]

@@ -2,12 +2,14 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway;
 using OrleansPim.Gateway.Scheduling;
 
 namespace OrleansPim.Silo.Subscribers.Scheduling;
 
 /// <summary>Connects the grains of a silo to the settings, the directory of addresses and the mail server.</summary>
-internal sealed class SchedulingOutlet(Func<bool> isEnabled, IOptions<SchedulingOptions> options, IGrainFactory grains, InvitationSender sender)
+internal sealed class SchedulingOutlet(
+    Func<bool> isEnabled, IOptions<SchedulingOptions> options, IOptions<GatewayOptions> gateway, IGrainFactory grains, InvitationSender sender)
     : ISchedulingOutlet
 {
     private readonly SchedulingOptions _options = options.Value;
@@ -17,6 +19,8 @@ internal sealed class SchedulingOutlet(Func<bool> isEnabled, IOptions<Scheduling
     public bool IsMailEnabled => _options.SendMail;
 
     public int DailyMails => _options.DailyMails;
+
+    public long? SubscriberQuota => gateway.Value.SubscriberQuota;
 
     private IEmailDirectoryGrain Directory => grains.GetGrain<IEmailDirectoryGrain>(0);
 

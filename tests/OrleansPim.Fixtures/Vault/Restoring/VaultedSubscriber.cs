@@ -1,9 +1,11 @@
+using Google.Protobuf;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Verification;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
@@ -67,6 +69,27 @@ internal sealed class VaultedSubscriber(SimulatedCluster cluster, IVaultStore va
             Content = new ContentReference { Sha256 = chunk.Value, Length = photo.Length, Chunks = [chunk] },
         }));
     }
+
+    /// <summary>Adds a message to the scheduling inbox and a job to the outbox, each with a chunk of its own.</summary>
+    public async Task ScheduleAsync()
+    {
+        var (chunks, id) = (new ContentChunks(World.Ledger.Blobs), FormerEpochs.ToBytes(World.Cluster.Ids.NextId()));
+        await ChangeAsync(new SchedulingChanged
+        {
+            Messages = { new StoredInboxMessage { Id = id, Content = await WriteAsync(1), Length = 17 } },
+            Jobs = { new StoredJob { Id = id, Plan = await WriteAsync(2) } },
+        });
+
+        async Task<StoredContent> WriteAsync(byte kind)
+        {
+            var hash = ByteString.CopyFrom(Convert.FromHexString((await World.Cluster.DriveAsync(chunks.WriteAsync([kind, .. id], 0, Stop))).Value));
+            return new StoredContent { Sha256 = hash, Chunks = { hash } };
+        }
+    }
+
+    public Task ChangeAsync(SchedulingChanged change) => World.Cluster.DriveAsync(World.Changes.RunAsync(
+        new RequestId(World.Cluster.Ids.NextId()), DeviceId.Scheduling,
+        (_, _) => Decision<bool>.Commit(new EntryContent { Mutations = { change.ToMutation() } }, _ => true), World.Cluster.Time.GetTimestamp(), 0, Stop));
 
     /// <summary>Gives up the oldest history.</summary>
     public Task ThinAsync() => World.Cluster.DriveAsync(

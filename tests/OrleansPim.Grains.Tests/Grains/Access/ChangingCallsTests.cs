@@ -7,6 +7,7 @@ using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Push;
+using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.TestKit;
@@ -30,6 +31,9 @@ public sealed class ChangingCallsTests
     // They need a grant before they decide an entry, so CallerCredentialTests checks them.
     private static readonly string[] OfRecipients = ["UndoShared"];
 
+    // They need a valid token before they decide an entry, so GuestResponseTests checks them.
+    private static readonly string[] OfGuests = ["Respond"];
+
     private static readonly Dictionary<string, Func<ISubscriberGrain, RequestId, Task>> OfOperators = new()
     {
         ["Provision"] = (grain, id) => grain.ProvisionAsync(new ProvisionRequest { RequestId = id, Device = First }, Stop),
@@ -38,6 +42,8 @@ public sealed class ChangingCallsTests
         ["Release"] = (grain, _) => grain.ReleaseAsync(Stop),
         ["ReturnAccount"] = (grain, _) => grain.ReturnAccountAsync(Stop),
         ["RevertRelease"] = (grain, _) => grain.RevertReleaseAsync(new RevertRequest { Release = "0.9" }, Stop),
+        ["Deliver"] = (grain, _) => grain.DeliverAsync(0, Stop),
+        ["Receive"] = (grain, id) => grain.ReceiveAsync(new IncomingMessage { Id = id.Value, From = Bob, Sender = "b@x", Recipient = "a@x", Body = [1] }, Stop),
     };
 
     private static readonly Dictionary<string, Func<ISubscriberGrain, RequestId, Task>> OfOwners = new()
@@ -65,6 +71,7 @@ public sealed class ChangingCallsTests
         ["SettleDeletions"] = (grain, id) => grain.SettleDeletionsAsync(id, First, [1], isOnPurpose: true, Stop),
         ["Share"] = (grain, id) => grain.ShareAsync(id, First, new GiveShare(CollectionId.Calendar, Bob, ShareAccess.ReadWrite), Stop),
         ["ChangeFeeds"] = (grain, id) => grain.ChangeFeedsAsync(id, First, new EndCalendarLink(new string('a', 64)), Stop),
+        ["ChangeScheduling"] = (grain, id) => grain.ChangeSchedulingAsync(id, First, new SetSchedulingOptions(SendsNothing: true, null), Stop),
         ["RegisterPush"] = (grain, _) => grain.RegisterPushAsync(NewRegistration(), Stop),
         ["UnregisterPush"] = (grain, id) => grain.UnregisterPushAsync(new PushId(id.Value), First, Stop),
         ["MakeLink"] = (grain, _) => grain.MakeLinkAsync(new LinkRequest(LinkPurpose.Phone, First), Stop),
@@ -90,9 +97,9 @@ public sealed class ChangingCallsTests
 
     [Fact]
     public void Every_method_of_the_grain_is_read_only_or_listed() => Assert.Equal(
-        typeof(ISubscriberGrain).GetMethods().Where(method => !method.IsDefined(typeof(ReadOnlyAttribute)))
-            .Select(method => method.GetCustomAttribute<AliasAttribute>()!.Alias).Order(),
-        WithoutEntry.Concat(OfRecipients).Concat(OfOperators.Keys).Concat(OfOwners.Keys).Concat(OfDevices.Keys).Order());
+        typeof(ISubscriberGrain).GetInterfaces().Append(typeof(ISubscriberGrain)).SelectMany(type => type.GetMethods())
+            .Where(method => !method.IsDefined(typeof(ReadOnlyAttribute))).Select(method => method.GetCustomAttribute<AliasAttribute>()!.Alias).Order(),
+        WithoutEntry.Concat(OfRecipients).Concat(OfGuests).Concat(OfOperators.Keys).Concat(OfOwners.Keys).Concat(OfDevices.Keys).Order());
 
     [Theory, MemberData(nameof(SubscriberCalls))]
     public Task Revoked_credential_changes_nothing(string method) => GrainScheduler.RunAsync(async () =>

@@ -1,8 +1,10 @@
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Grains.Scheduling;
 using OrleansPim.TestKit;
+using OrleansPim.Tests.Grains.Access;
 using static OrleansPim.Tests.Grains.Scheduling.Receiving;
 using static OrleansPim.Tests.Grains.Scheduling.SchedulingWorld;
 
@@ -138,6 +140,16 @@ public sealed class GuestResponseTests
         Assert.Equal(new GuestInvitation(null, null, null), await _world["ann"].OpenInvitationAsync(_world.Mails[1].Token!, Stop));
         await _world.ChangeAsync("ann", Delete());
         Assert.Equal(GuestResponseOutcome.EventGone, await RespondAsync(Yes));
+    });
+
+    [Fact]
+    public Task Revoked_credential_records_no_response() => RunAsync(async () =>
+    {
+        var (revoked, sequence) = (new CallerCredential(SubscriberId.Parse("ann"), new DeviceId("lost"), 1), await _world.SequenceAsync("ann"));
+
+        Assert.Equal(InvalidReason.CredentialRevoked, await CredentialWorld.RefusalAsync(revoked, () => RespondAsync(Yes)));
+
+        Assert.Equal(sequence, await _world.SequenceAsync("ann"));
     });
 
     [Fact]

@@ -124,7 +124,8 @@ public sealed class ReceiverTests
         await _world.BefriendAsync(to, "eve");
         var sequence = await _world.SequenceAsync(to);
 
-        var status = await _world[to].ReceiveAsync(_world.NewMessage("eve", to, method, Reply(organizer, "bob", "DECLINED", uid, more: "SEQUENCE:9\r\n")), Stop);
+        var text = Reply(organizer, "bob", "DECLINED", uid, more: "SEQUENCE:9\r\n");
+        var status = await _world[to].ReceiveAsync(_world.NewMessage("eve", to, method, text), Stop);
 
         Assert.Equal((DeliveryStatus.Refused, sequence), (status, await _world.SequenceAsync(to)));
     });
@@ -133,7 +134,7 @@ public sealed class ReceiverTests
     public Task Message_needs_the_service_as_caller_enabled_scheduling_the_proved_address_and_a_readable_body() => RunAsync(async () =>
     {
         var (message, sequence) = (_world.NewMessage("ann", "bob", "REQUEST", Event("ann", ["bob"])), await _world.SequenceAsync("bob"));
-        var tooLong = _world.NewMessage("ann", "bob", "REQUEST", Event("ann", ["bob"], more: $"DESCRIPTION:{new string('x', SchedulingLimits.BodyLength)}\r\n"));
+        var tooLong = _world.NewMessage("ann", "bob", "REQUEST", Event("ann", ["bob"], more: $"COMMENT:{new string('x', SchedulingLimits.BodyLength)}\r\n"));
 
         Assert.Equal(DeliveryStatus.UnknownRecipient, await _world["bob"].ReceiveAsync(message with { Recipient = AddressOf("cyd") }, Stop));
         Assert.Equal(DeliveryStatus.Refused, await _world["bob"].ReceiveAsync(message with { Body = [1, 2, 3] }, Stop));

@@ -3,6 +3,8 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.State;
+using OrleansPim.Tests.Grains.Subscribers;
 using static OrleansPim.Tests.Grains.Scheduling.SchedulingWorld;
 
 namespace OrleansPim.Tests.Grains.Scheduling;
@@ -30,6 +32,10 @@ internal static class Receiving
 
     public static async Task<long> SequenceAsync(this SchedulingWorld world, string name) =>
         (await world[name].GetInfoAsync(ReadConsistency.Linearizable, Stop)).Sequence;
+
+    /// <summary>The state in the regions, as another process reads it.</summary>
+    public static async Task<SubscriberState> StateAsync(this SchedulingWorld world, string name) =>
+        await new SubscriberWorld(world.Cluster, id: name).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop);
 
     public static Task<RefusalReason?> SetAsync(this SchedulingWorld world, string name, SchedulingChange change) =>
         world[name].ChangeSchedulingAsync(world.NewId(), Phone, change, Stop);

@@ -44,6 +44,9 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
 
     public long? SubscriberQuota { get; set; }
 
+    /// <summary>The version of the activations that start from now on.</summary>
+    public string Release { get; set; } = "1.0";
+
     /// <summary>The mails that the server has accepted.</summary>
     public List<InvitationMail> Mails { get; } = [];
 
@@ -84,7 +87,7 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
     }
 
     public LedgerSettings NewSettings(RegionSet regions) =>
-        new(regions, Cluster.Ids, Cluster.Time, Cluster.Options, new LedgerOptions(), "1.0", NullLogger.Instance);
+        new(regions, Cluster.Ids, Cluster.Time, Cluster.Options, new LedgerOptions(), Release, NullLogger.Instance);
 
     public RequestId NewId() => new(Cluster.Ids.NextId());
 

@@ -142,6 +142,17 @@ public sealed class StrangerTests
     });
 
     [Fact]
+    public Task Long_invitations_use_up_the_limit_by_their_length() => RunAsync(async () =>
+    {
+        var description = $"DESCRIPTION:{new string('x', SchedulingLimits.BodyLength * 9 / 10)}\r\n";
+
+        for (var number = 0; number < 4; number++)
+            await _world["bob"].ReceiveAsync(_world.NewMessage("eve", "bob", "REQUEST", Event("eve", ["bob"], $"e{number}", more: description)), Stop);
+
+        Assert.Equal(3, (await _world.InboxAsync("bob")).Count);
+    });
+
+    [Fact]
     public void Known_sender_beyond_the_daily_limit_is_told_to_wait()
     {
         var (arrival, now) = (Arrival.TryRead(_world.NewMessage("ann", "bob", "REQUEST", Event("ann", ["bob"])))!, _world.Cluster.Time.GetUtcNow());
