@@ -1,5 +1,4 @@
 using Orleans.Concurrency;
-using OrleansPim.Contracts.Scheduling;
 
 namespace OrleansPim.Contracts.Subscribers;
 

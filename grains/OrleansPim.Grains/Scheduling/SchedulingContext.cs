@@ -2,7 +2,6 @@ using Google.Protobuf;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Scheduling;

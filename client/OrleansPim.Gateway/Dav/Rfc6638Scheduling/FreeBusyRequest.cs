@@ -1,4 +1,3 @@
-using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Rfc4791CalDav;
 using OrleansPim.Gateway.Requests;
