@@ -15,8 +15,8 @@ is_beyond_gate() {
 install_debian_packages() {
     local package missing=() packages=(ca-certificates gcc git libc6-dev openssl procps python3)
     if is_beyond_gate; then
-        packages+=(bsdutils cadaver chromium dbus evolution-data-server gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard libfaketime
-            libheif1 litmus prometheus python3-gi spin sqlite3 vdirsyncer)
+        packages+=(bsdutils cadaver chromium dbus dovecot-imapd evolution-data-server gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard
+            libfaketime libheif1 litmus prometheus python3-gi spin sqlite3 vdirsyncer)
     fi
     if among long "${parts[@]}"; then packages+=(thunderbird); fi
     if among kubernetes "${parts[@]}"; then packages+=(curl); fi
@@ -25,8 +25,17 @@ install_debian_packages() {
     done
     if ((${#missing[@]})); then
         apt-get update -q
+        if among dovecot-imapd "${missing[@]}"; then silence_dovecot_service; fi
         apt-get install -q -y --no-install-recommends "${missing[@]}"
     fi
+}
+
+# The package starts a service that would listen on every address. Its configuration includes this file last, so it serves nothing.
+# The tests start their own server on loopback. An existing Dovecot is left alone.
+silence_dovecot_service() {
+    if [[ -e /etc/dovecot ]]; then return; fi
+    mkdir /etc/dovecot
+    echo 'protocols = none' >/etc/dovecot/local.conf
 }
 
 install_other_programs() {

@@ -335,6 +335,90 @@ tests:
     alert_rule_test:
       - {alertname: PimMailFailing, eval_time: 30m, exp_alerts: []}
 
+  - name: PimInvitationsLimited fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_scheduling_messages_total{result="limited",namespace="east"}', values: 0 0 3x10}
+    alert_rule_test:
+      - alertname: PimInvitationsLimited
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east}
+            exp_annotations:
+              summary: "east: A subscriber has reached a daily limit of invitations, which may mean spam."
+              runbook: runbooks/PimInvitationsLimited.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsLimited.md
+  - name: PimInvitationsLimited is silent for many mails, and an hour after the last limited one
+    interval: 5m
+    input_series:
+      - {series: 'pim_scheduling_messages_total{result="limited",namespace="east"}', values: 0 3x20}
+      - {series: 'pim_scheduling_messages_total{result="mailed",namespace="east"}', values: 0+500x21}
+    alert_rule_test:
+      - {alertname: PimInvitationsLimited, eval_time: 90m, exp_alerts: []}
+
+  - name: PimInvitationsStuck fires while no mail leaves, and for a message that is about to expire
+    interval: 5m
+    input_series:
+      - {series: 'pim_scheduling_outbox_age_seconds{namespace="east"}', values: 3000+300x12}
+      - {series: 'pim_scheduling_messages_total{result="deferred",namespace="east"}', values: 0+1x12}
+      - {series: 'pim_scheduling_messages_total{result="mailed",namespace="east"}', values: 7x12}
+      - {series: 'pim_scheduling_messages_total{result="delivered",namespace="east"}', values: 0+5x12}
+      - {series: 'pim_scheduling_outbox_age_seconds{namespace="west"}', values: 180000+300x12}
+      - {series: 'pim_scheduling_messages_total{result="mailed",namespace="west"}', values: 0+5x12}
+    alert_rule_test:
+      - alertname: PimInvitationsStuck
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east}
+            exp_annotations:
+              summary: "east: Invitations and replies are not being delivered."
+              runbook: runbooks/PimInvitationsStuck.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsStuck.md
+          - exp_labels: {severity: ticket, namespace: west}
+            exp_annotations:
+              summary: "west: Invitations and replies are not being delivered."
+              runbook: runbooks/PimInvitationsStuck.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsStuck.md
+  - name: PimInvitationsStuck is silent for one deferred recipient among others, and for a daily limit
+    interval: 5m
+    input_series:
+      - {series: 'pim_scheduling_outbox_age_seconds{namespace="east"}', values: 9000+300x12}
+      - {series: 'pim_scheduling_messages_total{result="deferred",namespace="east"}', values: 0+1x12}
+      - {series: 'pim_scheduling_messages_total{result="mailed",namespace="east"}', values: 0+1x12}
+      - {series: 'pim_scheduling_outbox_age_seconds{namespace="west"}', values: 9000+300x12}
+      - {series: 'pim_scheduling_messages_total{result="deferred",namespace="west"}', values: 0x12}
+      - {series: 'pim_scheduling_messages_total{result="limited",namespace="west"}', values: 0+1x12}
+    alert_rule_test:
+      - {alertname: PimInvitationsStuck, eval_time: 45m, exp_alerts: []}
+
+  - name: PimReplyMailboxFailing fires for a mailbox that is not read, and for one that fills up
+    interval: 5m
+    input_series:
+      - {series: 'pim_scheduling_mailbox_age_seconds{namespace="east"}', values: 0+300x12}
+      - {series: 'pim_scheduling_mailbox_age_seconds{namespace="west"}', values: 10x12}
+      - {series: 'pim_scheduling_mailbox_mails{namespace="west"}', values: 2000x12}
+    alert_rule_test:
+      - alertname: PimReplyMailboxFailing
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east}
+            exp_annotations:
+              summary: "east: The replies of guests wait in the reply mailbox."
+              runbook: runbooks/PimReplyMailboxFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimReplyMailboxFailing.md
+          - exp_labels: {severity: ticket, namespace: west}
+            exp_annotations:
+              summary: "west: The replies of guests wait in the reply mailbox."
+              runbook: runbooks/PimReplyMailboxFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimReplyMailboxFailing.md
+  - name: PimReplyMailboxFailing is silent for a short outage and for a burst
+    interval: 5m
+    input_series:
+      - {series: 'pim_scheduling_mailbox_age_seconds{namespace="east"}', values: 0+300x4 10x8}
+      - {series: 'pim_scheduling_mailbox_mails{namespace="east"}', values: 0x4 3000 900 0x6}
+    alert_rule_test:
+      - {alertname: PimReplyMailboxFailing, eval_time: 30m, exp_alerts: []}
+
   - name: PimBackgroundTaskFailing fires
     interval: 5m
     input_series:

@@ -981,3 +981,46 @@ spec:
               {{ with $labels.namespace }}{{ . }}: {{ end }}Mail fails; subscribers miss links and warnings about mass deletions.
             runbook: runbooks/PimMailFailing.md
             runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMailFailing.md'
+
+        # A waiting message is counted again at least every 40 minutes, so the alert lasts until the limit resets.
+        - alert: PimInvitationsLimited
+          expr: |
+            sum by (namespace) (increase(pim_scheduling_messages_total{result="limited"}[1h])) > 0
+          for: 5m
+          labels:
+            severity: ticket
+          annotations:
+            summary: >-
+              {{ with $labels.namespace }}{{ . }}: {{ end }}A subscriber has reached a daily limit of invitations, which may mean spam.
+            runbook: runbooks/PimInvitationsLimited.md
+            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimInvitationsLimited.md'
+
+        # A few deferred messages are normal while other mail leaves. After two days, a message is close to being given up.
+        - alert: PimInvitationsStuck
+          expr: |
+            (max by (namespace) (pim_scheduling_outbox_age_seconds) > 3600
+              and sum by (namespace) (increase(pim_scheduling_messages_total{result="deferred"}[1h])) > 0
+              unless sum by (namespace) (increase(pim_scheduling_messages_total{result="mailed"}[1h])) > 0)
+            or max by (namespace) (pim_scheduling_outbox_age_seconds) > 2 * 86400
+          for: 15m
+          labels:
+            severity: ticket
+          annotations:
+            summary: >-
+              {{ with $labels.namespace }}{{ . }}: {{ end }}Invitations and replies are not being delivered.
+            runbook: runbooks/PimInvitationsStuck.md
+            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimInvitationsStuck.md'
+
+        # The mailbox is read every 30 s, in batches of 500.
+        - alert: PimReplyMailboxFailing
+          expr: |
+            max by (namespace) (pim_scheduling_mailbox_age_seconds) > 900
+            or max by (namespace) (pim_scheduling_mailbox_mails) > 1000
+          for: 15m
+          labels:
+            severity: ticket
+          annotations:
+            summary: >-
+              {{ with $labels.namespace }}{{ . }}: {{ end }}The replies of guests wait in the reply mailbox.
+            runbook: runbooks/PimReplyMailboxFailing.md
+            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimReplyMailboxFailing.md'

@@ -17,6 +17,9 @@ spec:
           protocol: TCP
         - port: 465
           protocol: TCP
+        # The IMAP server of the reply mailbox, with TLS.
+        - port: 993
+          protocol: TCP
     # Push services and external calendars. Subscribers choose these URLs, so only public addresses are allowed.
     # Add a rule for each host in Pim:Outbound:AllowedHosts, and port 80 if you set Pim:Outbound:AllowsHttp.
     - to:

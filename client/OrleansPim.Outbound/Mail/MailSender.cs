@@ -97,10 +97,14 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
 
     private static Task<string> TransferAsync(SmtpClient client, MimeMessage message, MailboxAddress? envelopeSender, CancellationToken cancellationToken)
     {
-        if (envelopeSender is null)
-            return client.SendAsync(message, cancellationToken);
         var format = FormatOptions.Default.Clone();
         format.International = message.To.Mailboxes.Any(NeedsUtf8);
+
+        // If the server offers SMTPUTF8, MailKit leaves international domains unencoded even in a transaction that does not ask for it.
+        if (!format.International)
+            client.Capabilities &= ~SmtpCapabilities.UTF8;
+        if (envelopeSender is null)
+            return client.SendAsync(message, cancellationToken);
         return format.International && !client.Capabilities.HasFlag(SmtpCapabilities.UTF8 | SmtpCapabilities.EightBitMime)
             ? throw new MailException("The mail server does not support addresses outside ASCII.") { IsRecipientUnsupported = true }
             : client.SendAsync(format, message, envelopeSender, message.To.Mailboxes, cancellationToken);

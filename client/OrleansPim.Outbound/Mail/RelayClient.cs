@@ -11,10 +11,9 @@ internal sealed class RelayClient(X509Certificate2Collection authorities) : Smtp
     /// <summary>Short, because a firewall that drops the request for a revocation list must not use up the timeout of the message.</summary>
     private static readonly TimeSpan DownloadTimeout = TimeSpan.FromSeconds(2);
 
-    protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(
-        string host, RemoteCertificateValidationCallback remoteCertificateValidationCallback)
+    /// <summary>Sets the rules for a mail server's certificate.</summary>
+    public static SslClientAuthenticationOptions Trusting(X509Certificate2Collection authorities, SslClientAuthenticationOptions options)
     {
-        var options = base.GetSslClientAuthenticationOptions(host, remoteCertificateValidationCallback);
         options.CertificateChainPolicy = new X509ChainPolicy
         {
             RevocationMode = X509RevocationMode.Online,
@@ -26,4 +25,8 @@ internal sealed class RelayClient(X509Certificate2Collection authorities) : Smtp
         options.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
         return options;
     }
+
+    protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(
+        string host, RemoteCertificateValidationCallback remoteCertificateValidationCallback) =>
+        Trusting(authorities, base.GetSslClientAuthenticationOptions(host, remoteCertificateValidationCallback));
 }

@@ -10,7 +10,7 @@ internal sealed class OutcomeCounter<TOutcome>
     private readonly TOutcome[] _outcomes = Enum.GetValues<TOutcome>();
     private readonly long[] _counts = new long[Enum.GetValues<TOutcome>().Length];
 
-    public void Add(TOutcome outcome) => Interlocked.Increment(ref _counts[Array.IndexOf(_outcomes, outcome)]);
+    public void Add(TOutcome outcome, int count = 1) => Interlocked.Add(ref _counts[Array.IndexOf(_outcomes, outcome)], count);
 
     /// <summary>Returns the current counts, with the lowercase name of each outcome under this label.</summary>
     public IEnumerable<Measurement<long>> Read(string label) => _outcomes.Select((outcome, index) =>

@@ -20,7 +20,7 @@ internal sealed class SchedulingOptions
     /// <summary>The most mails that one subscriber sends in a UTC day.</summary>
     public int DailyMails { get; set; } = 200;
 
-    /// <summary>The address of the reply mailbox, such as <c>replies@example.org</c>. The mailbox must also receive <c>replies+anything@example.org</c>.</summary>
+    /// <summary>The address of the reply mailbox, such as <c>replies@example.org</c>. It must also receive <c>replies+anything@example.org</c>.</summary>
     public string? ReplyAddress { get; set; }
 
     /// <summary>The IMAP server of the reply mailbox: <c>imap://host:143</c> for STARTTLS, or <c>imaps://host:993</c>.</summary>

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Repair;
 namespace OrleansPim.Silo.Cluster;
 
 /// <summary>Decides from the settings and the deployment's configuration whether scheduling is on.</summary>
-/// <remarks>Thread-safe. Versions before 0.5.0 would drop an outbox. They cannot read a configuration with a key ring, so scheduling waits for the ring.</remarks>
+/// <remarks>Thread-safe. Versions before 0.5.0 would drop an outbox. Scheduling waits for the key ring, which keeps them out.</remarks>
 internal sealed class SchedulingSwitch(RegionSupervisor supervisor, IOptions<SchedulingOptions> options)
 {
     private const string Setting = $"{SchedulingOptions.Section}:{nameof(SchedulingOptions.Enabled)}";
@@ -20,7 +20,7 @@ internal sealed class SchedulingSwitch(RegionSupervisor supervisor, IOptions<Sch
     /// <summary><see langword="null"/> until the configuration has been read.</summary>
     public SchedulingReport? Report => supervisor.Configuration is { } configuration ? Describe(options.Value, configuration) : null;
 
-    internal static SchedulingReport Describe(SchedulingOptions options, ClusterConfiguration configuration) => IsOn(options, configuration)
+    private static SchedulingReport Describe(SchedulingOptions options, ClusterConfiguration configuration) => IsOn(options, configuration)
         ? new(Enabled: true, options switch
         {
             { SendMail: false } => "Scheduling is on between subscribers. Other guests get no mail.",

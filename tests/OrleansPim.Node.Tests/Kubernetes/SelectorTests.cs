@@ -39,7 +39,7 @@ public sealed class SelectorTests
         var policy = Manifests.Named<V1NetworkPolicy>("orleanspim-outbound").Spec;
 
         Assert.Equal(["orleanspim-collector", "orleanspim-gateway", "orleanspim-silo"], Select(policy.PodSelector));
-        Assert.Equal(["587", "465", "443"], policy.Egress.SelectMany(rule => rule.Ports).Select(port => port.Port.Value));
+        Assert.Equal(["587", "465", "993", "443"], policy.Egress.SelectMany(rule => rule.Ports).Select(port => port.Port.Value));
         Assert.Contains("10.0.0.0/8", policy.Egress[1].To[0].IpBlock.Except);
     }
 

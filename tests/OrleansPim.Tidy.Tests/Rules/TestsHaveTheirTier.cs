@@ -13,9 +13,9 @@ internal sealed class TestsHaveTheirTier : ISourceRule
 
     private static readonly HashSet<string> Expensive =
     [
-        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "CiCheckout", "DeskNode", "ExternalProgram", "GuardedHousehold", "Household",
-        "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "ReleaseUpgradeTests", "RunningNode",
-        "S3Process", "ShortProgram", "SparseDisk", "StoreProcess", "ThreeAccounts",
+        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "CiCheckout", "DeskNode", "DovecotProcess", "ExternalProgram", "GuardedHousehold",
+        "Household", "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "ReleaseUpgradeTests", "RunningNode",
+        "S3Process", "SchedulingNode", "ShortProgram", "SparseDisk", "StoreProcess", "ThreeAccounts",
     ];
 
     public IReadOnlyList<SourceFile> Offenders { get; } =

@@ -14,7 +14,7 @@ internal static class SchedulingServiceCollectionExtensions
     {
         services.AddSingleton<SchedulingSwitch>();
         services.AddSchedulingOutlet(node => node.GetRequiredService<SchedulingSwitch>().IsEnabled);
-        services.AddPeriodicJob<OutboxSweepJob>();
+        services.AddPeriodicJob<OutboxSweepJob>().AddPeriodicJob<ReplyMailboxJob>();
     }
 
     /// <summary>Adds the services alone. The container must have the mail sender, the client library and the directory of addresses.</summary>
@@ -22,7 +22,7 @@ internal static class SchedulingServiceCollectionExtensions
     {
         services.AddOptions<SchedulingOptions>().ValidateOnStart();
         services.AddSingleton<IValidateOptions<SchedulingOptions>, SchedulingOptionsValidator>();
-        services.AddSingleton<SiloElection>().AddSingleton<InvitationSender>().AddSingleton<OutboxSweepJob>();
+        services.AddSingleton<SiloElection>().AddSingleton<InvitationSender>().AddSingleton<ReplyReader>();
         services.AddSingleton<ISchedulingOutlet>(node => ActivatorUtilities.CreateInstance<SchedulingOutlet>(node, () => isEnabled(node)));
     }
 }

@@ -18,7 +18,7 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     /// <summary>The pause after a round grows with the number of subscribers, so that rounds list this many a second on average.</summary>
     private const int SubscribersPerSecond = 1_000;
 
-    /// <summary>The longest pause for which a message waits. With more than 60,000 subscribers, a recipient who is not in the last round is an outsider.</summary>
+    /// <summary>The longest pause for which a message waits. Above 60,000 subscribers, a recipient missing from the last round is an outsider.</summary>
     private static readonly TimeSpan LongestAwaitedPause = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();

@@ -24,15 +24,17 @@ internal sealed class MailServer : MessageStore, IAsyncDisposable
     private readonly Channel<MimeMessage> _taken = Channel.CreateUnbounded<MimeMessage>();
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _listens = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly int _port = FreePort.Take();
+    private readonly int _port;
     private Task _running = Task.CompletedTask;
+
+    private MailServer(int port) => _port = port;
 
     /// <summary>How many messages nobody has read.</summary>
     public int Unread => _taken.Reader.Count;
 
-    public static async Task<MailServer> StartAsync()
+    public static async Task<MailServer> StartAsync(int? port = null)
     {
-        var server = new MailServer();
+        var server = new MailServer(port ?? FreePort.Take());
         var listeners = new EndpointListenerFactory();
         listeners.EndpointStarted += (_, _) => server._listens.TrySetResult();
         var services = new ServiceProvider();
@@ -57,7 +59,9 @@ internal sealed class MailServer : MessageStore, IAsyncDisposable
             return new SmtpResponse(SmtpReplyCode.MailboxUnavailable, $"{Unknown} is not known");
         if (transaction.To.Any(to => $"{to.User}@{to.Host}" == Busy))
             return new SmtpResponse((SmtpReplyCode)451, "try again later");
-        await _taken.Writer.WriteAsync(await MimeMessage.LoadAsync(new MemoryStream(buffer.ToArray()), cancellationToken), cancellationToken);
+        var message = await MimeMessage.LoadAsync(new MemoryStream(buffer.ToArray()), cancellationToken);
+        message.Headers.Insert(0, HeaderId.ReturnPath, $"<{transaction.From.User}@{transaction.From.Host}>");
+        await _taken.Writer.WriteAsync(message, cancellationToken);
         return SmtpResponse.Ok;
     }
 

@@ -13,7 +13,7 @@ public sealed class IndexEntryTests
     public void Index_of_a_million_takes_the_counted_memory() => CheckMemory(1_000_000);
 
     [Fact]
-    public void Confirmed_accounts_come_first_and_then_those_of_an_older_version()
+    public void Confirmed_accounts_come_first_and_then_provisioned_ones()
     {
         var profile = new SubscriberProfile { Email = "nora@example.org" };
         IndexEntry[] entries =

@@ -1,0 +1,71 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using MimeKit;
+using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Formats.Scheduling;
+
+namespace OrleansPim.Gateway.Scheduling;
+
+/// <summary>What a mail in the reply mailbox says. Only a token authenticates it: anybody can write any <c>From</c>.</summary>
+/// <param name="Tokens">The tokens in the recipients' addresses and in the reply's <c>ORGANIZER</c>, the most likely first.</param>
+/// <param name="Response">The reply or the bounce; <see langword="null"/> if the mail is neither.</param>
+/// <param name="IsAutomatic">Whether a program wrote the mail, such as an out-of-office notice or a report of a delay.</param>
+/// <param name="Identity">The <c>Message-ID</c> and the <c>Date</c>, which are the same in a second copy of the mail.</param>
+internal sealed partial record ReplyMail(IReadOnlyList<GuestToken> Tokens, GuestResponse? Response, bool IsAutomatic, string Identity)
+{
+    private const int MaximumTokens = 4;
+    private const int MaximumCalendars = 8;
+
+    private static readonly string[] RecipientHeaders = ["To", "Delivered-To", "X-Original-To", "Cc"];
+
+    public static ReplyMail Read(MimeMessage message)
+    {
+        // The parts of an attached message are not searched: a bounce or a forwarded mail may quote somebody's reply.
+        var parts = message.BodyParts.OfType<MimePart>().Where(part => part.Content is not null).ToList();
+        var isReport = message.Body is MultipartReport;
+        var reply = isReport ? null : parts.Where(IsCalendar).Take(MaximumCalendars).Select(TryReadReply).FirstOrDefault(one => one is not null);
+        var tokens = RecipientHeaders
+            .SelectMany(name => message.Headers.Where(header => header.Field.Equals(name, StringComparison.OrdinalIgnoreCase)).Select(header => header.Value))
+            .Append(reply?.Organizer ?? string.Empty)
+            .SelectMany(text => TokenInAddress().Matches(text))
+            .Select(match => GuestToken.TryParse(match.Groups[1].Value, out var token) ? token : null).OfType<GuestToken>();
+        var response = reply is { Body: var body } ? new GuestResponse { Reply = body }
+            : isReport && parts.OfType<MessageDeliveryStatus>().Any(HasFailed) ? new GuestResponse { IsBounce = true }
+            : null;
+        return new ReplyMail(
+            [.. tokens.Distinct().Take(MaximumTokens)], response, isReport || IsFromProgram(message.Headers),
+            $"{message.Headers[HeaderId.MessageId]}\n{message.Headers[HeaderId.Date]}");
+    }
+
+    /// <summary>The id under which the response takes effect once, even if the mail is read again.</summary>
+    public RequestId RequestIdFor(GuestToken token) =>
+        new(new Guid(SHA256.HashData([.. Encoding.UTF8.GetBytes($"{token}\n{Identity}\n"), .. Response?.Reply ?? []]).AsSpan(0, 16)));
+
+    private static bool IsCalendar(MimePart part) => part.ContentType.IsMimeType("text", "calendar") || part.ContentType.IsMimeType("application", "ics")
+        || part.FileName?.EndsWith(".ics", StringComparison.OrdinalIgnoreCase) == true;
+
+    private static (byte[] Body, string? Organizer)? TryReadReply(MimePart part)
+    {
+        using var decoded = new MemoryStream();
+        part.Content!.DecodeTo(decoded);
+        decoded.Position = 0;
+        using var text = new TextPart("calendar") { Content = new MimeContent(decoded) };
+        text.ContentType.Charset = part.ContentType.Charset;
+        var body = Encoding.UTF8.GetBytes(text.Text.TrimStart('\uFEFF'));
+        return body.Length <= SchedulingLimits.BodyLength && ItipMessage.TryRead(body) is { Method: "REPLY" } reply ? (body, reply.Organizer) : null;
+    }
+
+    // RFC 3464 section 2.3.3: "failed" means that the server has given up, whatever the status code.
+    private static bool HasFailed(MessageDeliveryStatus status) =>
+        status.StatusGroups.Any(fields => fields["Action"]?.TrimStart().StartsWith("failed", StringComparison.OrdinalIgnoreCase) == true);
+
+    // RFC 3834 section 5, and the headers of programs that do not follow it.
+    private static bool IsFromProgram(HeaderList headers) =>
+        headers["Auto-Submitted"]?.TrimStart().StartsWith("auto-", StringComparison.OrdinalIgnoreCase) == true
+        || headers["Return-Path"]?.Trim() == "<>" || headers.Contains("X-Autoreply") || headers.Contains("X-Autorespond")
+        || "auto_reply".Equals(headers["Precedence"]?.Trim(), StringComparison.OrdinalIgnoreCase);
+
+    [GeneratedRegex(@"\+([0-9A-Fa-f]{48})@")]
+    private static partial Regex TokenInAddress();
+}

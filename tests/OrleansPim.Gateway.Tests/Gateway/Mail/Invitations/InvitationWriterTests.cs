@@ -1,0 +1,111 @@
+using System.Text;
+using MimeKit;
+using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Gateway.Mail;
+using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Tests.Tidy;
+using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
+
+namespace OrleansPim.Tests.Gateway.Mail.Invitations;
+
+/// <summary>Goal: a scheduling mail has the form that mail programs expect, whatever users type. Method: write it, and compare or parse the bytes.</summary>
+public sealed class InvitationWriterTests
+{
+    private static readonly MailOptions Service = new() { From = "Example Cloud <calendar@example.org>", PagesUrl = new Uri("https://pim.example.org") };
+
+    /// <summary>After an intended change, run it with PIM_REGENERATE=1.</summary>
+    [Theory, InlineData("Invitation"), InlineData("Change"), InlineData("Cancellation")]
+    public void Raw_mail_is_the_approved_one(string kind)
+    {
+        var path = $"tests/OrleansPim.Gateway.Tests/Gateway/Mail/Invitations/{kind}.approved.eml";
+        var mail = kind switch { "Invitation" => Invitation, "Change" => Plan(Lunch, LunchWith("20270105", "20270106")), _ => Plan(Lunch, null) };
+
+        var raw = Encoding.ASCII.GetString(Write(mail)).ReplaceLineEndings("\n");
+
+        if (Environment.GetEnvironmentVariable("PIM_REGENERATE") == "1")
+            File.WriteAllText(Path.Combine(Repository.Root, path), raw);
+        Assert.Equal(Repository.Read(path), raw);
+    }
+
+    [Fact]
+    public void Both_calendar_parts_carry_the_message_unchanged()
+    {
+        using var mail = Read(Invitation);
+
+        Assert.All(mail.BodyParts.Cast<MimePart>().TakeLast(2), part =>
+        {
+            using var reader = new StreamReader(part.Content!.Open());
+            Assert.Equal(Encoding.UTF8.GetString(Invitation.Body), reader.ReadToEnd());
+        });
+    }
+
+    [Fact]
+    public void Text_of_a_user_adds_no_header_and_no_markup()
+    {
+        const string attack = @"<script>x</script>\nBcc: eve@example.net =?utf-8?q?=0D=0A?=";
+        var typed = LunchWith("SUMMARY:Lunch\nLOCATION:Café Central", $"SUMMARY:{attack}\nLOCATION:{attack}\nDESCRIPTION:{attack}");
+        using var plain = Read(Invitation);
+
+        using var mail = Read(Plan(null, typed) with { Profile = new() { Name = "Bank\" <eve@example.net>,\r\nCc: \u202Eeve@example.net" } });
+
+        Assert.Equal(plain.Headers.Select(header => header.Field), mail.Headers.Select(header => header.Field));
+        Assert.Equal("calendar@example.org", mail.From.Mailboxes.Single().Address);
+        Assert.Equal(WithMailbox.GetReplyAddress(Token), mail.ReplyTo.Mailboxes.Single().Address);
+        Assert.DoesNotContain($"{mail.Subject}{mail.From[0].Name}", letter => char.IsControl(letter) || letter == '\u202E');
+        Assert.DoesNotContain("<script>", mail.HtmlBody, StringComparison.Ordinal);
+        Assert.Contains("&lt;script&gt;", mail.HtmlBody, StringComparison.Ordinal);
+        Assert.Contains("(ann@example.org) invites you", mail.TextBody, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("de", "Einladung: Lunch", "Wann: Dienstag, 5. Januar 2027, 12:00–13:00 (Europe/Berlin)")]
+    [InlineData("es-MX", "Invitación: Lunch", "Cuándo: martes, 5 de enero de 2027, 12:00–13:00 (Europe/Berlin)")]
+    [InlineData("fr", "Invitation: Lunch", "When: Tuesday, 5 January 2027, 12:00–13:00 (Europe/Berlin)")]
+    public void Mail_is_in_the_language_of_the_sender(string language, string subject, string line)
+    {
+        using var mail = Read(Invitation with { Profile = new() { Language = language } });
+
+        Assert.Equal(subject, mail.Subject);
+        Assert.Contains(line, mail.TextBody, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Every_language_has_every_text() =>
+        Assert.All(InvitationWords.All, words => Assert.Equal(InvitationWords.All[0].Texts.Keys.Order(), words.Texts.Keys.Order()));
+
+    [Theory]
+    [InlineData("DTSTART;VALUE=DATE:20270105\nDTEND;VALUE=DATE:20270106", "Tuesday, 5 January 2027")]
+    [InlineData("DTSTART;VALUE=DATE:20270105\nDTEND;VALUE=DATE:20270107", "Tuesday, 5 January 2027 – Wednesday, 6 January 2027")]
+    [InlineData("DTSTART:20270105T230000Z\nDURATION:PT2H", "Tuesday, 5 January 2027, 23:00 – Wednesday, 6 January 2027, 01:00 (UTC)")]
+    [InlineData("DTSTART:20270105T090000\nRRULE:FREQ=WEEKLY", "Tuesday, 5 January 2027, 09:00, repeats")]
+    public void Time_is_told_in_the_form_of_the_event(string lines, string expected)
+    {
+        using var mail = Read(Plan(null, LunchWith("DTSTART;TZID=Europe/Berlin:20270105T120000\nDTEND;TZID=Europe/Berlin:20270105T130000", lines)));
+
+        Assert.Contains($"When: {expected}", mail.TextBody!.ReplaceLineEndings("\n").Split('\n'));
+    }
+
+    [Fact]
+    public void Reply_goes_to_the_organizer_with_the_own_address_of_the_guest_and_no_link()
+    {
+        using var mail = Read(Plan(Lunch, LunchWith("NEEDS-ACTION", "DECLINED"), "bob@example.net", "Bob"));
+
+        Assert.Equal(
+            ("Declined: Lunch", "ann@example.org", "bob@example.net"),
+            (mail.Subject, mail.To.Mailboxes.Single().Address, mail.ReplyTo.Mailboxes.Single().Address));
+        Assert.Equal("REPLY", mail.BodyParts.Single(part => part.ContentType.IsMimeType("text", "calendar")).ContentType.Parameters["method"]);
+        Assert.DoesNotContain("http", mail.TextBody, StringComparison.Ordinal);
+    }
+
+    private static byte[] Write(InvitationMail mail)
+    {
+        using var message = new InvitationWriter(Service, WithMailbox).TryWrite(mail)!;
+        using var stream = new MemoryStream();
+        var format = FormatOptions.Default.Clone();
+        format.NewLineFormat = NewLineFormat.Dos;
+        message.WriteTo(format, stream);
+        return stream.ToArray();
+    }
+
+    private static MimeMessage Read(InvitationMail mail) => MimeMessage.Load(new MemoryStream(Write(mail)));
+}
