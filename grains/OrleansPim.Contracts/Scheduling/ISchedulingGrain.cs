@@ -25,7 +25,7 @@ public interface ISchedulingGrain : IGrainWithStringKey
     Task<SubscriberId?> FindByAddressAsync(string address, CancellationToken cancellationToken);
 
     /// <summary>Receives a message from another subscriber's outbox. A message takes effect once, even if it is delivered again.</summary>
-    /// <returns>The status that the sender records. It does not reveal whether the sender is blocked or a stranger.</returns>
+    /// <returns>The status that the sender records. It is the same for a blocked sender and a stranger, until a limit makes the stranger wait.</returns>
     [Alias("Receive")]
     Task<DeliveryStatus> ReceiveAsync(IncomingMessage message, CancellationToken cancellationToken);
 

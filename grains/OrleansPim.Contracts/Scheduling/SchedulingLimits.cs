@@ -27,14 +27,17 @@ public static class SchedulingLimits
     /// <summary>The most messages of known senders that one subscriber receives in a UTC day. Further ones wait for the next day.</summary>
     public const int DailyReceived = 2 * DailyMessages;
 
-    /// <summary>The most messages of strangers that one subscriber receives in a UTC day. Further ones are dropped.</summary>
+    /// <summary>The most messages of strangers that one subscriber receives in a UTC day. Further ones wait for the next day.</summary>
     public const int DailyReceivedFromStrangers = 200;
 
-    /// <summary>A received message counts once more towards its daily limit for each 16 KiB, which bounds the storage that others can fill.</summary>
+    /// <summary>A received message counts once more for each 16 KiB that it or its event has, which bounds the storage that others can fill.</summary>
     public const int CountedLength = 16 * 1024;
 
     /// <summary>The most responses of guests by mail that one subscriber records in a UTC day.</summary>
     public const int DailyResponses = 1_000;
+
+    /// <summary>The most of <see cref="DailyResponses"/> that one guest can use for one event.</summary>
+    public const int DailyResponsesOfGuest = 20;
 
     /// <summary>The most processed messages in an inbox. A further one displaces the oldest.</summary>
     public const int InboxMessages = 50;

@@ -32,15 +32,21 @@ internal sealed class AddressLookup(SchedulingContext context)
     public Task<SubscriberId?> FindAsync(string address, CancellationToken cancellationToken) => FindAsync(address, age: null, cancellationToken);
 
     /// <summary>Finds the recipient of a message of this age. It fails rather than miss a subscriber who had the address before the message.</summary>
-    public async Task<SubscriberId?> FindAsync(string address, TimeSpan? age, CancellationToken cancellationToken)
+    public Task<SubscriberId?> FindAsync(string address, TimeSpan? age, CancellationToken cancellationToken) => FindAsync(address, age, [], cancellationToken);
+
+    /// <summary>Whether no other subscriber has an equal or better proof of the own address. The directory need not list this one yet.</summary>
+    public async Task<bool> IsOwnAsync(string address, TimeSpan age, CancellationToken cancellationToken) =>
+        await FindAsync(address, age, [context.Subscriber.Id], cancellationToken) == context.Subscriber.Id;
+
+    private async Task<SubscriberId?> FindAsync(string address, TimeSpan? age, SubscriberId[] known, CancellationToken cancellationToken)
     {
         if (context.Outlet is not { IsEnabled: true } outlet || CalendarAddress.Normalize(address) is not { } normalized)
             return null;
         var (best, proof) = ((SubscriberId?)null, AddressProof.None);
-        var candidates = age is { } known
-            ? await outlet.FindCandidatesAsync(normalized, known, cancellationToken)
+        var candidates = age is { } limit
+            ? await outlet.FindCandidatesAsync(normalized, limit, cancellationToken)
             : await outlet.FindCandidatesAsync(normalized, cancellationToken);
-        foreach (var candidate in candidates.Distinct())
+        foreach (var candidate in candidates.Union(known))
         {
             if (await TryDescribeAsync(candidate, cancellationToken) is { } info && info.Address == normalized && info.Proof >= proof)
                 (best, proof) = (info.Proof == proof ? null : candidate, info.Proof);

@@ -9,6 +9,10 @@ namespace OrleansPim.Grains.Scheduling;
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects effects)
 {
+    // Today's recorded responses by token, so that one guest cannot use up the limit of all. A guest who keeps responding also keeps the activation.
+    private readonly Dictionary<GuestToken, int> _responses = [];
+    private int _day;
+
     /// <inheritdoc cref="ISchedulingGrain.OpenInvitationAsync"/>
     public async Task<GuestInvitation?> OpenAsync(GuestToken token, CancellationToken cancellationToken)
     {
@@ -46,7 +50,14 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
             : null;
     }
 
-    private static bool IsLimited(SubscriberState state, DateTimeOffset time) => state.Scheduling.CountsAt(time).Responses >= SchedulingLimits.DailyResponses;
+    private bool IsLimited(SubscriberState state, GuestToken token, DateTimeOffset time)
+    {
+        var counts = state.Scheduling.CountsAt(time);
+        if (_day != counts.Day)
+            _responses.Clear();
+        _day = counts.Day;
+        return counts.Responses >= SchedulingLimits.DailyResponses || _responses.GetValueOrDefault(token) >= SchedulingLimits.DailyResponsesOfGuest;
+    }
 
     private async Task<bool> IsIssuedAsync(GuestToken token, ReadConsistency consistency, CancellationToken cancellationToken) =>
         token.OrganizerDigest == GuestToken.DigestOf(context.Subscriber.Id)
@@ -68,7 +79,7 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
         var (outcome, effect) = await FindGuestAsync(seen, stored, token, cancellationToken) is { } guest
             ? ResponseRules.Judge(stored!, guest, response, now)
             : (GuestResponseOutcome.EventGone, null);
-        var prepared = effect is null || IsLimited(seen, now) || seen.Requests.Find(requestId) is not null
+        var prepared = effect is null || IsLimited(seen, token, now) || seen.Requests.Find(requestId) is not null
             ? null
             : await effects.PrepareAsync(effect, preparation, cancellationToken);
         return (state, time) =>
@@ -82,18 +93,19 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
             var current = stored is null ? FindEvent(state, token) : CalendarEvent.WithUid(state, stored.Item.Uid).FirstOrDefault();
             if (!CalendarEvent.AreSame(stored, current) || own != OwnAddress.Find(state, context.Subscriber.Id))
                 return null;
-            return effect is null ? Decision<GuestResponseOutcome>.Nothing(outcome) : Record(state, prepared, time);
+            return effect is null ? Decision<GuestResponseOutcome>.Nothing(outcome) : Record(state, token, prepared, time);
         };
     }
 
-    private Decision<GuestResponseOutcome>? Record(SubscriberState state, PreparedEffect? prepared, DateTimeOffset time)
+    private Decision<GuestResponseOutcome>? Record(SubscriberState state, GuestToken token, PreparedEffect? prepared, DateTimeOffset time)
     {
-        if (IsLimited(state, time) || (prepared is not null && !effects.Fits(state, prepared, time)))
+        if (IsLimited(state, token, time) || (prepared is not null && !effects.Fits(state, prepared, time)))
             return Decision<GuestResponseOutcome>.Nothing(GuestResponseOutcome.Limited);
         var change = new SchedulingChanged { Counts = state.Scheduling.CountsAt(time) };
         change.Counts.Responses++;
         if (prepared is null || effects.ToEntry(state, prepared, change) is not { } entry)
             return null;
+        _responses[token] = _responses.GetValueOrDefault(token) + 1;
         entry.Result = new RequestResult { Kind = RequestKind.Scheduling };
         return Decision<GuestResponseOutcome>.Commit(entry, _ => GuestResponseOutcome.Recorded);
     }

@@ -32,6 +32,9 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
 
     private static Decider Answer(DeliveryStatus status) => (_, _) => Decision<DeliveryStatus>.Nothing(status);
 
+    private static bool IsDeclined(byte[]? body, CalendarUser own) => ScheduledEvent.TryRead(body, own) is { IsOrganizedByOwn: false } copy
+        && copy.Parts.All(part => part.Find(own.Address) is null or { Answer: Guest.Declined });
+
     private async Task<Decider> JudgeAsync(Arrival arrival, Situation situation, Preparation preparation, CancellationToken cancellationToken)
     {
         var (state, message) = (preparation.State, arrival.Message);
@@ -53,8 +56,9 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
         if (situation.IsBlocked || (message.IsQuiet && situation.Stored is null))
             return Answer(DeliveryStatus.Delivered);
 
-        // A message that is not refused for a stored event comes from its organizer, or from one of its guests.
-        var isKnown = situation.Stored is not null || await _known.ContainsAsync(state, message.From, arrival.Sender, cancellationToken);
+        // A message that is not refused for a stored event comes from its organizer, or from one of its guests. Declining makes no organizer known.
+        var isKnown = (situation.Stored is not null && !IsDeclined(before, own))
+            || await _known.ContainsAsync(state, message.From, arrival.Sender, cancellationToken);
         return await AdmitAsync(arrival, ReceptionRules.FindEffect(arrival, situation, before, result, isKnown), isKnown, preparation, cancellationToken);
     }
 
@@ -67,7 +71,7 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
         return (state, time) =>
         {
             if (ReceptionRules.Admit(state.Scheduling, arrival, effect, isKnown, time) is not { } change)
-                return Decision<DeliveryStatus>.Nothing(ReceptionRules.StatusOfExcess(arrival, isKnown));
+                return Decision<DeliveryStatus>.Nothing(ReceptionRules.StatusOfExcess(arrival));
             if (prepared is null)
                 return null;
             if (!effects.Fits(state, prepared, time))

@@ -17,6 +17,9 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
     private readonly HashSet<string> _unreachable = new(StringComparer.Ordinal);
     private int _timeouts;
 
+    // The address that this pass has found to identify the sender.
+    private string? _ownAddress;
+
     public static DeliveryStatus StatusOf(DeliveryResult result) => result switch
     {
         DeliveryResult.Delivered => DeliveryStatus.Delivered,
@@ -64,6 +67,9 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         var (own, isQuiet) = (OwnAddress.Find(state, context.Subscriber.Id)!, message.Job.IsUpdate);
         if (!isQuiet && state.Scheduling.CountsAt(context.Time.GetUtcNow()).Messages + results.Messages >= SchedulingLimits.DailyMessages)
             return DeliveryResult.Limited;
+        if (_ownAddress != own.Address && !await lookup.IsOwnAsync(own.Address, context.Time.GetUtcNow() - message.Time, CancellationToken.None))
+            return context.IsEnabled ? DeliveryResult.NotAllowed : DeliveryResult.Deferred;
+        _ownAddress = own.Address;
         var incoming = new IncomingMessage
         {
             Id = message.Id,

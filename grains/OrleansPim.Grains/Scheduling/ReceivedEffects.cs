@@ -11,6 +11,9 @@ internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs
 {
     private const string ContentType = "text/calendar; charset=utf-8; component=vevent";
 
+    /// <summary>The longest event that gets quiet updates, in bytes. They count towards no limit of their sender.</summary>
+    private const int MaximumUpdateLength = 64 * 1024;
+
     /// <summary>Puts everything that the entry will name on a quorum.</summary>
     public async Task<PreparedEffect> PrepareAsync(ReceivedEffect effect, Preparation preparation, CancellationToken cancellationToken)
     {
@@ -77,8 +80,12 @@ internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs
     // The update is a courtesy to the other guests, so the reply never waits for it.
     private async Task<PreparedJob?> TryPrepareUpdateAsync(ReceivedEffect effect, Preparation preparation, CancellationToken cancellationToken)
     {
-        if (ScheduleEdit.UpdateAfterReply(effect.Event!, effect.Own, effect.Sender) is not { Recipients.Count: <= SchedulingLimits.Recipients } update)
+        if (effect.Event!.Length > MaximumUpdateLength
+            || ScheduleEdit.UpdateAfterReply(effect.Event, effect.Own, effect.Sender) is not { Recipients.Count: <= SchedulingLimits.Recipients } update)
+        {
             return null;
+        }
+
         try
         {
             return await jobs.PrepareAsync(effect.Uid, effect.Own, new SchedulePlan(null, [update], null), preparation, cancellationToken);

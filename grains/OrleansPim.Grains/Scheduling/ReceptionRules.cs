@@ -65,16 +65,15 @@ internal static class ReceptionRules
         // A cancellation that only removes a waiting invitation is bounded by those.
         if (effect is { IsWaiting: true, Text: null })
             return change;
-        var weight = 1 + (arrival.Message.Body.Length / SchedulingLimits.CountedLength);
+        var weight = 1 + (Math.Max(arrival.Message.Body.Length, (effect.Event ?? effect.Text)?.Length ?? 0) / SchedulingLimits.CountedLength);
         var isWithinLimit = isKnown
             ? (change.Counts.Received += weight) <= (arrival.Message.IsQuiet ? DailyQuietUpdates : SchedulingLimits.DailyReceived)
             : (change.Counts.ReceivedFromStrangers += weight) <= SchedulingLimits.DailyReceivedFromStrangers;
         return isWithinLimit && (!effect.IsWaiting || waiting is not null || TryMakeRoom(state, arrival.Sender, time, change)) ? change : null;
     }
 
-    /// <summary>The status of a message that a limit excludes. A known sender tries again, and a stranger learns nothing.</summary>
-    public static DeliveryStatus StatusOfExcess(Arrival arrival, bool isKnown) =>
-        isKnown && !arrival.Message.IsQuiet ? DeliveryStatus.Waiting : DeliveryStatus.Delivered;
+    /// <summary>The status of a message that a limit excludes. It stays in its sender's outbox, unless it is only a quiet update.</summary>
+    public static DeliveryStatus StatusOfExcess(Arrival arrival) => arrival.Message.IsQuiet ? DeliveryStatus.Delivered : DeliveryStatus.Waiting;
 
     private static bool TryMakeRoom(StoredScheduling state, string sender, DateTimeOffset time, SchedulingChanged change)
     {

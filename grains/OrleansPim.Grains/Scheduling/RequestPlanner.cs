@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -74,7 +75,20 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
             IsForced = change.Returns,
         });
         var hasOrganizer = SchedulePlanner.MayHaveOrganizer(after);
-        return new PreparedEvent(change, plan, hasOrganizer, hasOrganizer || plan.Messages.Count > 0 ? (before?.Length ?? 0) + (after?.Length ?? 0) : 0);
+        return new PreparedEvent(change, plan, hasOrganizer, hasOrganizer || plan.Messages.Count > 0 ? (before?.Length ?? 0) + (after?.Length ?? 0) : 0)
+        {
+            Answered = await FindAnsweredAsync(state, change.Uid, after, own, cancellationToken),
+        };
+    }
+
+    // Storing a stranger's event ends the wait of its invitation, unless the invitation is newer than what the person saw.
+    private async Task<ByteString?> FindAnsweredAsync(SubscriberState state, string uid, byte[]? body, CalendarUser own, CancellationToken cancellationToken)
+    {
+        var waiting = state.Scheduling.Messages.Where(message => message.IsWaiting && message.Uid == uid).ToList();
+        return waiting.Count > 0 && ScheduledEvent.TryRead(body, own) is { } stored && waiting.Find(one => stored.IsOrganizedBy(one.Sender)) is { } invitation
+            && !(ItipMessage.TryRead(await context.Bodies.ReadAsync(invitation.Content, cancellationToken))?.Sequence > stored.Sequence)
+            ? invitation.Id
+            : null;
     }
 
     // Among other changes, a longer inline body could exceed the limit of the request.
@@ -106,4 +120,7 @@ internal sealed record PreparedRequest(ChangeRequest Request, Premise Premise, L
 internal sealed record PreparedEvent(EventChange Change, SchedulePlan Plan, bool HasOrganizer, int Length)
 {
     public PreparedJob? Job { get; init; }
+
+    /// <summary>The waiting invitation that the change answers.</summary>
+    public ByteString? Answered { get; init; }
 }

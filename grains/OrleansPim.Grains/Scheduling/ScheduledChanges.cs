@@ -73,10 +73,8 @@ internal sealed class ScheduledChanges(SchedulingContext context, ItemChanges it
             entry.Mutations.Last(mutation => mutation.ItemPut is { } stored && (stored.Key.ToId(), stored.Item.Name) == (put.Collection, put.Name.Value))
                 .ItemPut.Item.HasOrganizer = one.HasOrganizer;
             entry.Result.Outcomes[one.Change.Index].SentTag = one.Plan.Rewritten is null ? null : ItemTag.Of(put).ToStored();
-
-            // Storing a stranger's event accepts the waiting invitation.
-            scheduling.RemovedMessages.AddRange(
-                state.Scheduling.Messages.Where(message => message.IsWaiting && message.Uid == put.Uid).Select(message => message.Id));
+            if (one.Answered is { } invitation)
+                scheduling.RemovedMessages.Add(invitation);
         }
 
         if (scheduling.CalculateSize() > 0)

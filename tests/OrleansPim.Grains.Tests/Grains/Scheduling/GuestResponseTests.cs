@@ -153,12 +153,22 @@ public sealed class GuestResponseTests
     });
 
     [Fact]
-    public Task Responses_have_a_daily_limit() => RunAsync(async () =>
+    public Task Responses_have_a_daily_limit_for_each_guest_and_for_all() => RunAsync(async () =>
     {
         await _world.SetAsync("ann", new SetSchedulingOptions(SendsNothing: true, null));
         for (var number = 0; number < SchedulingLimits.DailyResponses; number++)
-            Assert.Equal(GuestResponseOutcome.Recorded, await RespondAsync(number % 2 == 0 ? Yes : No));
+        {
+            // Only an activation counts for each guest.
+            if (number > 0 && number % SchedulingLimits.DailyResponsesOfGuest == 0)
+            {
+                Assert.Equal(GuestResponseOutcome.Limited, await RespondAsync(Yes));
+                _world.Activate("ann");
+            }
 
+            Assert.Equal(GuestResponseOutcome.Recorded, await RespondAsync(number % 2 == 0 ? Yes : No));
+        }
+
+        _world.Activate("ann");
         Assert.Equal(GuestResponseOutcome.Limited, await RespondAsync(Yes));
         _world.Cluster.Time.Advance(TimeSpan.FromDays(1));
         Assert.Equal(GuestResponseOutcome.Recorded, await RespondAsync(Yes));

@@ -109,13 +109,14 @@ public sealed class StrangerTests
     [Fact]
     public Task Flood_writes_nothing_beyond_the_limits_until_old_invitations_make_room() => RunAsync(async () =>
     {
-        var start = await _world.SequenceAsync("bob");
+        var (start, statuses) = (await _world.SequenceAsync("bob"), new List<DeliveryStatus>());
         for (var sender = 0; sender <= SchedulingLimits.WaitingInvitations / SchedulingLimits.WaitingInvitationsOfSender; sender++)
         {
             for (var number = 0; number <= SchedulingLimits.WaitingInvitationsOfSender; number++)
-                Assert.Equal(DeliveryStatus.Delivered, await _world.InviteAsync($"eve{sender}", "bob", $"e{number}"));
+                statuses.Add(await _world.InviteAsync($"eve{sender}", "bob", $"e{number}"));
         }
 
+        Assert.Equal(SchedulingLimits.WaitingInvitations, statuses.Count(status => status != DeliveryStatus.Waiting));
         Assert.Equal(start + SchedulingLimits.WaitingInvitations, await _world.SequenceAsync("bob"));
         Assert.DoesNotContain(await _world.InboxAsync("bob"), message => message.Uid == $"e{SchedulingLimits.WaitingInvitationsOfSender}");
 
@@ -133,7 +134,7 @@ public sealed class StrangerTests
         for (var number = 0; number < SchedulingLimits.DailyReceivedFromStrangers + 5; number++)
             await _world["bob"].ReceiveAsync(_world.NewMessage("eve", "bob", "CANCEL", Event("eve", ["bob"], $"e{number}")), Stop);
 
-        Assert.Equal(DeliveryStatus.Delivered, await _world.InviteAsync("mal", "bob", "spam"));
+        Assert.Equal(DeliveryStatus.Waiting, await _world.InviteAsync("mal", "bob", "spam"));
         Assert.Equal(start + SchedulingLimits.DailyReceivedFromStrangers, await _world.SequenceAsync("bob"));
         await _world.InviteAsync("ann", "bob");
         _world.Cluster.Time.Advance(TimeSpan.FromDays(1));
@@ -163,7 +164,7 @@ public sealed class StrangerTests
         state.Counts = ReceptionRules.Admit(state, arrival, effect, isKnown: true, now)!.Counts;
 
         Assert.Null(ReceptionRules.Admit(state, arrival, effect, isKnown: true, now));
-        Assert.Equal(DeliveryStatus.Waiting, ReceptionRules.StatusOfExcess(arrival, isKnown: true));
+        Assert.Equal(DeliveryStatus.Waiting, ReceptionRules.StatusOfExcess(arrival));
     }
 
     [Fact]
@@ -210,6 +211,56 @@ public sealed class StrangerTests
         Assert.Empty(await _world.InboxAsync("bob"));
         await _world.SweepAsync();
         Assert.Empty(_world.Mails);
+    });
+
+    [Fact]
+    public Task Sixth_invitation_of_a_stranger_arrives_once_the_first_is_accepted() => RunAsync(async () =>
+    {
+        await _world.ProvisionAsync("ann");
+        for (var number = 0; number <= SchedulingLimits.WaitingInvitationsOfSender; number++)
+            await _world.PutAsync("ann", Event("ann", ["bob"], $"e{number}"));
+        Assert.Contains("SCHEDULE-STATUS=1.0", await _world.ReadAsync("ann", "e5"), StringComparison.Ordinal);
+
+        await _world.PutAsync("bob", Reply("ann", "bob", "ACCEPTED", "e0"));
+        await _world.SweepAsync(TimeSpan.FromMinutes(1));
+
+        Assert.NotNull(await _world.ReadAsync("bob", "e5"));
+    });
+
+    [Fact]
+    public Task Declined_stranger_stays_within_the_limit_of_strangers() => RunAsync(async () =>
+    {
+        await _world.InviteAsync("eve", "bob");
+        await _world.PutAsync("bob", Reply("eve", "bob", "DECLINED"));
+
+        await _world["bob"].ReceiveAsync(_world.NewMessage("eve", "bob", "REQUEST", Event("eve", ["bob"], hour: 20, more: "SEQUENCE:1\r\n")), Stop);
+
+        Assert.True((await _world.StateAsync("bob")).Scheduling.Counts is { Received: 0, ReceivedFromStrangers: 2 });
+    });
+
+    [Fact]
+    public Task Storing_an_event_removes_no_invitation_of_another_organizer_or_for_a_newer_time() => RunAsync(async () =>
+    {
+        await _world.InviteAsync("mal", "bob");
+        await _world["bob"].ReceiveAsync(_world.NewMessage("eve", "bob", "REQUEST", Event("eve", ["bob"], hour: 20, more: "SEQUENCE:1\r\n")), Stop);
+
+        await _world.PutAsync("bob", Reply("eve", "bob", "ACCEPTED"));
+        Assert.Equal(2, (await _world.InboxAsync("bob")).Count);
+
+        await _world.PutAsync("bob", Reply("eve", "bob", "ACCEPTED", hour: 20, more: "SEQUENCE:1\r\n"));
+        Assert.Equal(AddressOf("mal"), Assert.Single(await _world.InboxAsync("bob")).Sender);
+    });
+
+    [Fact]
+    public Task Subscriber_whose_address_identifies_another_cannot_send_under_it() => RunAsync(async () =>
+    {
+        await _world.ProvisionAsync("ann");
+        await _world.ProvisionAsync("double", confirms: false, AddressOf("ann"));
+
+        await _world.PutAsync("double", Event("ann", ["bob"]));
+
+        Assert.Empty(await _world.InboxAsync("bob"));
+        Assert.Contains("SCHEDULE-STATUS=5.3", await _world.ReadAsync("double"), StringComparison.Ordinal);
     });
 
     private async Task<string> ReadWaitingAsync() => Unfold(await _world.ReadAsync("bob", Assert.Single(await _world.InboxAsync("bob")).Content));
