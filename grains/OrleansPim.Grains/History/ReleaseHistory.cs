@@ -43,7 +43,7 @@ internal static class ReleaseHistory
             return (SubscriberState.Empty, ScopeOf(trace, 0));
         var start = await ledger.ReplayAsync(first - 1, cancellationToken);
         var end = await ledger.AggregateAsync(first - 1, DateTimeOffset.MinValue, start, Follow, cancellationToken);
-        return (trace.ToPast(end), ScopeOf(trace, end.Sequence));
+        return (trace.ToPast(end), ScopeOf(trace, end.Sequence) with { DistrustsAnswers = true });
 
         SubscriberState Follow(SubscriberState before, Entry entry)
         {

@@ -36,8 +36,12 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>The UIDs of the events whose replies are undone. Any other event keeps the replies to its present version.</summary>
     public IReadOnlySet<string> Answered { get; init; } = System.Collections.Immutable.ImmutableHashSet<string>.Empty;
 
+    /// <summary>Whether all events count as <see cref="Answered"/>: a bad version may have damaged one while it wrote a reply or a status.</summary>
+    public bool DistrustsAnswers { get; init; }
+
     /// <summary>Whether an event comes back although only its replies differ.</summary>
-    public bool TakesBackAnswers(StoredItem now, StoredItem then) => Answered.Contains(then.Uid) && RestoreComparison.DifferInAnswers(now, then);
+    public bool TakesBackAnswers(StoredItem now, StoredItem then) =>
+        (DistrustsAnswers || Answered.Contains(then.Uid)) && RestoreComparison.DifferInAnswers(now, then);
 
     /// <summary>Whether each entry may be committed only while the account is deleted.</summary>
     public bool NeedsDeletedAccount { get; init; }

@@ -98,6 +98,18 @@ public sealed class SchedulingHistoryTests
     });
 
     [Fact]
+    public Task Revert_takes_back_what_a_bad_version_wrote_with_a_reply() => RunAsync(async () =>
+    {
+        var since = _world.Cluster.Time.GetUtcNow();
+        await RespondAsync(0, "DECLINED");
+        _world.Release = "1.1";
+
+        await _world.Activate("ann").RevertReleaseAsync(new RevertRequest { Release = "1.0", Since = since }, Stop);
+
+        Assert.DoesNotContain("DECLINED", await _world.ReadAsync("ann"), StringComparison.Ordinal);
+    });
+
+    [Fact]
     public Task Accepted_loss_keeps_the_inbox_and_drops_the_waiting_mails_unsent() => RunAsync(async () =>
     {
         await _world.InviteAsync("eve", "ann", "spam");
