@@ -55,7 +55,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
     {
         ScheduleViolation.DifferentOrganizers => RefusalReason.DifferentOrganizers,
         ScheduleViolation.OrganizerChanged => RefusalReason.OrganizerChanged,
-        _ => RefusalReason.LimitReached,
+        _ => throw new InvalidException(InvalidReason.TooLarge, "The event is too large, or its dates too late, to be prepared for its guests."),
     };
 
     // Null if a side is too long to compare, or is lost.
