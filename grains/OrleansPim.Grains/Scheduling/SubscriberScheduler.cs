@@ -39,7 +39,7 @@ internal sealed class SubscriberScheduler(SchedulingContext context, ItemChanges
     {
         context.IsStopping = true;
         if (!Delivery.Idle.IsCompleted)
-            await Delivery.Idle.WaitAsync(StopTimeout, context.Time, cancellationToken).ContinueWith(static task => task.Exception, TaskScheduler.Current);
+            await Task.WhenAny(Delivery.Idle, Task.Delay(StopTimeout, context.Time, cancellationToken));
         End();
     }
 
