@@ -34,7 +34,8 @@ internal static class IdentityTrial
 
         // The vault's keys and file names, the regions' secrets and all ciphertext are random in every run, which must not matter either.
         ulong[] added = settings.FirstSeed < Background.BackgroundScenario.FirstSeed
-            ? [Encryption.EncryptionScenario.FirstSeed + settings.FirstSeed, BackupScenario.FirstSeed + settings.FirstSeed]
+            ? [Encryption.EncryptionScenario.FirstSeed + settings.FirstSeed, BackupScenario.FirstSeed + settings.FirstSeed,
+                Invitations.InvitationScenario.FirstSeed + settings.FirstSeed]
             : [];
         foreach (var seed in Enumerable.Range(0, settings.Seeds).Select(index => settings.FirstSeed + (ulong)index).Concat(added))
         {

@@ -16,7 +16,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
         (BackgroundScenario.FirstSeed, 100), (BusyRebuildScenario.FirstSeed, 200), (BusyGarbageScenario.FirstSeed, 200),
         (CrowdedScenario.FirstSeed, 125), (BackupScenario.FirstSeed, 50),
         (SharedRebuildScenario.FirstSeed, 500), (Resizing.ResizeScenario.FirstSeed, 500), (Encryption.EncryptionScenario.FirstSeed, 125),
-        (LateDeleteScenario.FirstSeed, 500), (Encryption.RingLossScenario.FirstSeed, 500),
+        (LateDeleteScenario.FirstSeed, 500), (Encryption.RingLossScenario.FirstSeed, 500), (Invitations.InvitationScenario.FirstSeed, 125),
     ];
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);

@@ -32,6 +32,7 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore. From <see cref="ResizeScenario.FirstSeed"/> on, they change
     /// the number of regions. From <see cref="EncryptionScenario.FirstSeed"/> on, they convert a deployment and rotate its keys. From
     /// <see cref="RingLossScenario.FirstSeed"/> on, they lose the key ring. From <see cref="LateDeleteScenario.FirstSeed"/> on, a collector's deletes are late.
+    /// From <see cref="Invitations.InvitationScenario.FirstSeed"/> on, subscribers send invitations.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
@@ -41,6 +42,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new RingLossScenario(seed, isTraced, limits));
         if (seed >= EncryptionScenario.FirstSeed)
             return Run(seed, new ConversionScenario(seed, isTraced, limits));
+        if (seed >= Invitations.InvitationScenario.FirstSeed)
+            return Run(seed, new Invitations.InvitationScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
         if (seed >= LateDeleteScenario.FirstSeed)

@@ -57,6 +57,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(Encryption.RingLossScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfLateDeletes)
             return SeedResult.Run(LateDeleteScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfInvitations)
+            return SeedResult.Run(Invitations.InvitationScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)
             return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)
@@ -107,7 +109,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     }
 
     private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds
-        : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss ? Math.Min(MaximumSeedsForBackups, settings.Seeds) : settings.Seeds;
+        : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss || mutant.IsOfInvitations ? Math.Min(MaximumSeedsForBackups, settings.Seeds)
+        : settings.Seeds;
 
     private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced) =>
         RunScenarioOf(mutant, settings.FirstSeed + (ulong)index, limits, isTraced);

@@ -9,14 +9,17 @@ public sealed class ProcessClock(ProcessGate gate) : TimeProvider
     /// <summary>How far the time of day is off; no order may depend on it.</summary>
     public TimeSpan Skew { get; set; }
 
+    /// <summary>The time that has passed without any timer firing, as on a suspended machine. It must never decrease.</summary>
+    public TimeSpan Leap { get; set; }
+
     /// <inheritdoc/>
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow() => Begin + gate.Scheduler.Now + Skew;
+    public override DateTimeOffset GetUtcNow() => Begin + gate.Scheduler.Now + Leap + Skew;
 
     /// <inheritdoc/>
-    public override long GetTimestamp() => gate.Scheduler.Now.Ticks;
+    public override long GetTimestamp() => (gate.Scheduler.Now + Leap).Ticks;
 
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
