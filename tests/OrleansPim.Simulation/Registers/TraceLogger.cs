@@ -13,5 +13,9 @@ internal sealed class TraceLogger(SimulatedNetwork network, string process) : IL
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        network.Say($"{process} reports {logLevel}: {formatter(state, exception)} {exception?.ToString()}");
+        network.Say($"{process} reports {logLevel}: {formatter(state, exception)} {Describe(exception)}");
+
+    // A stack trace depends on the settings of the JIT compiler, and traces must be equal in all processes.
+    private static string Describe(Exception? exception) =>
+        exception is null ? string.Empty : $"{exception.GetType().Name}: {exception.Message} {Describe(exception.InnerException)}";
 }
