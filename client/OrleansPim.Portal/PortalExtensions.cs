@@ -13,6 +13,7 @@ using OrleansPim.Portal.Feeds;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.History;
 using OrleansPim.Portal.Import;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.Messages;
 using OrleansPim.Portal.News;
@@ -66,23 +67,7 @@ public static class PortalExtensions
         services.TryAddSingleton<PhotoUpload>();
         services.TryAddSingleton<PhotoFiles>();
         services.TryAddSingleton<RunningImports>();
-        services.AddSingleton<IPortalArea, ContactEndpoints>();
-        services.AddSingleton<IPortalArea, DoubleEndpoints>();
-        services.AddSingleton<IPortalArea, IdenticalEndpoints>();
-        services.AddSingleton<IPortalArea, GroupEndpoints>();
-        services.AddSingleton<IPortalArea, SelectionEndpoints>();
-        services.AddSingleton<IPortalArea, PortraitEndpoints>();
-        services.AddSingleton<IPortalArea, CollectionEndpoints>();
-        services.AddSingleton<IPortalArea, AgendaEndpoints>();
-        services.AddSingleton<IPortalArea, AgendaStylesheet>();
-        services.AddSingleton<IPortalArea, MoveEndpoints>();
-        services.AddSingleton<IPortalArea, SearchEndpoints>();
-        services.AddSingleton<IPortalArea, EventEndpoints>();
-        services.AddSingleton<IPortalArea, TaskEndpoints>();
-        services.AddSingleton<IPortalArea, PhotoEndpoints>();
-        services.AddSingleton<IPortalArea, ImportEndpoints>();
-        services.AddSingleton<IPortalArea, NewsEndpoints>();
-        services.AddSingleton<IPortalArea, PortalScripts>();
+        AddItemAreas(services);
         return services;
     }
 
@@ -107,4 +92,30 @@ public static class PortalExtensions
     /// <summary>Whether a request is a browser's navigation to a page.</summary>
     internal static bool IsBrowser(HttpRequest request) =>
         HttpMethods.IsGet(request.Method) && request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
+
+    private static void AddItemAreas(IServiceCollection services)
+    {
+        services.AddSingleton<IPortalArea, ContactEndpoints>();
+        services.AddSingleton<IPortalArea, DoubleEndpoints>();
+        services.AddSingleton<IPortalArea, IdenticalEndpoints>();
+        services.AddSingleton<IPortalArea, GroupEndpoints>();
+        services.AddSingleton<IPortalArea, SelectionEndpoints>();
+        services.AddSingleton<IPortalArea, PortraitEndpoints>();
+        services.AddSingleton<IPortalArea, CollectionEndpoints>();
+        services.AddSingleton<IPortalArea, AgendaEndpoints>();
+        services.AddSingleton<IPortalArea, AgendaStylesheet>();
+        services.AddSingleton<IPortalArea, MoveEndpoints>();
+        services.AddSingleton<IPortalArea, SearchEndpoints>();
+        services.AddSingleton<IPortalArea, EventEndpoints>();
+        services.AddSingleton<IPortalArea, GuestEndpoints>();
+        services.AddSingleton<IPortalArea, InboxEndpoints>();
+        services.AddSingleton<IPortalArea, InvitationSettingsEndpoints>();
+        services.AddSingleton<IPortalArea, UndoNotifications>();
+        services.AddSingleton<IPortalArea, MailedInvitationEndpoints>();
+        services.AddSingleton<IPortalArea, TaskEndpoints>();
+        services.AddSingleton<IPortalArea, PhotoEndpoints>();
+        services.AddSingleton<IPortalArea, ImportEndpoints>();
+        services.AddSingleton<IPortalArea, NewsEndpoints>();
+        services.AddSingleton<IPortalArea, PortalScripts>();
+    }
 }

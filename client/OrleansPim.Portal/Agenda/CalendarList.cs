@@ -2,6 +2,7 @@ using System.Globalization;
 using NodaTime;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
@@ -41,7 +42,9 @@ internal sealed record EventDigest(CollectionId Collection, ItemName Name, Event
 {
     public required ETag Version { get; init; }
 
-    public override int Size => Overhead + Text.Size + (sizeof(char) * (ETag.Length + Instance.Title.Length + Instance.Place.Length));
+    public required Unanswered Unanswered { get; init; }
+
+    public override int Size => Overhead + Text.Size + Unanswered.Size + (sizeof(char) * (ETag.Length + Instance.Title.Length + Instance.Place.Length));
 }
 
 /// <summary>A task.</summary>
@@ -114,7 +117,8 @@ internal sealed class CalendarList : IDigestList<CalendarList>
                 "VEVENT" => new EventDigest(
                     item.Collection, item.Name, EventInstance.Of(series, series.InstanceOf(series.Main)), new SearchText(SearchText.TextOf(series.Main)))
                 {
-                    Version = item.ETag,
+                    Version = ItemWriter.VersionOf(item),
+                    Unanswered = Unanswered.Of(series),
                 },
                 _ => new UnlistedDigest(item.Collection, item.Name, item.Component),
             };

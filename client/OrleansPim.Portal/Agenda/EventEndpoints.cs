@@ -3,41 +3,20 @@ using NodaTime;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Portal.Contacts;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
 
-/// <summary>An event, or one instance of a series.</summary>
-/// <param name="Item">Where it is stored.</param>
-/// <param name="Series">All of it.</param>
-/// <param name="Fields">Those of the instance.</param>
-/// <param name="Instance">Its name; <see langword="null"/> for an event that is shown as a whole.</param>
-internal sealed record EventView(ItemInfo Item, EventSeries Series, EventFields Fields, DateTime? Instance)
-{
-    /// <summary>Whether "this and the following" is a choice.</summary>
-    public bool CanSplit { get; init; }
-
-    /// <summary>Whether read-only shares show it as "Busy".</summary>
-    public bool IsConfidential =>
-        LineText.Of(ReadersView.FindStrictestClass(Series.Calendar.Instances)).Equals("CONFIDENTIAL", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>The address of its page, or of one below it.</summary>
-    public string AddressOf(string below = "") => $"{ItemAddress.Of(Item)}{below}{ItemAddress.OfInstance(Instance)}";
-
-    public LocalDate DayIn(DateTimeZone zone) => EventTime.Of(Series, Fields.Start!.Value).In(zone).Date;
-}
-
-/// <summary>The form of an event.</summary>
-/// <param name="Form">Its fields.</param>
-/// <param name="Stored">The event as it is stored; <see langword="null"/> for a new one.</param>
-internal sealed record EventEditView(ItemForm Form, EventView? Stored);
-
 /// <summary>Shows, edits and deletes events; of a series the instance that the address names with <c>at</c>, the following ones too, or all.</summary>
-internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
+internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : IPortalArea
 {
     private const string One = "/agenda/{collection}/{item}";
     private const string Component = "VEVENT";
+    private const int MaximumSuggestions = 1_000;
     private const CollectionKind Kind = CollectionKind.Calendar;
 
     public void Map(PortalRoutes routes)
@@ -60,22 +39,27 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         if (await WholeItem.FindAsync(visit, Kind) is not { Info.Component: Component } item)
             return null;
         var series = new EventSeries(item.Body, ClockOf(visit));
+        var owner = visit.MayChange(item.Info.Collection, series.IsPrivate) ? await CalendarOwner.FindAsync(visit, item.Info.Collection) : null;
         if (InstanceOf(visit) is not { } name || !series.IsSeries)
-            return new EventView(item.Info, series, series.FieldsOf(series.Main), null);
-        return series.Find(name) is { } instance
-            ? new EventView(item.Info, series, series.FieldsOf(instance), name) { CanSplit = SplitOf(visit, item.Body) is not null }
-            : null;
+            return new EventView(item.Info, series, series.FieldsOf(series.Main), null) { Guests = EventGuests.Find(owner, item.Body, series, series.Main) };
+        if (series.Find(name) is not { } instance)
+            return null;
+
+        // The organizer would not know the second part of a series that a guest has split.
+        var guests = EventGuests.Find(owner, item.Body, series, instance.Component);
+        var canSplit = guests is not { IsInvited: true } && SplitOf(visit, item.Body) is not null;
+        return new EventView(item.Info, series, series.FieldsOf(instance), name) { CanSplit = canSplit, Guests = guests };
     }
 
     private static SeriesSplit? SplitOf(Visit visit, byte[] body) => InstanceOf(visit) is { } name ? SeriesSplit.Find(body, ClockOf(visit), name) : null;
 
-    private static async Task<IResult> OpenNewAsync(Visit visit)
+    private async Task<IResult> OpenNewAsync(Visit visit)
     {
         var zone = visit.LacksZone ? await ReaderZone.FindAsync(visit.Subscriber, visit.Info, visit.Cancellation) : visit.Words.Zone;
-        return ShowForm(visit, ItemForm.Open(EventForm.New(AgendaEndpoints.SlotOf(visit), zone), null), null);
+        return await OpenFormAsync(visit, ItemForm.Open(EventForm.New(AgendaEndpoints.SlotOf(visit), zone), null), null);
     }
 
-    private static async Task<IResult> OpenAsync(Visit visit)
+    private async Task<IResult> OpenAsync(Visit visit)
     {
         if (await FindAsync(visit) is not { } stored)
             return visit.NotFound();
@@ -83,7 +67,27 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         fields["which"] = stored.Instance is null ? "all" : "one";
         if (visit.Choices(Kind, Component).Count > 1)
             fields["collection"] = stored.Item.Collection.Name;
-        return ShowForm(visit, ItemForm.Open(fields, stored.Item), stored);
+
+        // Many apps list the organizer as a guest too.
+        if (stored.Guests is { Event.IsOrganizedByOwn: true } guests)
+            fields["guests"] = string.Join('\n', stored.Fields.Guests.Except(guests.OwnValues));
+        return await OpenFormAsync(visit, ItemForm.Open(fields, stored.Item), stored);
+    }
+
+    private async Task<IResult> OpenFormAsync(Visit visit, ItemForm form, EventView? stored)
+    {
+        ContactList? contacts = null;
+        try
+        {
+            contacts = visit.Scheduling is null ? null : await digests.ReadOrStartLoadingAsync<ContactList>(visit);
+        }
+        catch (Exception exception) when (exception is PimException or HttpRefusal)
+        {
+            // The form works without suggestions.
+        }
+
+        var addresses = (contacts?.All ?? []).SelectMany(contact => contact.Key.Mails.Select(mail => (mail.ToLowerInvariant(), contact.Title)));
+        return visit.Show<EventEditPage>(new EventEditView(form, stored) { Suggestions = [.. addresses.Take(MaximumSuggestions)] });
     }
 
     private async Task<IResult> CreateAsync(Visit visit)
@@ -99,9 +103,12 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         var created = EventEdit.Create(ItemWriter.UidOf(visit), visit.Words.Now.UtcDateTime, wanted);
         if (created.Body is not { } body)
             return ShowForm(visit, EventForm.Explain(form, visit.Words, created, wanted), null);
-        var item = await writer.CreateAsync(visit, calendar, _ => body);
+        var owner = wanted.Guests.Count == 0 ? null : await CalendarOwner.FindAsync(visit, calendar);
+        if (owner?.User is { } organizer)
+            body = GuestEdit.Organize(body, organizer);
+        var item = await writer.CreateAsync(visit, calendar, _ => body, isScheduled: true);
         var series = new EventSeries(item.Body, new DatabaseClock(zone));
-        var warning = RepetitionForm.WarnOfGaps(visit.Words, series);
+        var warning = ItemPages.Join(owner?.Confirm(null, body) ?? owner?.Obstacle?.Text, RepetitionForm.WarnOfGaps(visit.Words, series));
         return visit.Saved(ListOf(visit, series, wanted, zone), wanted.Title, Undo.Of(visit, item.Info.Sequence), warning);
     }
 
@@ -133,11 +140,13 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
             _ => EditScope.All,
         };
         var change = new SeriesEdit(scope, instance, shown, wanted) { AlwaysSplits = destination is not null };
+        var guests = stored?.Guests;
 
         // The writer calls Apply before it needs the result, except after a second click, which finds the edit stored.
         EditResult? result = null;
-        var edit = new ItemEdit(Kind, body => (result = change.Apply(body, ClockOf(visit), ItemWriter.UidOf(visit))).Body, Done)
+        var edit = new ItemEdit(Kind, body => (result = ApplyWithGuests(visit, change, body, guests)).Body, Done)
         {
+            IsScheduled = true,
             Destination = destination,
             Remainder = scope == EditScope.Following ? _ => result!.Earlier! : null,
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
@@ -151,39 +160,66 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         {
             var series = new EventSeries(item.Body, ClockOf(visit));
             var rule = scope != EditScope.One && undo is not null ? RepetitionForm.Confirm(visit.Words, series, result?.DroppedExceptions ?? 0) : null;
-            return visit.Saved(ListOf(visit, series, wanted, visit.Words.Zone), wanted.Title, undo, rule);
+            var sent = undo is null || result is null ? null : guests?.Confirm(result, wanted.Guests.Except(shown.Guests).Any());
+            return visit.Saved(ListOf(visit, series, wanted, visit.Words.Zone), wanted.Title, undo, ItemPages.Join(sent, rule));
         }
+    }
+
+    /// <summary>An event gets its organizer only with a new guest, so guests that were stored without invitations get none by surprise.</summary>
+    private static EditResult ApplyWithGuests(Visit visit, SeriesEdit change, byte[] body, EventGuests? guests)
+    {
+        var result = change.Scope == EditScope.Following && guests is { IsInvited: true }
+            ? new EditResult(EditRefusal.NoSplit)
+            : change.Apply(body, ClockOf(visit), ItemWriter.UidOf(visit));
+        if (result.Body is not { } edited || guests?.Owner.User is not { } user)
+            return result;
+        if (result.Earlier is not null)
+            edited = GuestEdit.ResetAnswers(edited, user);
+        return result with { Body = change.Wanted.Guests.Except(change.Shown.Guests).Any() ? GuestEdit.Invite(edited, user) : edited };
     }
 
     private async Task<IResult> DeleteAsync(Visit visit)
     {
         var list = AgendaEndpoints.AddressOf(visit, EventForm.FindTime(visit.Field("day")) is { } day ? LocalDate.FromDateTime(day) : visit.Words.Today);
         var item = await WholeItem.FindAsync(visit, Kind);
+        var owner = item is null ? null : await CalendarOwner.FindAsync(visit, item.Info.Collection);
         if (visit.Field("which") == "following" && item is not null)
-            return await DeleteFollowingAsync(visit, item, list);
+            return await DeleteFollowingAsync(visit, item, list, owner);
         if (visit.Field("which") != "one" || item is null)
-            return await writer.DeleteAsync(visit, Kind, list);
+            return await DeleteAllAsync(visit, item, list, owner);
         if (InstanceOf(visit) is not { } name)
             return visit.NotFound();
         if (SeriesInstances.StartsRange(item.Body, ClockOf(visit), name))
             return visit.Tell(list, new Notice(visit.Words["item.not-deleted"], visit.Words["event.starts-range"], null) { Kind = "wrong" });
-        if (SeriesInstances.Delete(item.Body, ClockOf(visit), name) is null && item.Info.ETag == ItemWriter.VersionOf(visit))
-            return await writer.DeleteAsync(visit, Kind, list);
-        var edit = new ItemEdit(Kind, body => SeriesInstances.Delete(body, ClockOf(visit), name), (_, undo) => visit.Done(list, visit.Words["event.left-out", visit.Field("title")], undo));
-        return await writer.SaveAsync(visit, edit);
+        if (SeriesInstances.Delete(item.Body, ClockOf(visit), name) is null && ItemWriter.IsAsShown(visit, item.Info))
+            return await DeleteAllAsync(visit, item, list, owner);
+        return await writer.SaveAsync(visit, new ItemEdit(Kind, body => SeriesInstances.Delete(body, ClockOf(visit), name), Done) { IsScheduled = true });
+
+        IResult Done(WholeItem rest, Undo? undo) =>
+            visit.Done(list, visit.Words["event.left-out", visit.Field("title")], undo, owner?.Confirm(item.Body, rest.Body));
     }
 
-    private Task<IResult> DeleteFollowingAsync(Visit visit, WholeItem item, string list)
+    private Task<IResult> DeleteAllAsync(Visit visit, WholeItem? item, string list, CalendarOwner? owner)
+    {
+        var intent = new SchedulingIntent { IfScheduleTagMatch = item is not null && ItemWriter.IsAsShown(visit, item.Info) ? item.Info.ScheduleTag : null };
+        return writer.DeleteAsync(visit, Kind, list, (intent, owner?.Confirm(item?.Body, null)));
+    }
+
+    private Task<IResult> DeleteFollowingAsync(Visit visit, WholeItem item, string list, CalendarOwner? owner)
     {
         var words = visit.Words;
         var edit = new ItemEdit(Kind, body => SplitOf(visit, body)?.WriteEarlier(), Done)
         {
+            IsScheduled = true,
             Impossible = () => ItemWriter.NotDeleted(visit, item.Info),
         };
         return writer.SaveAsync(visit, edit);
 
-        IResult Done(WholeItem rest, Undo? undo) =>
-            visit.Done(list, words["event.ended", visit.Field("title")], undo, EventFacts.RuleOf(words, new EventSeries(rest.Body, ClockOf(visit))));
+        IResult Done(WholeItem rest, Undo? undo)
+        {
+            var text = ItemPages.Join(owner?.Confirm(item.Body, rest.Body), EventFacts.RuleOf(words, new EventSeries(rest.Body, ClockOf(visit))));
+            return visit.Done(list, words["event.ended", visit.Field("title")], undo, text);
+        }
     }
 
     private static string ListOf(Visit visit, EventSeries series, EventFields wanted, DateTimeZone zone) =>

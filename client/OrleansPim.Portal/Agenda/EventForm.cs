@@ -5,6 +5,7 @@ using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
@@ -52,6 +53,7 @@ internal static class EventForm
     {
         var form = ItemForm.Read(visit);
         var typed = form.Typed;
+        GuestForm.Combine(form);
 
         // The script sends the days of an all-day event without times, which a form that is shown again needs.
         foreach (var (name, time) in new[] { ("from", Morning), ("to", Morning + Usual) })
@@ -86,7 +88,7 @@ internal static class EventForm
             End = end is not { } to ? null : isWholeDay ? On(to.AddDays(1)) : At(to, zone),
             IsPrivate = fields["private"].Length > 0,
             Reminders = ReminderForm.Read(fields),
-            Guests = fields["guests"].Split(['\n', ',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+            Guests = GuestForm.Split(fields["guests"]),
         };
     }
 
@@ -110,6 +112,7 @@ internal static class EventForm
             form.Errors["which"] = words["event.for-all"];
         if (wanted.Guests.Except(shown.Guests).FirstOrDefault(guest => !FormFields.IsMailAddress(guest)) is { } odd)
             form.Errors["guests"] = words["event.no-guest", ItemTitle.Shorten(odd)];
+        GuestForm.Check(form, words);
     }
 
     /// <summary>Adds the reason for a refused edit to the form, as an error of the field that it concerns.</summary>

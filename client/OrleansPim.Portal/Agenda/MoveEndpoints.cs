@@ -4,6 +4,7 @@ using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
@@ -42,7 +43,7 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
         }
     }
 
-    private Task<IResult> MoveAsync(Visit visit)
+    private async Task<IResult> MoveAsync(Visit visit)
     {
         var (words, name) = (visit.Words, EventEndpoints.InstanceOf(visit));
         var isWholeDay = visit.Field("from").Length == EventForm.DayFormat.Length;
@@ -51,11 +52,13 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
         // A time that the clocks skip becomes the one that they show instead.
         var start = isWholeDay ? typed : words.Zone.AtLeniently(typed).LocalDateTime;
         var back = SeeOther.Local(visit.Field("back"), AgendaEndpoints.AddressOf(visit, start.Date));
-        var startsRange = false;
-        return writer.SaveAsync(visit, new ItemEdit(CollectionKind.Calendar, Apply, Done) { Gone = NotMoved, Impossible = NotMoved });
+        var owner = await CalendarOwner.FindAsync(visit, new CollectionId(CollectionKind.Calendar, visit.Route("collection")));
+        var (startsRange, before) = (false, (byte[]?)null);
+        return await writer.SaveAsync(visit, new ItemEdit(CollectionKind.Calendar, Apply, Done) { IsScheduled = true, Gone = NotMoved, Impossible = NotMoved });
 
         byte[]? Apply(byte[] body)
         {
+            before = body;
             startsRange = name is not null && SeriesInstances.StartsRange(body, new DatabaseClock(words.Zone), name.Value);
             return startsRange ? null : Move(body, words.Zone, name, start);
         }
@@ -66,7 +69,8 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
             var component = (name is null ? null : series.Find(name.Value)?.Component) ?? series.Main;
             var when = isWholeDay ? words.LongDate(start.Date) : $"{words.LongDate(start.Date)}, {words.Time(start.TimeOfDay)}";
             var title = visit.TitleOf(LineText.Of(component.Find("SUMMARY")));
-            return visit.Done(back, words["agenda.moved", title, when], undo, name is null ? null : words["agenda.moved.series"]);
+            var text = ItemPages.Join(owner?.Confirm(before ?? item.Body, item.Body), name is null ? null : words["agenda.moved.series"]);
+            return visit.Done(back, words["agenda.moved", title, when], undo, text);
         }
 
         IResult NotMoved() => visit.Tell(

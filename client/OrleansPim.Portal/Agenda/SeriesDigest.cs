@@ -1,6 +1,7 @@
 using NodaTime;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
@@ -55,13 +56,15 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
 
     public required ETag Version { get; init; }
 
+    public required Unanswered Unanswered { get; init; }
+
     /// <summary>The main component first, then the exceptions that have a text of their own.</summary>
     private (SearchText Text, EventInstance Instance)[] Variants { get; init; } = [];
 
     /// <summary>The memory that its remembered months may take, in bytes.</summary>
     private int MonthBytes { get; init; }
 
-    public override int Size => Body.Length + MonthBytes + Variants.Sum(variant => Overhead + variant.Text.Size);
+    public override int Size => Body.Length + MonthBytes + Unanswered.Size + Variants.Sum(variant => Overhead + variant.Text.Size);
 
     public static SeriesDigest Of(ItemInfo item, EventSeries series)
     {
@@ -80,7 +83,8 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
         var isDaily = series.Main.Find("RRULE")?.Value is { } rule && (rule.Contains("DAILY", StringComparison.OrdinalIgnoreCase) || rule.Contains(','));
         var endless = new SeriesDigest(item.Collection, item.Name, SeriesBody.Of(series.Calendar), DateTime.MinValue, DateTime.MaxValue)
         {
-            Version = item.ETag,
+            Version = ItemWriter.VersionOf(item),
+            Unanswered = Unanswered.Of(series),
             Variants = variants,
             MonthBytes = isDaily ? DailyBytes : WeeklyBytes,
         };

@@ -39,6 +39,9 @@ internal class Guest
     /// <summary>What was typed; empty for a GET, and for a form with files, which its page reads as it comes.</summary>
     public IFormCollection Form { get; private set; } = FormCollection.Empty;
 
+    /// <summary>The key of the page that says that the service is unavailable.</summary>
+    public string OutageKey { get; set; } = "trouble.safe";
+
     public CancellationToken Cancellation => Http.RequestAborted;
 
     /// <summary>The address that was asked for, without the message of something that was done.</summary>

@@ -17,6 +17,9 @@ internal sealed record Notice(string Title, string? Text, Undo? Undo)
     /// <summary><c>done</c>, or <c>wrong</c> for what did not work.</summary>
     public string Kind { get; init; } = "done";
 
+    /// <summary>A second form, for a step that may follow. It needs a label.</summary>
+    public Undo? Offer { get; init; }
+
     /// <summary>With texts for which an address has room, whatever names are in them.</summary>
     public Notice Shortened() => this with { Title = Shorten(Title), Text = Text is null ? null : Shorten(Text) };
 

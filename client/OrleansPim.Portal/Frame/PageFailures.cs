@@ -79,6 +79,6 @@ internal sealed class PageFailures(FailureAnswer failures)
     private IResult Postpone(Guest guest, Exception exception)
     {
         failures.Postpone(guest.Http.Response, exception);
-        return guest.Trouble(StatusCodes.Status503ServiceUnavailable, "trouble.safe");
+        return guest.Trouble(StatusCodes.Status503ServiceUnavailable, guest.OutageKey);
     }
 }

@@ -56,6 +56,25 @@ internal sealed class PortalRoutes(
     /// <summary>A form for anybody.</summary>
     public void PostOpen(string pattern, Func<Guest, Task<IResult>> answer) => MapPost(pattern, OpenForm, answer);
 
+    /// <summary>A page and its form for whoever knows the secret in the address. No other site or search engine learns that address.</summary>
+    /// <remarks>The form relies on no cookie, so its origin is not checked. Without a referrer, browsers may hide that origin.</remarks>
+    public void MapSecret(string pattern, Func<Guest, Task<IResult>> answer)
+    {
+        var serve = Serve(answer, checksOrigin: false);
+        endpoints.MapMethods(pattern, [HttpMethods.Get, HttpMethods.Head], ServeAsync).ExcludeFromDescription();
+        endpoints.MapPost(pattern, ServeAsync).WithMetadata(OpenForm).ExcludeFromDescription();
+
+        Task ServeAsync(HttpContext http)
+        {
+            http.Response.OnStarting(() =>
+            {
+                (http.Response.Headers["Referrer-Policy"], http.Response.Headers["X-Robots-Tag"]) = ("no-referrer", "noindex, nofollow");
+                return Task.CompletedTask;
+            });
+            return serve(http);
+        }
+    }
+
     private void MapPost(string pattern, RouteLimits limits, Func<Guest, Task<IResult>> answer) =>
         endpoints.MapPost(pattern, Serve(answer)).WithMetadata(limits).ExcludeFromDescription();
 
@@ -71,13 +90,13 @@ internal sealed class PortalRoutes(
         return await answer(visit);
     }
 
-    private RequestDelegate Serve(Func<Guest, Task<IResult>> answer) => http => instruments.MeasureAsync(http, async _ =>
+    private RequestDelegate Serve(Func<Guest, Task<IResult>> answer, bool checksOrigin = true) => http => instruments.MeasureAsync(http, async _ =>
     {
         RequestPurpose.Announce(http.Request);
         var guest = new Guest(http, supplies);
         var result = await AnswerAsync(guest, async () =>
         {
-            if (FormOrigin.IsForeign(http.Request))
+            if (checksOrigin && FormOrigin.IsForeign(http.Request))
                 return guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-site");
             await guest.ReadFormAsync(async () => (await sessions.FindAsync(guest)).Visit?.Subscriber.Id);
             return await answer(guest);

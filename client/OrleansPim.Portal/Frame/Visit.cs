@@ -39,6 +39,9 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     /// <summary>What the subscriber had when the request came.</summary>
     public SubscriberInfo Info => info;
 
+    /// <summary>The subscriber's address and options for invitations; <see langword="null"/> while scheduling is off.</summary>
+    public SchedulingInfo? Scheduling => info.Scheduling is { IsEnabled: true } scheduling ? scheduling : null;
+
     /// <summary>What others share, as far as the subscriber has accepted it.</summary>
     public IReadOnlyList<ReceivedShare> Shared { get; private set; } = [];
 
@@ -94,6 +97,10 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     public SubscriberClient SubscriberOf(CollectionId id) =>
         Outside.FirstOrDefault(feed => feed.Collection.Id == id) is { } shown ? subscriber.With(info, shown.Source)
         : ShareId.Of(id) is null || _shares is null || info.Collections.Any(own => own.Id == id) ? subscriber : subscriber.With(info, _shares.Open(info, id));
+
+    /// <summary>The calls on the invitations of the subscriber, or of a share's owner.</summary>
+    public SubscriberScheduling SchedulingOf(SubscriberId? owner = null) =>
+        Http.RequestServices.GetRequiredService<PimClient>().Scheduling(owner ?? subscriber.Id);
 
     /// <summary>The history that has an author's changes: the subscriber's own, or a share's.</summary>
     /// <exception cref="HttpRefusal">404: the share has ended.</exception>

@@ -12,7 +12,8 @@ internal sealed class Authors(Visit visit, AccessInfo access)
     private readonly IReadOnlyList<DeviceInfo> _devices = [.. access.Devices.Concat(access.SignedOut.Select(gone => gone.Device)).DistinctBy(device => device.Id)];
 
     /// <summary>Those by whom the history can be narrowed.</summary>
-    public IEnumerable<DeviceId> All => _devices.Select(device => device.Id).Prepend(visit.Author).Concat(InShares(visit)).Append(DeviceId.Administration);
+    public IEnumerable<DeviceId> All => _devices.Select(device => device.Id).Prepend(visit.Author).Concat(InShares(visit))
+        .Concat(visit.Scheduling is null ? [] : [DeviceId.Scheduling]).Append(DeviceId.Administration);
 
     /// <summary>The subscriber as the author in each share that they can write.</summary>
     public static IEnumerable<DeviceId> InShares(Visit visit) =>
@@ -26,6 +27,7 @@ internal sealed class Authors(Visit visit, AccessInfo access)
     /// <summary>The same, as far as some devices tell.</summary>
     public static string NameOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) => author == DeviceId.Administration ? visit.Words["history.by.staff"]
         : author == DeletionMessenger.Author ? "OrleansPim"
+        : author == DeviceId.Scheduling ? visit.Words["history.by.scheduling"]
         : author == visit.Author ? visit.Words["history.by.you"]
         : visit.FindShare(author) is { } share ? visit.Words["history.by.share", visit.NameOf(share.Collection.Id)]
         : author.SignedInWith() is { } device ? BrowserOf(visit, devices, device)

@@ -2,6 +2,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.History;
@@ -28,9 +29,12 @@ internal sealed class FieldUndo(ItemWriter writer)
         var history = visit.HistoryOf(request.Spans[0].Author);
         if ((await history.PreviewUndoAsync(request with { Overwrites = true }, visit.Cancellation)).Paused is not [])
             return null;
-        return await StoreAsync(visit, now, body) is { } sequence
-            ? visit.Done(back, visit.Words["history.fields", visit.TitleOf(ItemTitle.Of(body))], Undo.Of(visit, sequence), visit.Words["history.fields.text"])
-            : null;
+        if (await StoreAsync(visit, now, body) is not { } sequence)
+            return null;
+        var notice = new Notice(visit.Words["history.fields", visit.TitleOf(ItemTitle.Of(body))], visit.Words["history.fields.text"], Undo.Of(visit, sequence));
+        var author = request.Spans[0].Author;
+        var span = new ChangeSpan(sequence, sequence, visit.FindShare(author) is null ? visit.Author : author);
+        return visit.Tell(back, change.What.Kind == ItemKind.Event ? await UndoNotifications.OfferAsync(visit, notice, span, author) : notice);
     }
 
     private static async Task<ChangeDetail?> FindEditAsync(Visit visit, UndoRequest request)

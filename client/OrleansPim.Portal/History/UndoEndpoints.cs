@@ -4,6 +4,7 @@ using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Invitations;
 
 namespace OrleansPim.Portal.History;
 
@@ -90,9 +91,9 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
 
         // One change is what the person has looked at; for more, going back shows first what it would do.
         if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })
-            return Answer(visit, result, anyway: null, await FindEditedNameAsync(visit, author, result));
+            return await AnswerAsync(visit, result, author, anyway: null, await FindEditedNameAsync(visit, author, result));
         var anyway = isShared ? null : new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = visit.Words["history.anyway"] };
-        return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit))) ?? Answer(visit, result, anyway);
+        return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit))) ?? await AnswerAsync(visit, result, author, anyway);
     }
 
     /// <returns>The preview, if the undo removes more than a few items and the user has not seen it; otherwise <see langword="null"/>.</returns>
@@ -117,7 +118,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             return visit.NotFound();
         locks.CheckTree(visit.Subscriber.Id, collection: null);
         var result = await visit.Subscriber.History.UndoMassDeletionAsync(deletions, visit.Request, visit.Author, visit.Cancellation);
-        return Answer(visit, result, anyway: null);
+        return await AnswerAsync(visit, result, author: null, anyway: null);
     }
 
     /// <returns>The item's name if the undo reset exactly one item; otherwise <see langword="null"/>.</returns>
@@ -137,7 +138,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         }
     }
 
-    private static IResult Answer(Visit visit, UndoResult result, Undo? anyway, string? editedName = null)
+    private static async Task<IResult> AnswerAsync(Visit visit, UndoResult result, DeviceId? author, Undo? anyway, string? editedName = null)
     {
         var (words, back) = (visit.Words, BackOf(visit));
         var kept = result.Kept > 0 ? words.Count("history.kept", result.Kept) : null;
@@ -158,7 +159,9 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         var sentences = editedName is null ? ChangeWords.Sentences(words, "undid", result.Counts) : [words["history.fields", editedName]];
         string?[] more =
             [ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), kept, words["history.phones-follow"]];
-        return visit.Done(back, sentences[0], Undo.Of(span.Author ?? visit.Author, span.First, span.Last), string.Join(' ', more.OfType<string>()));
+        var notice = new Notice(sentences[0], string.Join(' ', more.OfType<string>()), Undo.Of(span.Author ?? visit.Author, span.First, span.Last));
+        var hasEvents = result.Counts.Any(count => count.Kind == ItemKind.Event);
+        return visit.Tell(back, hasEvents ? await UndoNotifications.OfferAsync(visit, notice, span, author) : notice);
     }
 
     private static Dictionary<string, string> AnywayFields(Visit visit, ChangeSpan span) =>

@@ -145,7 +145,7 @@ internal static class EventFacts
     private static string GuestOf(Words words, Participant guest) =>
         words.Has($"fact.answer.{guest.Answer}") ? $"{NameOf(guest)}, {words[$"fact.answer.{guest.Answer}"]}" : NameOf(guest);
 
-    private static string NameOf(Participant person) =>
+    public static string NameOf(Participant person) =>
         person.Name.Length == 0 || person.Name.Equals(person.Address, StringComparison.OrdinalIgnoreCase) ? person.Address
         : person.Address.Contains('@', StringComparison.Ordinal) ? $"{person.Name} ({person.Address})" : person.Name;
 

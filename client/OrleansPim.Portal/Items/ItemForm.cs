@@ -74,7 +74,7 @@ internal sealed record ItemForm(FormFields Shown, FormFields Typed, string Versi
 
     public int Status => IsOrphan ? StatusCodes.Status409Conflict : Errors.Count > 0 ? StatusCodes.Status422UnprocessableEntity : StatusCodes.Status200OK;
 
-    public static ItemForm Open(FormFields fields, ItemInfo? item) => new(fields, fields, item?.ETag.Value ?? string.Empty);
+    public static ItemForm Open(FormFields fields, ItemInfo? item) => new(fields, fields, item is null ? string.Empty : ItemWriter.VersionOf(item).Value);
 
     /// <summary>Reads a posted form, with an error for each edited text that is too long.</summary>
     public static ItemForm Read(Visit visit)

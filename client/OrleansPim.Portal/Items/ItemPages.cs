@@ -80,6 +80,9 @@ internal static class ItemPages
     public static IResult Saved(this Visit visit, string address, string title, Undo? undo, string? text = null) =>
         visit.Done(address, undo is null ? visit.Words["item.unchanged", visit.TitleOf(title)] : visit.Words["item.saved", visit.TitleOf(title)], undo, text);
 
+    /// <summary>The sentences of a notice that are present; <see langword="null"/> if none is.</summary>
+    public static string? Join(params string?[] sentences) => string.Join(' ', sentences.OfType<string>()) is { Length: > 0 } text ? text : null;
+
     /// <summary>Answers with what needs an item's body to be well formed; an older release took some that are not.</summary>
     public static Func<Visit, Task<IResult>> Readable(Func<Visit, Task<IResult>> answer) => async visit =>
     {

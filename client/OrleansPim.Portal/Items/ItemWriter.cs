@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
@@ -9,28 +10,6 @@ using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
-
-/// <summary>What a form does to the item that its address names.</summary>
-/// <param name="Kind">Of its collection.</param>
-/// <param name="Apply">Makes the new body of the present one; <see langword="null"/> if that cannot be done.</param>
-/// <param name="Done">The answer when it is stored: with the item as it is then, and no undo if it was so already.</param>
-internal sealed record ItemEdit(CollectionKind Kind, Func<byte[], byte[]?> Apply, Func<WholeItem, Undo?, IResult> Done)
-{
-    /// <summary>The collection in which it is to be afterwards, if that is another one.</summary>
-    public CollectionId? Destination { get; init; }
-
-    /// <summary>Splits the item: makes the body that it keeps. The result of <see cref="Apply"/> becomes a new item.</summary>
-    public Func<byte[], byte[]>? Remainder { get; init; }
-
-    /// <summary>The answer if there is no such item any more.</summary>
-    public Func<IResult>? Gone { get; init; }
-
-    /// <summary>The answer if <see cref="Apply"/> cannot be done.</summary>
-    public Func<IResult>? Impossible { get; init; }
-}
-
-/// <summary>Two versions of an item: what saving would make of it, and what it is since a device changed it.</summary>
-internal sealed record ItemConflict(WholeItem Theirs, byte[] Mine);
 
 /// <summary>Stores what forms say, under the limits and locks that hold for phones. It overwrites nothing that its reader has not seen.</summary>
 internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> options)
@@ -51,6 +30,22 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <summary>The tag that a field of the form names; that of no item if it names none.</summary>
     public static ETag VersionOf(Visit visit, string field = "version") => visit.Field(field) is { Length: ETag.Length } tag && tag.All(char.IsAsciiHexDigitLower) ? new ETag(tag) : NoVersion;
 
+    /// <summary>The tag that forms carry. For an event with guests, it stays the same when a reply or a delivery status arrives.</summary>
+    public static ETag VersionOf(ItemInfo item) => item.ScheduleTag ?? item.ETag;
+
+    /// <summary>Whether an item is still the version that the form names.</summary>
+    public static bool IsAsShown(Visit visit, ItemInfo item) => VersionOf(visit) is var shown && (shown == item.ETag || shown == item.ScheduleTag);
+
+    /// <summary>Marks the put of an event as a person's change.</summary>
+    /// <param name="put">The change.</param>
+    /// <param name="body">Its body, which may have been uploaded already.</param>
+    /// <param name="replaced">The item that it replaces. Replies that arrive before the commit are kept, and are no conflict.</param>
+    public static PutItem AsScheduled(PutItem put, byte[] body, ItemInfo? replaced = null)
+    {
+        var intent = new SchedulingIntent { IfScheduleTagMatch = replaced?.ScheduleTag, LacksOrganizer = !SchedulePlanner.MayHaveOrganizer(body) };
+        return put with { Scheduling = intent, IfMatch = intent.IfScheduleTagMatch is null ? put.IfMatch : null };
+    }
+
     /// <summary>Commits changes together, or none of them.</summary>
     /// <returns>Committed, or refused because something is not as it was expected.</returns>
     /// <exception cref="HttpRefusal">It is locked, not allowed, or there is no room.</exception>
@@ -64,7 +59,8 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         var batch = new ChangeBatch(form ?? IntentionOf(visit), FileName: null) { IsMerge = visit.IsMerging };
         var change = new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota, Batch = batch };
         var result = await subscriber.ChangeAsync(change, visit.Cancellation);
-        return result.Refusal is { Reason: RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed or RefusalReason.ComponentNotAccepted } refusal
+        return result.Refusal is { } refusal && refusal.Reason is RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed
+            or RefusalReason.ComponentNotAccepted or RefusalReason.DifferentOrganizers or RefusalReason.OrganizerChanged
             ? throw Refusals.Translate(refusal, visit.Subscriber.Id, changes[refusal.Index].Collection)
             : result;
     }
@@ -111,21 +107,20 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <param name="visit">The form.</param>
     /// <param name="collection">Where to.</param>
     /// <param name="create">Makes its body with a UID.</param>
+    /// <param name="isScheduled">Whether it is an event whose guests are invited.</param>
     /// <returns>The item; its sequence is that of the entry which made it.</returns>
-    public async Task<WholeItem> CreateAsync(Visit visit, CollectionId collection, Func<string, byte[]> create)
+    public async Task<WholeItem> CreateAsync(Visit visit, CollectionId collection, Func<string, byte[]> create, bool isScheduled = false)
     {
         var name = NewNameOf(visit, collection.Kind);
-        var put = await NewPutAsync(visit, collection, name, create(UidOf(visit))) with { MustNotExist = true };
-        try
-        {
-            await CommitAsync(visit, IntentionOf(visit), [put]);
-        }
-        catch (InvalidException sent) when (sent.Reason == InvalidReason.RequestId)
-        {
-            // The first click has stored the same, stamped a second earlier.
-        }
+        var body = create(UidOf(visit));
+        var put = await NewPutAsync(visit, collection, name, body) with { MustNotExist = true };
 
-        return await WholeItem.FindAsync(visit, collection, name) ?? throw HttpRefusal.NotFound();
+        // There is no result if the first click has stored the same, stamped a second earlier.
+        var result = await CommitEditAsync(visit, [isScheduled ? AsScheduled(put, body) : put]);
+        var item = await WholeItem.FindAsync(visit, collection, name) ?? throw HttpRefusal.NotFound();
+
+        // A delivery status may have changed the event already.
+        return result is { IsCommitted: true } ? item with { Info = item.Info with { Sequence = result.Sequence } } : item;
     }
 
     /// <summary>Stores an edit if the item is still the version that the form names; otherwise shows both.</summary>
@@ -133,7 +128,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     {
         var source = new CollectionId(edit.Kind, visit.Route("collection"));
         var item = await WholeItem.FindAsync(visit, edit.Kind);
-        if (item?.Info.ETag == VersionOf(visit))
+        if (item is not null && IsAsShown(visit, item.Info))
         {
             if (edit.Apply(item.Body) is not { } body)
                 return (edit.Impossible ?? visit.NotFound)();
@@ -157,26 +152,34 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         }
 
         var now = item ?? (edit.Destination is { } destination ? await WholeItem.FindAsync(visit, destination, new ItemName(visit.Route("item"))) : null);
-        if (now is not null && await FindEntryAsync(visit, source, now, MoveOf(source, now.Info.Name, edit)) is { } sequence)
-            return edit.Done(now, Undo.Of(visit, sequence));
+        var (sequence, wasCommitted) = now is null ? default : await ReplayAsync(visit, source, now, MoveOf(source, now.Info.Name, edit));
+        if (sequence is not null)
+            return edit.Done(now!, Undo.Of(visit, sequence.Value));
+
+        // A delivery status has changed the event since the first click, whose entry can then no longer be found.
+        if (wasCommitted && VersionOf(now!.Info) != now.Info.ETag)
+            return edit.Done(now, null);
         if (item is null)
             return (edit.Gone ?? visit.NotFound)();
         return edit.Apply(item.Body) is not { } mine ? (edit.Impossible ?? visit.NotFound)()
             : edit.Destination is null && mine.AsSpan().SequenceEqual(item.Body) ? edit.Done(item, null)
-            : visit.Show<ConflictPage>(new ItemConflict(item, mine), StatusCodes.Status409Conflict);
+            : edit.Changed?.Invoke() ?? visit.Show<ConflictPage>(new ItemConflict(item, mine), StatusCodes.Status409Conflict);
     }
 
     /// <summary>Deletes the item that the address names, if it is still the version that the form names.</summary>
     /// <param name="visit">The form; it tells the item's title as well, since that is gone when a second click comes.</param>
     /// <param name="kind">Of its collection.</param>
     /// <param name="list">Where it was listed.</param>
-    public async Task<IResult> DeleteAsync(Visit visit, CollectionKind kind, string list)
+    /// <param name="scheduled">For an event whose deletion notifies others: its condition, and the sentence that says so.</param>
+    public async Task<IResult> DeleteAsync(Visit visit, CollectionKind kind, string list, (SchedulingIntent Intent, string? Text)? scheduled = null)
     {
         var delete = new DeleteItem { Collection = new CollectionId(kind, visit.Route("collection")), Name = new ItemName(visit.Route("item")), IfMatch = VersionOf(visit) };
+        if (scheduled is { Intent: var intent })
+            delete = delete with { Scheduling = intent, IfMatch = intent.IfScheduleTagMatch is null ? delete.IfMatch : null };
         var result = await CommitAsync(visit, IntentionOf(visit), [delete]);
         var words = visit.Words;
         if (result.IsCommitted)
-            return visit.Done(list, words["item.deleted", visit.Field("title")], Undo.Of(visit, result.Sequence));
+            return visit.Done(list, words["item.deleted", visit.Field("title")], Undo.Of(visit, result.Sequence), scheduled?.Text);
         return await visit.SubscriberOf(delete.Collection).GetItemAsync(delete.Collection, delete.Name, visit.Cancellation) is { } changed
             ? NotDeleted(visit, changed.Info)
             : visit.Done(list, words["item.gone-already", visit.Field("title")], null);
@@ -192,19 +195,8 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <param name="item">The item as it is now.</param>
     /// <param name="others">What it changed after that.</param>
     /// <returns>The sequence of its entry; <see langword="null"/> if it has not.</returns>
-    public async Task<long?> FindEntryAsync(Visit visit, CollectionId collection, WholeItem item, IEnumerable<Change> others)
-    {
-        var put = PutOf(item) with { Collection = collection, IfMatch = NoVersion };
-        try
-        {
-            return await CommitAsync(visit, IntentionOf(visit), [put, .. others]) is { IsCommitted: true } first ? first.Sequence : null;
-        }
-        catch (InvalidException other) when (other.Reason == InvalidReason.RequestId)
-        {
-            // It has made an earlier version.
-            return null;
-        }
-    }
+    public async Task<long?> FindEntryAsync(Visit visit, CollectionId collection, WholeItem item, IEnumerable<Change> others) =>
+        (await ReplayAsync(visit, collection, item, others)).Sequence;
 
     /// <summary>The change that stores an item again as it is, without uploading its body.</summary>
     public static PutItem PutOf(WholeItem item) => new()
@@ -218,15 +210,33 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         Component = item.Info.Component,
     };
 
+    private async Task<(long? Sequence, bool WasCommitted)> ReplayAsync(Visit visit, CollectionId collection, WholeItem item, IEnumerable<Change> others)
+    {
+        var put = PutOf(item) with { Collection = collection, IfMatch = NoVersion };
+        try
+        {
+            return await CommitAsync(visit, IntentionOf(visit), [put, .. others]) is { IsCommitted: true } first ? (first.Sequence, true) : (null, false);
+        }
+        catch (InvalidException other) when (other.Reason == InvalidReason.RequestId)
+        {
+            // It has made an earlier version.
+            return (null, true);
+        }
+    }
+
     private async Task<Change[]> ChangesOfAsync(Visit visit, CollectionId source, WholeItem item, ItemEdit edit, byte[] body)
     {
         var kept = edit.Remainder?.Invoke(item.Body) ?? body;
         var put = await NewEditAsync(visit, source, item, kept);
+
+        // A move to another calendar alone is no edit.
+        if (edit.IsScheduled && !kept.AsSpan().SequenceEqual(item.Body))
+            put = AsScheduled(put, kept, item.Info);
         if (edit.Remainder is null)
             return [put, .. MoveOf(source, item.Info.Name, edit)];
         var marked = Revision.Mark(item.Body, body, visit.Words.Now.UtcDateTime);
         var added = await NewPutAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind), marked);
-        return [put, added with { MustNotExist = true }];
+        return [put, (edit.IsScheduled ? AsScheduled(added, marked) : added) with { MustNotExist = true }];
     }
 
     private static ItemName NewNameOf(Visit visit, CollectionKind kind) => new($"{UidOf(visit)}{(kind == CollectionKind.AddressBook ? ".vcf" : ".ics")}");

@@ -33,7 +33,8 @@ internal sealed class SettingsEndpoints(
     private async Task<IResult> ShowAsync(Visit visit, ProfileForm form, Dictionary<string, string> errors)
     {
         var access = visit.Info.Profile is null ? null : await visit.Access().GetAsync(visit.Cancellation);
-        var view = new SettingsView(form, errors, access, options.Value.SubscriberQuota);
+        var inbox = visit.Scheduling is null ? null : await visit.SchedulingOf().GetInboxAsync(visit.Cancellation);
+        var view = new SettingsView(form, errors, access, options.Value.SubscriberQuota, inbox?.BlockedSenders ?? []);
         return visit.Show<SettingsPage>(view, errors.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status422UnprocessableEntity);
     }
 
@@ -135,7 +136,9 @@ internal sealed class SettingsEndpoints(
 /// <param name="Errors">By the names of the fields.</param>
 /// <param name="Access">The ways in; <see langword="null"/> on a silo of an older release.</param>
 /// <param name="Quota">How much may be stored, in bytes.</param>
-internal sealed record SettingsView(ProfileForm Form, IReadOnlyDictionary<string, string> Errors, AccessInfo? Access, long Quota);
+/// <param name="BlockedSenders">The addresses whose invitations are dropped.</param>
+internal sealed record SettingsView(
+    ProfileForm Form, IReadOnlyDictionary<string, string> Errors, AccessInfo? Access, long Quota, IReadOnlyList<string> BlockedSenders);
 
 /// <summary>Recovery codes, shown once.</summary>
 internal sealed record RecoverySheet(IReadOnlyList<string> Codes);

@@ -4,6 +4,7 @@ using OrleansPim.Portal.Agenda;
 using OrleansPim.Portal.Contacts;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.Photos;
 
@@ -26,6 +27,9 @@ internal sealed record TodayView(
 {
     /// <summary>The kinds whose lists are still loading. Their parts are unknown, not empty.</summary>
     public required IReadOnlyList<CollectionKind> Loading { get; init; }
+
+    /// <summary>How many invitations to events wait for an answer.</summary>
+    public required int OpenInvitations { get; init; }
 }
 
 /// <summary>The first page.</summary>
@@ -83,6 +87,7 @@ internal sealed class TodayEndpoints(DigestCache digests, PageTurns turns) : IPo
                 invitations)
             {
                 Loading = [.. lists.Where(one => one.List is null).Select(one => one.Kind)],
+                OpenInvitations = Unanswered.Find(visit, calendars).Count + (visit.Scheduling?.WaitingInvitations ?? 0),
             });
         });
     }

@@ -27,6 +27,9 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         // FirstVisitTests inspects these two pages with valid links.
         new("/sign-in/link/{token}", "/sign-in/link/expired", Status: 410),
         new("/settings/confirm/{token}", "/settings/confirm/expired", Status: 410),
+
+        // InvitationJourneyTests inspects this page with a valid link.
+        new("/invitation/{token}", "/invitation/unknown", Status: 404),
     ];
 
     private static readonly PageCase[] SignedIn =
@@ -58,6 +61,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         new("/history/deleted"),
         new("/import"),
         new("/import/preview", "/import/preview{file}"),
+        new("/invitations"),
         new("/photos/{**folder}", "/photos"),
         new("/photos/{**folder}", "/photos?photo=lake.jpg"),
         new("/settings"),
@@ -111,10 +115,10 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
 
     private static bool IsOfDesk(string route) => route.StartsWith("/desk/", StringComparison.Ordinal);
 
-    // On a page without a primary button, the first control of the content takes its place, or else the first link of the navigation.
+    // On a page without a primary button, the first control of the content takes its place, or else the first link of the header.
     private static async Task<ILocator> FindMainButtonAsync(IPage page)
     {
-        foreach (var selector in (string[])["main .primary:visible", "main :is(button, summary, a):visible", ".nav a:visible"])
+        foreach (var selector in (string[])["main .primary:visible", "main :is(button, summary, a):visible", ".nav a:visible", ".brand"])
         {
             if (await page.Locator(selector).CountAsync() > 0)
                 return page.Locator(selector).First;

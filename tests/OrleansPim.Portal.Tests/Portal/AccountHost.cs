@@ -28,6 +28,9 @@ public sealed class AccountHost : IAsyncLifetime
 
     public GatewayHost Gateway { get; private set; } = null!;
 
+    /// <summary>Whether invitations are delivered, also by mail.</summary>
+    internal bool Schedules { get; init; }
+
     internal MailServer Mail { get; private set; } = null!;
 
     internal IServiceProvider Services => _proxy.Services;
@@ -40,6 +43,7 @@ public sealed class AccountHost : IAsyncLifetime
         Mail = await MailServer.StartAsync();
         Gateway = new GatewayHost
         {
+            Scheduling = Schedules ? new() { Mail = Mail } : null,
             Configure = services => services
                 .AddSingleton(new PageSupplies(new Vocabulary(typeof(PageSupplies).Assembly), new Envelope(new byte[32]), _clock))
                 .AddSingleton<SubscriberListing>().AddSingleton<SubscriberRound>().AddSingleton<ProfileSource>()

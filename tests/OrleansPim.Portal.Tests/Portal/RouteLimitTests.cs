@@ -15,9 +15,11 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /api/v1/subscribers/{id}/import
         1024 KiB
           POST /agenda/new
+          POST /agenda/{collection}/{item}/answer
           POST /agenda/{collection}/{item}/delete
           POST /agenda/{collection}/{item}/edit
           POST /agenda/{collection}/{item}/move
+          POST /agenda/{collection}/{item}/notify
           POST /collections
           POST /collections/{kind}/{name}
           POST /collections/{kind}/{name}/delete
@@ -46,13 +48,18 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /feeds/settings
           POST /feeds/switch
           POST /history/bring-back
+          POST /history/notify
           POST /history/on-purpose
           POST /history/undo
+          POST /invitations/answer
+          POST /invitations/drop
           POST /settings
+          POST /settings/blocked
           POST /settings/codes
           POST /settings/confirm
           POST /settings/confirm/{token}
           POST /settings/delete
+          POST /settings/invitations
           POST /settings/password
           POST /shares/answer
           POST /shares/end
@@ -84,6 +91,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           PUT /api/v1/subscribers/{id}/shares/given
         8 KiB
           POST /add/{token}
+          POST /invitation/{token}
           POST /recover
           POST /sign-in
           POST /sign-in/link/{token}
@@ -141,6 +149,8 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /import
           GET /import/preview
           GET /import/progress
+          GET /invitation/{token}
+          GET /invitations
           GET /news.js
           GET /pages.css
           GET /photo/{**path}

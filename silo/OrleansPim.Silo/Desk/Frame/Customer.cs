@@ -62,6 +62,7 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
 
     /// <summary>Who made a change.</summary>
     public string AuthorOf(DeviceId? author, Words words) => author is not { } device || device == DeviceId.Administration ? words["desk.by.staff"]
+        : device == DeviceId.Scheduling ? words["desk.by.scheduling"]
         : device.SignedInWith() is { } password ? words["desk.by.browser", NameOf(password, words)]
         : device.Person() is { } person ? words["desk.by.person", person]
         : NameOf(device, words);

@@ -1,0 +1,90 @@
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Pages;
+
+namespace OrleansPim.Portal.Invitations;
+
+/// <summary>The people of a stored event or of one of its instances, as the owner of its calendar sees them.</summary>
+/// <param name="Owner">The owner.</param>
+/// <param name="Event">The whole event.</param>
+/// <param name="Part">The component that is shown.</param>
+internal sealed record EventGuests(CalendarOwner Owner, ScheduledEvent Event, EventPart Part)
+{
+    /// <summary>Whether the event has no organizer yet, or the owner is its organizer.</summary>
+    public bool MayInvite => Event.Organizer is null || Event.IsOrganizedByOwn || Owner.User is null;
+
+    public bool IsInvited => !MayInvite && Event.HasOwnAsGuest;
+
+    /// <summary>The owner's <c>PARTSTAT</c>; <see langword="null"/> if there is nothing to answer.</summary>
+    public string? OwnAnswer => IsInvited && Event.IsActive(Part) ? Part.Find(Event.OwnAddress)?.Answer : null;
+
+    public GuestHint Hint => Owner.HintFor(Event);
+
+    /// <summary>Whether the owner can send the event to its guests now. A past event sends nothing.</summary>
+    public bool CanSend => Owner.Sends && MayInvite && (Event.Organizer is null
+        ? Owner.Plan(null, GuestEdit.Organize(Event.Body, Owner.User!))
+        : Owner.Plan(Event.Body, Event.Body, isForced: true)).Count > 0;
+
+    /// <summary>The guests without the organizer, at most as many as a change can notify.</summary>
+    public IEnumerable<GuestRow> Rows => Part.Guests.Where(guest => guest.Key != Event.Organizer?.Key).DistinctBy(guest => guest.Key)
+        .Take(SchedulingLimits.Recipients).Select(guest => new GuestRow(Participant.Of(guest.Line), guest.Answer, DeliveryOf(guest)));
+
+    /// <summary>What became of the owner's last reply; <see langword="null"/> if none was sent.</summary>
+    public Delivery? Reply => IsInvited ? Delivery.Of(Event.Organizer!.Status, Words) : null;
+
+    /// <summary>The owner's own entries among the guests, as they are written.</summary>
+    public IEnumerable<string> OwnValues => Part.LinesOf(Event.OwnAddress).Select(own => EventFields.GuestOf(own.Line));
+
+    private Words Words => Owner.Visit.Words;
+
+    /// <param name="owner">The owner of the calendar; <see langword="null"/> if scheduling is off.</param>
+    /// <param name="body">The event.</param>
+    /// <param name="series">The same event, parsed.</param>
+    /// <param name="shown">One of the components of <paramref name="series"/>.</param>
+    public static EventGuests? Find(CalendarOwner? owner, byte[] body, EventSeries series, Component shown) =>
+        owner is not null && ScheduledEvent.TryRead(body, owner.User) is { } read
+            ? new(owner, read, read.Parts[series.Calendar.Instances.TakeWhile(component => !ReferenceEquals(component, shown)).Count()])
+            : null;
+
+    /// <summary>The sentence that says whom a saved edit notifies, or why new guests get no invitation; <see langword="null"/> if there is none.</summary>
+    public string? Confirm(EditResult edit, bool addsGuests) =>
+        (edit.Earlier is null ? Owner.Confirm(Event.Body, edit.Body) : Owner.Confirm(null, edit.Body) ?? Owner.Confirm(Event.Body, edit.Earlier))
+        ?? (addsGuests ? Owner.Obstacle?.Text : null);
+
+    /// <summary>The sentence that says whom a deletion notifies; <see langword="null"/> if nobody.</summary>
+    /// <param name="withoutInstance">Makes the body without the instance that is shown, if one is.</param>
+    public string? WarnOfDeletion(Func<byte[], byte[]?> withoutInstance)
+    {
+        if (Owner.Plan(Event.Body, null) is [var first, ..] all)
+        {
+            return first.Method == ItipMethod.Reply ? Words["guests.delete.declines"]
+                : CalendarOwner.CountRecipients(all) > SchedulingLimits.Recipients ? Owner.Confirm(all)
+                : Words["guests.delete.cancels"];
+        }
+
+        return IsInvited && withoutInstance(Event.Body) is { } rest && Owner.Plan(Event.Body, rest).Count > 0 ? Words["guests.delete.declines-one"] : null;
+    }
+
+    private Delivery? DeliveryOf(Guest guest) => !Event.IsOrganizedByOwn ? null
+        : !guest.IsServerScheduled ? new(Words["guests.status.app"], HasFailed: false)
+        : Delivery.Of(guest.Status, Words) ?? (guest.Status is null && guest.Answer == Guest.NeedsAction ? new(Words["guests.status.none"], false) : null);
+}
+
+/// <summary>One guest of an event.</summary>
+/// <param name="Person">The name and the address.</param>
+/// <param name="Answer">The <c>PARTSTAT</c>.</param>
+/// <param name="Delivery">What became of the last message to the guest, if the reader may know.</param>
+internal sealed record GuestRow(Participant Person, string Answer, Delivery? Delivery);
+
+/// <summary>A <c>SCHEDULE-STATUS</c> in words.</summary>
+internal sealed record Delivery(string Text, bool HasFailed)
+{
+    /// <returns><see langword="null"/> for no status, and for the one that only says that the guest has answered.</returns>
+    public static Delivery? Of(string? status, Words words) => status switch
+    {
+        not null when words.Has($"guests.status.{status}") && char.IsAsciiDigit(status[0]) => new(words[$"guests.status.{status}"], status[0] != '1'),
+        [>= '3' and <= '5', ..] => new(words["guests.status.failed"], HasFailed: true),
+        _ => null,
+    };
+}

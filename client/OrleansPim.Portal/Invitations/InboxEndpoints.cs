@@ -1,0 +1,106 @@
+using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Invitations;
+
+/// <summary>The invitations that wait for an answer.</summary>
+/// <param name="Events">Those that are in a calendar.</param>
+/// <param name="Waiting">Those of strangers.</param>
+/// <param name="More">How many are not listed.</param>
+internal sealed record OpenInvitations(IReadOnlyList<OpenEvent> Events, IReadOnlyList<WaitingInvitation> Waiting, int More);
+
+/// <summary>An event, or one instance of a series, that the subscriber has not answered.</summary>
+internal sealed record OpenEvent(ItemInfo Item, DateTime? Instance, string Organizer, InvitationText Text);
+
+/// <summary>A stranger's invitation; its text is <see langword="null"/> if it cannot be read.</summary>
+internal sealed record WaitingInvitation(InboxMessage Message, InvitationText? Text);
+
+/// <summary>Lists the open invitations, and answers or drops those of strangers.</summary>
+internal sealed class InboxEndpoints(DigestCache digests, ItemWriter writer) : IPortalArea
+{
+    public const string Address = "/invitations";
+
+    /// <summary>The most invitations of each kind on the page, and the most characters of a note there.</summary>
+    private const int MaximumRows = 20, MaximumTextLength = 400;
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get(Address, ShowAsync);
+        routes.Post($"{Address}/answer", ItemPages.Readable(AnswerAsync));
+        routes.Post($"{Address}/drop", DropAsync);
+    }
+
+    private static async Task<List<InboxMessage>> ListWaitingAsync(Visit visit) =>
+        visit.Scheduling is null ? [] : [.. (await visit.SchedulingOf().GetInboxAsync(visit.Cancellation)).Messages.Where(one => one.IsWaiting)];
+
+    private static async Task<InboxMessage?> FindWaitingAsync(Visit visit) =>
+        (await ListWaitingAsync(visit)).Find(one => $"{one.Id}" == visit.Field("message"));
+
+    private static Task<byte[]> ReadAsync(Visit visit, InboxMessage message)
+    {
+        RequestBudget.Of(visit.Http).ReserveItem(message.Content.Length);
+        return visit.SchedulingOf().ReadAsync(message, visit.Cancellation);
+    }
+
+    private static async Task<OpenEvent?> ReadAsync(Visit visit, ItemDigest digest)
+    {
+        if (await WholeItem.FindAsync(visit, digest.Collection, digest.Name) is not { } item)
+            return null;
+        var series = new EventSeries(item.Body, new DatabaseClock(visit.Words.Zone));
+        return Unanswered.FindPart(series, visit.Scheduling!.Address!, visit.Words.Now.UtcDateTime) is { } part
+            && EventFields.Of(series.Main).Organizer is { } organizer
+                ? new(item.Info, series.NameOf(part), EventFacts.NameOf(organizer), InvitationText.Of(visit.Words, series, part, MaximumTextLength))
+                : null;
+    }
+
+    private static async Task<IResult> DropAsync(Visit visit)
+    {
+        if (await FindWaitingAsync(visit) is { } message)
+            await visit.SchedulingOf().ChangeAsync(visit.Request, visit.Author, new RemoveInboxMessage(message.Id, false), visit.Cancellation);
+        return visit.Done(Address, visit.Words["invitations.dropped"], undo: null, visit.Words["invitations.silent"]);
+    }
+
+    private async Task<IResult> ShowAsync(Visit visit)
+    {
+        var open = visit.Scheduling is null ? [] : Unanswered.Find(visit, await digests.ReadAsync<CalendarList>(visit));
+        var (messages, events, waiting) = (await ListWaitingAsync(visit), new List<OpenEvent?>(), new List<WaitingInvitation>());
+        foreach (var digest in open.Take(MaximumRows))
+            events.Add(await ReadAsync(visit, digest));
+        foreach (var message in messages.Take(MaximumRows))
+        {
+            var series = InvitationText.ReadRequest(await ReadAsync(visit, message), visit.Scheduling!.Address ?? string.Empty, visit.Words);
+            waiting.Add(new(message, series is null ? null : InvitationText.Of(visit.Words, series, series.Main, MaximumTextLength)));
+        }
+
+        var more = open.Count + messages.Count - events.Count - waiting.Count;
+        return visit.Show<InvitationsPage>(new OpenInvitations([.. events.OfType<OpenEvent>()], waiting, more));
+    }
+
+    /// <summary>Storing the event sends the answer and removes the waiting invitation. A declined event is then deleted, which sends nothing.</summary>
+    private async Task<IResult> AnswerAsync(Visit visit)
+    {
+        var (answer, words) = (AnswerButtons.Read(visit), visit.Words);
+        if (CalendarOwner.Of(visit) is not { User: { } user } owner || visit.Collections(CollectionKind.Calendar, "VEVENT") is not [{ Id: var calendar }, ..])
+            return visit.Trouble(StatusCodes.Status409Conflict, "trouble.refused");
+        var name = new ItemName($"{ItemWriter.UidOf(visit)}.ics");
+        if (await FindWaitingAsync(visit) is { } message)
+        {
+            var body = ScheduleEdit.Answer(await ReadAsync(visit, message), user, answer, recurrenceId: null);
+            var put = ItemWriter.AsScheduled(await writer.NewPutAsync(visit, calendar, name, body), body) with { MustNotExist = true };
+            await writer.CommitEditAsync(visit, [put]);
+        }
+
+        // A second click finds the event that the first one has stored.
+        if (await WholeItem.FindAsync(visit, calendar, name) is not { } stored)
+            return visit.Tell(Address, new Notice(words["invitations.not-waiting"], words["invitations.not-waiting.text"], null) { Kind = "wrong" });
+        if (answer == "DECLINED")
+            await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "delete"), [new DeleteItem { Collection = calendar, Name = name }]);
+        var text = owner.Sends ? owner.Confirm(null, stored.Body) : owner.Obstacle!.Text;
+        return GuestEndpoints.Answered(visit, Address, answer, ItemTitle.Of(stored.Body), text);
+    }
+}

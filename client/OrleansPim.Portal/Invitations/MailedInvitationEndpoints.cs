@@ -1,0 +1,111 @@
+using System.Globalization;
+using NodaTime;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Gateway.Limits;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+using ItipMessage = OrleansPim.Formats.Scheduling.ItipMessage;
+
+namespace OrleansPim.Portal.Invitations;
+
+/// <summary>What a guest without an account sees of an event.</summary>
+/// <param name="Guest">The guest's address.</param>
+/// <param name="Organizer">The organizer's name or address.</param>
+/// <param name="Text">The event.</param>
+/// <param name="Answer">The guest's <c>PARTSTAT</c>.</param>
+/// <param name="Sequence">The revision of the event, which rises with a new time.</param>
+internal sealed record MailedInvitation(string Guest, string Organizer, InvitationText Text, string Answer, string Sequence)
+{
+    /// <summary>The zone of the times; <see langword="null"/> for whole days and floating times.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>Whether single dates of the series differ from what the page shows.</summary>
+    public bool HasExceptions { get; init; }
+
+    /// <summary>Whether an answer was refused, because the event has changed since the guest saw it.</summary>
+    public bool HasChanged { get; init; }
+}
+
+/// <summary>Why there is no invitation to show.</summary>
+/// <param name="Key">The key of the heading; the sentence below it is <c>key.text</c>.</param>
+/// <param name="Title">The event's title, if it is known.</param>
+internal sealed record MissingInvitation(string Key, string? Title = null);
+
+/// <summary>The Yes, Maybe, No page of a guest who was invited by mail. Opening it changes nothing, because mail scanners open links.</summary>
+internal sealed class MailedInvitationEndpoints(PimClient client, PageSupplies supplies) : IPortalArea
+{
+    /// <summary>The most requests of one client address in a minute.</summary>
+    public const int MaximumRequests = 60;
+
+    private const int MaximumClients = 65_536, MaximumTextLength = 5_000;
+
+    private readonly KeyedCounter<ClientAddress> _requests = new(TimeSpan.FromMinutes(1), MaximumClients, supplies.Time);
+
+    public void Map(PortalRoutes routes) => routes.MapSecret("/invitation/{token}", ServeAsync);
+
+    private static IResult Refuse(Guest guest, int status, string key, string? title = null) =>
+        guest.Show<MissingInvitationPage>(new MissingInvitation(key, title), status);
+
+    private static IResult Unknown(Guest guest) => Refuse(guest, StatusCodes.Status404NotFound, "mailed.unknown");
+
+    private static IResult Gone(Guest guest) => Refuse(guest, StatusCodes.Status410Gone, "mailed.gone");
+
+    /// <summary>Describes a request in the event's own zone, since the guest's is not known.</summary>
+    private static MailedInvitation? Describe(Guest guest, string address, byte[] request, ItipMessage message)
+    {
+        var zone = ReaderZone.Find(message.Zone) ?? DateTimeZone.Utc;
+        var words = guest.Supplies.Vocabulary.For(guest.Words.Language, guest.Words.Format, zone, guest.Words.Now);
+        if (InvitationText.ReadRequest(request, address, words) is not { } series)
+            return null;
+        var organizer = message.OrganizerName.Length > 0 ? message.OrganizerName : message.Organizer ?? string.Empty;
+        var answer = message.Attendees.FirstOrDefault(one => one.Address == address)?.Answer ?? string.Empty;
+        var text = InvitationText.Of(words, series, series.Main, MaximumTextLength);
+        return new(address, ItemTitle.Shorten(organizer), text, answer, message.Sequence.ToString(CultureInfo.InvariantCulture))
+        {
+            Zone = message.Zone is null ? null : zone.Id,
+            HasExceptions = series.Overrides.Any() || series.Main.Find("EXDATE") is not null,
+        };
+    }
+
+    private static async Task<IResult> AnswerAsync(Guest guest, SubscriberScheduling organizer, GuestToken token, MailedInvitation shown)
+    {
+        var answer = AnswerButtons.Read(guest);
+        var outcome = guest.Field("sequence") != shown.Sequence
+            ? GuestResponseOutcome.Outdated
+            : await organizer.RespondAsync(ItemWriter.IntentionOf(guest.Request, answer), token, new GuestResponse { Answer = answer }, guest.Cancellation);
+        return outcome switch
+        {
+            GuestResponseOutcome.Recorded => new SeeOther($"/invitation/{token}?answered=1&lang={guest.Words.Language.Code}#done"),
+            GuestResponseOutcome.Outdated => guest.Show<MailedInvitationPage>(shown with { HasChanged = true }, StatusCodes.Status409Conflict),
+            GuestResponseOutcome.EventGone => Gone(guest),
+            GuestResponseOutcome.UnknownToken => Unknown(guest),
+            GuestResponseOutcome.Limited => Refuse(guest, StatusCodes.Status429TooManyRequests, "mailed.limited"),
+            _ => Refuse(guest, StatusCodes.Status422UnprocessableEntity, "mailed.unreadable"),
+        };
+    }
+
+    private async Task<IResult> ServeAsync(Guest guest)
+    {
+        guest.OutageKey = "mailed.outage";
+        var address = new ClientAddress(guest.Http.Connection.RemoteIpAddress);
+        if (!_requests.TryTake(address, MaximumRequests))
+        {
+            guest.Http.Response.Headers.RetryAfter = Math.Ceiling(_requests.RemainingWindowOf(address).TotalSeconds).ToString(CultureInfo.InvariantCulture);
+            return Refuse(guest, StatusCodes.Status429TooManyRequests, "mailed.too-often");
+        }
+
+        if (!GuestToken.TryParse(guest.Route("token"), out var token) || await client.FindInvitationAsync(token, guest.Cancellation) is not { } found)
+            return Unknown(guest);
+        if (found.Invitation is not { Guest: { } invited, Message: { } request })
+            return Gone(guest);
+        var message = ItipMessage.TryRead(request);
+        if (message is { Method: "CANCEL" })
+            return Refuse(guest, StatusCodes.Status410Gone, "mailed.cancelled", ItemTitle.Shorten(message.Summary));
+        if (message is null || Describe(guest, invited, request, message) is not { } invitation)
+            return Refuse(guest, StatusCodes.Status422UnprocessableEntity, "mailed.unreadable");
+        return HttpMethods.IsPost(guest.Http.Request.Method)
+            ? await AnswerAsync(guest, client.Scheduling(found.Organizer), token, invitation)
+            : guest.Show<MailedInvitationPage>(invitation);
+    }
+}

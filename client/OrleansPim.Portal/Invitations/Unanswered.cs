@@ -1,0 +1,61 @@
+using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Scheduling;
+using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Invitations;
+
+/// <summary>The guests of an event who have not answered, as its digest keeps them. A digest does not know its reader's address, which can change.</summary>
+internal sealed class Unanswered
+{
+    private const int BytesOfEntry = 16, Overhead = 48;
+
+    private static readonly Unanswered None = new([]);
+
+    // For the hash of each address, the end of the last component without an answer.
+    private readonly (int Guest, DateTime End)[] _entries;
+
+    private Unanswered((int, DateTime)[] entries) => _entries = entries;
+
+    public int Size => _entries.Length == 0 ? 0 : Overhead + (BytesOfEntry * _entries.Length);
+
+    public static Unanswered Of(EventSeries series)
+    {
+        if (series.Main.Find("ORGANIZER") is not { } line)
+            return None;
+        var organizer = CalendarAddress.Of(line, own: null);
+        var open = OpenParts(series).SelectMany(part => GuestsOf(part.Component).Where(guest => guest != organizer).Select(guest => (guest, part.End)));
+        return new([.. open.GroupBy(one => HashOf(one.guest), (guest, ends) => (guest, ends.Max(one => one.End)))]);
+    }
+
+    /// <summary>The events in the reader's own calendars that wait for the reader's answer, the earliest first.</summary>
+    public static List<ItemDigest> Find(Visit visit, CalendarList calendars)
+    {
+        if (visit.Scheduling?.Address is not { } address)
+            return [];
+        var (guest, now, own) = (HashOf(address), visit.Words.Now.UtcDateTime, visit.Info.Collections.Select(collection => collection.Id).ToHashSet());
+        var events = calendars.Events.Where(one => one.Unanswered.Has(guest, now)).Select(one => (Item: (ItemDigest)one, Start: one.Instance.Start.Value));
+        var series = calendars.Series.Where(one => one.Last >= now && one.Unanswered.Has(guest, now)).Select(one => ((ItemDigest)one, one.First));
+        return [.. events.Concat(series).Where(one => own.Contains(one.Item1.Collection)).OrderBy(one => one.Item2).Select(one => one.Item1)];
+    }
+
+    /// <summary>The first component that waits for a guest's answer: the series itself, or else one of its exceptions.</summary>
+    public static Component? FindPart(EventSeries series, string address, DateTime now) =>
+        OpenParts(series).FirstOrDefault(part => part.End >= now && GuestsOf(part.Component).Contains(address)).Component;
+
+    private static IEnumerable<(Component Component, DateTime End)> OpenParts(EventSeries series) =>
+        from component in series.Overrides.Prepend(series.Main)
+        let isSeries = series.IsSeries && series.NameOf(component) is null
+        where !IsCancelled(component) && (series.NameOf(series.Main) is not null || !IsCancelled(series.Main))
+        select (component, isSeries ? DateTime.MaxValue : EventInstance.Of(series, series.InstanceOf(component)).End.Value);
+
+    private static bool IsCancelled(Component component) => LineText.Of(component.Find("STATUS")).Equals("CANCELLED", StringComparison.OrdinalIgnoreCase);
+
+    private static IEnumerable<string> GuestsOf(Component component) => component.Lines.Where(line => line.Name == "ATTENDEE")
+        .Select(line => Formats.Scheduling.Guest.Of(line, own: null)).Where(guest => guest is { IsValid: true, Answer: "NEEDS-ACTION" }).Select(one => one.Key);
+
+    private static int HashOf(string address) => address.GetHashCode(StringComparison.Ordinal);
+
+    private bool Has(int guest, DateTime now) => _entries.Length > 0 && Array.Exists(_entries, entry => entry.Guest == guest && entry.End >= now);
+}
