@@ -72,7 +72,7 @@ if (args is ["rebuild", "--beside", OtherNode.Plaintext])
 
 if (args is ["dav", "--beside", var other])
 {
-    await GetComparison.RunAsync(other, CancellationToken.None);
+    await DavComparison.RunAsync(other, CancellationToken.None);
     return 0;
 }
 

@@ -40,7 +40,8 @@ internal sealed class DavServer(string name, int port, string password, string b
             head.Append(CultureInfo.InvariantCulture, $"Depth: {depth}\r\n");
         if (body is not null)
         {
-            head.Append(CultureInfo.InvariantCulture, $"Content-Type: {(method == "PUT" ? "text/vcard" : "application/xml")}; charset=utf-8\r\n");
+            var type = method != "PUT" ? "application/xml" : path.EndsWith(".ics", StringComparison.Ordinal) ? "text/calendar" : "text/vcard";
+            head.Append(CultureInfo.InvariantCulture, $"Content-Type: {type}; charset=utf-8\r\n");
             head.Append(CultureInfo.InvariantCulture, $"Content-Length: {Encoding.UTF8.GetByteCount(body)}\r\n");
         }
         return Encoding.UTF8.GetBytes($"{head}\r\n{body}");
@@ -65,6 +66,15 @@ internal sealed class DavServer(string name, int port, string password, string b
     {
         var added = await node.Client.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(new DeviceId("phone"), cancellationToken);
         return new DavServer("OrleansPim", node.Gateway.Port, added.Credential!.Password, $"/dav/addressbooks/{User}/contacts/", () => ValueTask.CompletedTask);
+    }
+
+    /// <summary>The calendar of a subscriber with a provisioned address, on a node that the caller stops.</summary>
+    public static async Task<DavServer> OpenCalendarAsync(BenchmarkNode node, CancellationToken cancellationToken)
+    {
+        var profile = new SubscriberProfile { Email = $"{User}@pim.example" };
+        var request = new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = new DeviceId("phone"), Profile = profile };
+        var added = await node.Client.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(request, cancellationToken);
+        return new DavServer("OrleansPim", node.Gateway.Port, added.Credential!.Password, $"/dav/calendars/{User}/calendar/", () => ValueTask.CompletedTask);
     }
 
     private static async Task<CollectionId> ShareAsync(BenchmarkNode node, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ namespace OrleansPim.Benchmarks.Phones;
 internal sealed record PhonesOptions
 {
     public const string Usage =
-        "phones [--beside FOLDER|plaintext] [--only cold,heap,overload,sustained] [--subscribers 300] [--seconds 600] [--step-seconds 15] "
+        "phones [--beside FOLDER|plaintext|unscheduled] [--only cold,heap,overload,sustained] [--subscribers 300] [--seconds 600] [--step-seconds 15] "
         + "[--contacts 500] [--events 1000] [--changes 60]; at least 8 subscribers";
 
     private static readonly string[] AllParts = ["cold", "heap", "overload", "sustained"];
