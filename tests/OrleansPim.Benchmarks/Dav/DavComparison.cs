@@ -43,7 +43,8 @@ internal static class DavComparison
         .. Enumerable.Range(0, 250).Select(number => server.NewRequest(
             "PUT", $"e{worker}-{number % 125}.ics",
             $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:benchmark\r\nBEGIN:VEVENT\r\nUID:e{worker}-{number % 125}\r\nDTSTAMP:20260101T000000Z\r\n"
-            + $"DTSTART:20900601T180000Z\r\nDURATION:PT1H\r\nSUMMARY:Meeting {number}\r\nDESCRIPTION:{new string('x', 400)}\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n")),
+            + $"DTSTART:20900601T180000Z\r\nDURATION:PT1H\r\nSUMMARY:Meeting {number}\r\nDESCRIPTION:{new string('x', 400)}\r\n"
+            + "END:VEVENT\r\nEND:VCALENDAR\r\n")),
     ];
 
     private static async Task<Func<double[]>> PrepareAsync(BenchmarkNode node, string method, CancellationToken cancellationToken)

@@ -135,7 +135,7 @@ internal sealed class EmailTable
         _entries = view.Parts.SelectMany(part => part).Where(entry => entry.EmailKey != IndexEntry.NoEmail).ToArray();
         _keys = Array.ConvertAll(_entries, entry => entry.EmailKey);
         Array.Sort(_keys, _entries);
-        _digests = new(() => Task.Run(() => Array.ConvertAll(_entries, entry => GuestToken.DigestOf(SubscriberId.Parse(entry.Id)))));
+        _digests = new(ComputeDigestsAsync);
     }
 
     /// <summary>The first subscribers of an address, by rank.</summary>
@@ -159,6 +159,13 @@ internal sealed class EmailTable
         // No key has the rank 0, so the search for a hash always ends just before its first entry.
         var hash = IndexEntry.HashOf(address);
         return _entries.Skip(~Array.BinarySearch(_keys, hash)).TakeWhile(entry => (entry.EmailKey & ~IndexEntry.RankBits) == hash);
+    }
+
+    private async Task<int[]> ComputeDigestsAsync()
+    {
+        // The work leaves the grain's scheduler, so that the grain answers meanwhile.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return Array.ConvertAll(_entries, entry => GuestToken.DigestOf(SubscriberId.Parse(entry.Id)));
     }
 }
 
