@@ -12,8 +12,9 @@ internal sealed class SurvivingKeys(RecordSeals seals, IReadOnlyList<SurvivingSt
     /// <summary>Opens the rings that are left, and returns <paramref name="newest"/> with the latest of them.</summary>
     /// <param name="newest">The newest configuration.</param>
     /// <param name="all">The configurations of all stores. An older one may have the only wrap that the secret of an old copy opens.</param>
+    /// <param name="nextVersion">A configuration version above all that may have been lost.</param>
     /// <exception cref="RecoveryRefusedException">The process lacks the active key (rule K3).</exception>
-    public ClusterConfiguration Continue(ClusterConfiguration newest, IEnumerable<ClusterConfiguration> all)
+    public ClusterConfiguration Continue(ClusterConfiguration newest, IEnumerable<ClusterConfiguration> all, long nextVersion)
     {
         var keys = seals.DataKeys;
         foreach (var configuration in all.Append(newest))
@@ -22,7 +23,7 @@ internal sealed class SurvivingKeys(RecordSeals seals, IReadOnlyList<SurvivingSt
 
         // The ring is lost. The integrity key yields the data key without it, and the recovery must not copy the data in plaintext.
         if (ring?.Active is null && seals.KeyIds is [var first, ..] && _markers.Exists(marker => marker.Secret is not null))
-            ring = keys.Activate(newest.Deployment, KeyRing.Recreated, first);
+            ring = keys.Activate(newest.Deployment, KeyRing.Recreated(nextVersion), first);
         if (ring?.Active is { } active && keys.Find(newest.Deployment, active) is null)
             throw new RecoveryRefusedException($"{DataKeys.DescribeMissing(active)} Nothing was changed.");
         return newest with { KeyRing = ring };

@@ -37,9 +37,11 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         var newest = NewestOf(stores, configurations);
         stores = ExceptUnlisted(stores, newest);
         newest = WithAllAsVoters(newest, stores);
-        newest = new SurvivingKeys(regions.Seals, stores).Continue(newest, configurations.Select(line => line.Configuration));
         var witnessed = register.Witness.Book.Versions.GetValueOrDefault(newest.Deployment);
-        return new Survivors(stores, newest, Math.Max(Math.Max(known, witnessed), newest.Version));
+        var version = Math.Max(Math.Max(known, witnessed), newest.Version);
+        newest = new SurvivingKeys(regions.Seals, stores)
+            .Continue(newest, configurations.Select(line => line.Configuration), version + ClusterRecovery.VersionMargin);
+        return new Survivors(stores, newest, version);
     }
 
     // Before and after a resize, the settings list two stores that are not the deployment's. The recovery leaves them unchanged.

@@ -4,6 +4,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Seals.Encryption;
 using OrleansPim.Replication.Stores;
@@ -42,16 +43,7 @@ public sealed class EncryptedRebuildTests
     public void Register_whose_key_is_missing_is_undecided_after_a_rebuild_and_has_its_value_once_the_key_is_back()
     {
         var head = new BlobKey(LateHead);
-        var world = LoseRing((world, _) => { });
-        var writer = world.StartIdle(new RecordSeals([Second]));
-        world.Write(writer, LateHead, "late");
-        world.Pass(1);
-        foreach (var region in (int[])[0, 1, 2])
-        {
-            var record = world.Run(() => writer.Regions.Regions[region].Store.ReadAsync(head, Stop).AsTask())!.Value.Content;
-            world.Stores[region].Damage(head, _ => BlobEnvelope.Of(First.DeriveDataKey(writer.Supervisor.Configuration!.Deployment), LateHead, record.Span));
-        }
-
+        var world = LoseKeyOfLateHead();
         var before = Copies(world, head);
         var silo = world.Start(new RecordSeals([Second]));
 
@@ -131,6 +123,107 @@ public sealed class EncryptedRebuildTests
         Rebuild(world, silo, () => world.Cluster.Delete(2, StoreMarker.Key.Value));
 
         Assert.Equal((true, stamp), (silo.Ring!.IsConverted, silo.Ring.Stamp));
+    }
+
+    [Fact]
+    public void Only_record_of_a_register_whose_key_is_missing_is_awaited_and_not_marked_undecided()
+    {
+        var world = LoseKeyOfLateHead();
+        world.Cluster.Delete(1, LateHead);
+        var silo = world.Start(new RecordSeals([Second]));
+
+        world.Cluster.Wipe(2);
+        world.Pass(30);
+
+        Assert.False(silo.Regions.Regions[2].Standing.HasVote);
+        world.KillAll();
+        var next = world.Start(new RecordSeals([Second, First]));
+        world.Await(() => next.Regions.AllVote);
+        Assert.Equal("late", world.Read(next, LateHead));
+    }
+
+    [Fact]
+    public void Recreated_ring_starts_above_the_generations_of_the_lost_one()
+    {
+        const long Lost = 2;
+        var world = LoseRing((_, _) => { });
+
+        Assert.True(world.StartIdle(new RecordSeals([Second])).Ring!.Generation > Lost);
+    }
+
+    [Fact]
+    public void Rebuild_that_keeps_failing_restarts_the_conversion_once_and_the_conversion_waits_for_it()
+    {
+        var (world, silo, copy) = ConvertAfterCopy();
+        var generation = silo.Ring!.Generation;
+        world.Protected = new BlobKey(Head);
+
+        world.Stores[2].Restore(copy);
+        world.Pass(60);
+
+        Assert.False(silo.Regions.Regions[2].Standing.HasVote);
+        Assert.Equal((generation + 1, false), (silo.Ring!.Generation, silo.Ring.IsConverted));
+    }
+
+    [Fact]
+    public void Rebuild_overwrites_no_plaintext_until_the_restart_of_the_conversion_is_stored()
+    {
+        var (world, silo, copy) = ConvertAfterCopy();
+        var generation = silo.Ring!.Generation;
+        world.Protected = StoreBlobs.Configuration;
+
+        world.Stores[2].Restore(copy);
+        world.Pass(30);
+
+        Assert.Null(BlobEnvelope.KeyOf(world.Stores[2].Peek(new BlobKey(Head))!.Value.Content.Span));
+        world.KillAll();
+        world.Protected = null;
+        var next = world.Start(new RecordSeals([First]));
+        world.Await(() => next.Regions.AllVote);
+        Assert.Equal(generation + 1, next.Ring!.Generation);
+    }
+
+    [Fact]
+    public void Conversion_restarts_when_a_new_region_that_had_plaintext_becomes_a_voter()
+    {
+        var known = new EncryptedWorld().StartIdle(new RecordSeals([First])).Supervisor.Configuration!;
+        var incarnation = new StoreIncarnation(new Guid(1, 0, 0, new byte[8]));
+        var before = known with { KeyRing = known.KeyRing!.ReconvertingFor(incarnation.Value) with { IsConverted = true } };
+        var admitted = before.Replaced(new RegionChange(new RegionName("r0"), new RegionName("r3")), incarnation);
+
+        var after = KeyRingChanges.ReconvertForNewVoters(admitted, before);
+
+        Assert.False(after.KeyRing!.IsConverted);
+        Assert.NotEqual(before.KeyRing!.Stamp, after.KeyRing.Stamp);
+        Assert.Same(after, KeyRingChanges.ReconvertForNewVoters(after, admitted));
+    }
+
+    // Returns a converted deployment, and a copy of its last store in plaintext.
+    private static (EncryptedWorld World, Process Silo, Dictionary<BlobKey, Blob> Copy) ConvertAfterCopy()
+    {
+        var world = new EncryptedWorld(isEncrypted: false);
+        var silo = world.Start(new RecordSeals([First]));
+        var copy = world.Stores[2].TakeSnapshot()!.ToDictionary();
+        world.Run(() => silo.Supervisor.RequestEncryptionAsync(Stop));
+        world.AwaitConversion(silo, First);
+        return (world, silo, copy);
+    }
+
+    // All records of the late head are under the first key, which the recreated ring lacks.
+    private static EncryptedWorld LoseKeyOfLateHead()
+    {
+        var head = new BlobKey(LateHead);
+        var world = LoseRing((_, _) => { });
+        var writer = world.StartIdle(new RecordSeals([Second]));
+        world.Write(writer, LateHead, "late");
+        world.Pass(1);
+        foreach (var region in (int[])[0, 1, 2])
+        {
+            var record = world.Run(() => writer.Regions.Regions[region].Store.ReadAsync(head, Stop).AsTask())!.Value.Content;
+            world.Stores[region].Damage(head, _ => BlobEnvelope.Of(First.DeriveDataKey(writer.Supervisor.Configuration!.Deployment), LateHead, record.Span));
+        }
+
+        return world;
     }
 
     // Rotates to the second key, lets a paused process write under the first, and recreates the ring without the first.

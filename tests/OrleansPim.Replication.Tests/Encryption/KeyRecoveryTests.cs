@@ -49,12 +49,15 @@ public sealed class KeyRecoveryTests
     public void Replacement_region_opens_the_ring_and_the_retired_one_does_not()
     {
         var retired = MarkerOf(0);
-        _world.Replace(_world.Start(new RecordSeals([First])), old: 0, standby: 3);
+        var silo = _world.Start(new RecordSeals([First]));
+        var stamp = silo.Ring!.Stamp;
+        _world.Replace(silo, old: 0, standby: 3);
         _world.KillAll();
         _world.Fail(0, 1);
 
         var heir = _world.StartIdle(WithoutFirst, 3, 1, 2);
 
+        Assert.Equal(stamp, heir.Ring!.Stamp);
         _world.AssertServes(heir);
         Assert.False(Opens(heir.Supervisor.Configuration!, retired, MarkerOf(2)));
         Assert.Equal([First.Id], _world.KeysInUse());

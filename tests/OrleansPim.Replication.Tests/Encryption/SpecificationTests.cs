@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using OrleansPim.Replication.Regions;
@@ -33,6 +34,16 @@ public sealed class SpecificationTests
             .Select(number => Convert.ToHexString(BlobEnvelope.Of(processes[number % 2], "heads/ann", []), 17, DataKey.SaltLength + DataKey.NonceLength));
 
         Assert.Distinct(saltsAndNonces.ToList());
+    }
+
+    [Fact]
+    public void Nonce_begins_with_a_timestamp_which_a_memory_snapshot_does_not_contain()
+    {
+        var before = TimeProvider.System.GetTimestamp();
+
+        var envelope = BlobEnvelope.Of(EncryptedWorld.First.DeriveDataKey(Guid.Empty), "heads/ann", []);
+
+        Assert.InRange(BinaryPrimitives.ReadInt64BigEndian(envelope.AsSpan(33)), before, TimeProvider.System.GetTimestamp());
     }
 
     [Fact, Trait("Category", "Integration")]

@@ -6,7 +6,6 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Seals;
-using OrleansPim.Replication.Stores;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Scenarios;

@@ -9,42 +9,68 @@ namespace OrleansPim.Replication.Repair.Encryption;
 /// <summary>Restarts the conversion if a store that is being rebuilt has data in plaintext or under an earlier key.</summary>
 /// <remarks>
 /// The store may be an old copy, for which the conversion's results do not hold. Its rebuild cannot convert everything: the store may refuse a write, and
-/// blobs that no other region has are not read. One instance for each rebuild. Thread-safe.
+/// blobs that no other region has are not read. The ring records the incarnation, so further attempts and other silos do not restart again. The conversion
+/// cannot end before the store votes and is verified; see also <see cref="KeyRingChanges.ReconvertForNewVoters"/>. Thread-safe.
 /// </remarks>
 internal sealed class ConversionRestart(Region target, ConfigurationRegister configuration, RepairContext context)
 {
-    private int _wasNoted;
-    private volatile bool _isDue;
+    private readonly Lock _gate = new();
+    private volatile RestartAttempt? _latest;
 
-    /// <summary>Examines an intact blob of the store. The first one that is not under the active key restarts the conversion.</summary>
-    public async Task NoteAsync(Blob blob, CancellationToken cancellationToken)
+    /// <summary>Examines an intact blob of the store. Unless it is under the active key, it may be overwritten only after this has succeeded.</summary>
+    /// <exception cref="QuorumUnavailableException">The restart failed, or its outcome is unknown.</exception>
+    public Task NoteAsync(BlobKey key, Blob blob, StoreIncarnation incarnation, CancellationToken cancellationToken) =>
+        StoreBlobs.Contains(key) || target.Seals.DataKeys.Ring?.Active is not { } active || blob.EncryptedWith == active.Value
+            ? Task.CompletedTask
+            : RestartOnceAsync(incarnation, cancellationToken);
+
+    /// <summary>Repeats a restart that has failed. Some passes skip a blob that fails, so this must succeed before a step is recorded.</summary>
+    /// <inheritdoc cref="NoteAsync"/>
+    public Task RunIfDueAsync(CancellationToken cancellationToken) =>
+        _latest is { } latest ? RestartOnceAsync(latest.Incarnation, cancellationToken) : Task.CompletedTask;
+
+    // Concurrent blobs share one attempt.
+    private Task RestartOnceAsync(StoreIncarnation incarnation, CancellationToken cancellationToken)
     {
-        if (target.Seals.DataKeys.Ring?.Active is not { } active || blob.EncryptedWith == active.Value || Interlocked.Exchange(ref _wasNoted, 1) == 1)
+        lock (_gate)
+        {
+            if (_latest is { Task: { IsFaulted: false, IsCanceled: false } } latest && latest.Incarnation == incarnation)
+                return latest.Task;
+            var task = RestartAsync(incarnation, cancellationToken);
+            _latest = new RestartAttempt(incarnation, task);
+            return task;
+        }
+    }
+
+    private async Task RestartAsync(StoreIncarnation incarnation, CancellationToken cancellationToken)
+    {
+        if (configuration.Known?.KeyRing?.RestartedFor.Contains(incarnation.Value) == true)
             return;
-        _isDue = true;
         try
         {
-            await RunIfDueAsync(cancellationToken);
+            await new Patience().AskAsync<ClusterConfiguration>(ChangeAsync, context, cancellationToken);
         }
         catch (ReplicationException exception)
         {
-            // The configuration may need this store's vote, so the rebuild goes on, and tries again at its end.
-            EncryptionLog.RingNotUpdated(context.Logger, exception.Message);
+            // The rebuild would take a CorruptReplicasException for damage of the blob, and skip it.
+            throw new QuorumUnavailableException($"The conversion could not be restarted for region {target.Name}. {exception.Message}", exception);
+        }
+
+        EncryptionLog.Restarted(context.Logger, target.Name);
+
+        async ValueTask<ClusterConfiguration> ChangeAsync(Attempt attempt)
+        {
+            // The configuration may need this store's vote. On that register it needs only its new marker, so the rebuild does not wait for itself.
+            if (!attempt.IsFirst)
+                await configuration.LookAsync(cancellationToken);
+            return await configuration.ChangeAsync(before => Restart(before, incarnation), cancellationToken);
         }
     }
 
-    /// <summary>Restarts the conversion if that is necessary, and has not succeeded yet.</summary>
-    /// <exception cref="ReplicationException">The change failed, or its outcome is unknown.</exception>
-    public async Task RunIfDueAsync(CancellationToken cancellationToken)
-    {
-        if (!_isDue)
-            return;
-        await new Patience().AskAsync(async _ => await configuration.ChangeAsync(Restart, cancellationToken), context, cancellationToken);
-        _isDue = false;
-        EncryptionLog.Restarted(context.Logger, target.Name);
-    }
+    private static ClusterConfiguration Restart(ClusterConfiguration? before, StoreIncarnation incarnation) =>
+        before?.KeyRing is { Active: not null } ring && !ring.RestartedFor.Contains(incarnation.Value)
+            ? before with { KeyRing = ring.ReconvertingFor(incarnation.Value) }
+            : before ?? throw new CorruptReplicasException("The configuration is missing.");
 
-    private static ClusterConfiguration Restart(ClusterConfiguration? before) => before?.KeyRing is { Active: not null } ring
-        ? before with { KeyRing = ring.Reconverting() }
-        : before ?? throw new CorruptReplicasException("The configuration is missing.");
+    private sealed record RestartAttempt(StoreIncarnation Incarnation, Task Task);
 }

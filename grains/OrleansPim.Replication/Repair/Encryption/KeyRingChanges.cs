@@ -22,6 +22,14 @@ internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarke
         return With(after, ring.Rewrapped(active, after.Incarnations.Keys.Select(name => name.Value), SecretsOf(after)));
     }
 
+    /// <summary>Restarts the conversion when a region becomes a voter whose rebuild found unconverted blobs.</summary>
+    /// <remarks>A conversion verifies only the voters, so the one that this rebuild started may have ended without the region.</remarks>
+    public static ClusterConfiguration ReconvertForNewVoters(ClusterConfiguration after, ClusterConfiguration? before) =>
+        before is not null && after.KeyRing is { Active: not null } ring
+        && after.Voters.Except(before.Voters).Any(name => ring.RestartedFor.Contains(after.Incarnations.GetValueOrDefault(name).Value))
+            ? With(after, ring.Reconverting())
+            : after;
+
     /// <summary>Makes the data key of the process's first integrity key the active one, as soon as every pair of regions can open it.</summary>
     /// <param name="configuration">The current configuration.</param>
     /// <param name="mayReuse">
@@ -31,7 +39,7 @@ internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarke
     {
         // A secret or an envelope shows that the deployment was encrypted, even if a forced recovery has continued from an older configuration.
         if (configuration.KeyRing is null && (SecretsOf(configuration).Count > 0 || seals.DataKeys.HasDecrypted(configuration.Deployment)))
-            configuration = configuration with { KeyRing = KeyRing.Recreated };
+            configuration = configuration with { KeyRing = KeyRing.Recreated(configuration.Version) };
         if (configuration is not { NeedsSecrets: true, KeyRing: { } ring } || seals.KeyIds is not [var first, ..] || ring.Active == first)
             return Rewrap(configuration);
         if (ring.Active is { } id)

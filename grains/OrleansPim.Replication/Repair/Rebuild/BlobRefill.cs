@@ -150,7 +150,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             var found = await Store.ReadAsync(name.Key, cancellationToken);
             var there = ReadOfThisIncarnation(found, name);
             if (Restart is not null && found is { } old && RegisterRecordCodec.TryRead(old.Content, name, target.Seals, out _) == RecordDamage.None)
-                await Restart.NoteAsync(old, cancellationToken);
+                await Restart.NoteAsync(name.Key, old, Incarnation, cancellationToken);
 
             // One of the new incarnation is there already when a rebuild broke off, and when a lane was faster: at worst a laggard now.
             if (there is { IsBlank: false })
@@ -273,7 +273,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             {
                 // The store may be a copy from before the conversion. If it refuses the write, the restarted conversion tries again.
                 if (Restart is not null)
-                    await Restart.NoteAsync(there, cancellationToken);
+                    await Restart.NoteAsync(key, there, Incarnation, cancellationToken);
                 await new BlobConversion(target, Store, context).TryConvertAsync(key, there, cancellationToken);
                 return;
             }

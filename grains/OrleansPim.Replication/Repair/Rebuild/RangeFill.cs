@@ -98,6 +98,8 @@ internal sealed class RangeFill : IDisposable
 
         if (_contested.Count > Math.Max(mayPostpone, 0))
             await FillPostponedAsync([], cancellationToken);
+        if (Restart is not null)
+            await Restart.RunIfDueAsync(cancellationToken);
         await ConfirmAsync(cancellationToken);
         return new PassStep(done, Interlocked.Exchange(ref _unrecorded, 0), _contested.TakeAll());
     }

@@ -122,7 +122,6 @@ internal sealed class RegionRebuild(
             await shared.RunAsync(fill, cancellationToken);
         }
 
-        await _restart.RunIfDueAsync(cancellationToken);
         if (lacksContent)
         {
             await _renewal.CompleteAsync(shared.Incarnation, cancellationToken);

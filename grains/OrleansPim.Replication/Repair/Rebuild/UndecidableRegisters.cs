@@ -73,14 +73,13 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
     {
         var trusted = answers.Where((_, index) => !_others[index].Standing.IsForgetful).ToList();
         return trusted.Exists(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided || answer.IsUnreadable)
-            || trusted.Exists(static answer => answer.IsKeyOutsideRing)
-            || AwaitsRehydration(trusted);
+            || AwaitsRehydrationOrKey(trusted);
     }
 
-    // Only if the others will be a quorum of records once rehydrated: with fewer, the undecided mark would need an operator to accept a loss.
-    private bool AwaitsRehydration(List<ReplicaAnswer> answers) =>
-        answers.Exists(static answer => answer.IsArchived)
-        && answers.Count(static answer => answer.IsArchived || answer.Kind == AnswerKind.Record) >= regions.Quorum.Size;
+    // Only if the others will be a quorum of records once readable: with fewer, the undecided mark would need an operator to accept a loss.
+    private bool AwaitsRehydrationOrKey(List<ReplicaAnswer> answers) =>
+        answers.Exists(static answer => answer.IsArchived || answer.IsKeyOutsideRing)
+        && answers.Count(static answer => answer.IsArchived || answer.IsKeyOutsideRing || answer.Kind == AnswerKind.Record) >= regions.Quorum.Size;
 
     private bool IsDecidable(ReplicaAnswer[] others) => Decide(others) is AcquireDecision.Promise or AcquireDecision.Finish or AcquireDecision.Create;
 

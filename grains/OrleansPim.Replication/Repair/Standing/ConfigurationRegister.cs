@@ -190,6 +190,7 @@ internal sealed class ConfigurationRegister
 
             // So the write that admits a store also lets its secret open the key ring.
             after = KeyChanges.Rewrap(after, before);
+            after = KeyRingChanges.ReconvertForNewVoters(after, before);
             var bytes = after.ToBytes();
             after = after with { Version = await register.WriteAboveAsync(bytes, _ids.NextId(), after.Version, cancellationToken) };
             Remember(after);

@@ -8,7 +8,11 @@ namespace OrleansPim.Replication.Seals.Encryption;
 /// <remarks>
 /// <para>The key itself encrypts nothing, because processes cannot coordinate nonces. No nonce repeats under an AES key (NIST SP 800-38D, 8.2.1):</para>
 /// <para>1. Each cipher has its own subkey, the HMAC-SHA-256 of a random 128-bit salt. No cipher is stored, so a restart draws new salts.</para>
-/// <para>2. The nonce is the cipher's count of messages. A cipher belongs to one thread at a time, and is dropped if an encryption fails.</para>
+/// <para>2. The nonce ends with the cipher's count of messages. A cipher belongs to one thread at a time, and is dropped if an encryption fails.</para>
+/// <para>
+/// 3. A memory snapshot that is resumed twice repeats salts and counts, and may repeat a random generator's output. So the nonce begins with a timestamp of the
+/// real high-resolution clock. Like the salt, it influences nothing but the envelope's bytes.
+/// </para>
 /// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class DataKey(RecordKeyId id, byte[] secret)
@@ -46,7 +50,7 @@ internal sealed class DataKey(RecordKeyId id, byte[] secret)
         var cipher = _idle.TryTake(out var idle) ? idle : NewCipher();
         cipher.Salt.CopyTo(body);
         var nonce = body.Slice(SaltLength, NonceLength);
-        BinaryPrimitives.WriteInt64BigEndian(nonce, 0);
+        BinaryPrimitives.WriteInt64BigEndian(nonce, TimeProvider.System.GetTimestamp());
         BinaryPrimitives.WriteInt32BigEndian(nonce[sizeof(long)..], ++cipher.Uses);
         cipher.Aes.Encrypt(nonce, plaintext, body[(SaltLength + NonceLength)..^TagLength], body[^TagLength..], associated);
         if (cipher.Uses < MaximumUses)

@@ -13,23 +13,34 @@ namespace OrleansPim.Replication.Seals.Encryption;
 /// <param name="Wraps">The wrapped keys.</param>
 internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps)
 {
+    /// <summary>The limit for <see cref="RestartedFor"/>.</summary>
+    private const int MaximumRestarts = 16;
+
+    private const int IncarnationLength = 16;
+
     /// <summary>A ring without keys. It already keeps older versions out (rule K4).</summary>
     public static KeyRing Requested { get; } = new(Active: null, []);
-
-    /// <summary>A ring without keys, in place of one that was lost.</summary>
-    public static KeyRing Recreated { get; } = Requested with { MayLackKeys = true };
 
     /// <summary>Whether blobs may be under keys that the ring does not name, because it replaces a lost one.</summary>
     public bool MayLackKeys { get; init; }
 
-    /// <summary>How many conversions have begun. Each change of the active key begins one.</summary>
+    /// <summary>Grows whenever a conversion begins, as at each change of the active key.</summary>
     public long Generation { get; init; }
 
     /// <summary>Whether all blobs were found or rewritten under the active key.</summary>
     public bool IsConverted { get; init; }
 
+    /// <summary>The latest incarnations whose rebuilds have restarted the conversion.</summary>
+    public IReadOnlyList<Guid> RestartedFor { get; init; } = [];
+
     /// <summary>Identifies this use of the active key in the progress of a conversion. Never 0.</summary>
     public ulong Stamp => Math.Max(1, unchecked(Active.GetValueOrDefault().Value + (ulong)Generation));
+
+    /// <summary>Returns a ring without keys, in place of one that was lost.</summary>
+    /// <param name="version">
+    /// A configuration version above all lost ones. A generation grows no faster than the version, so no surviving result of a conversion has a new stamp.
+    /// </param>
+    public static KeyRing Recreated(long version) => Requested with { MayLackKeys = true, Generation = version };
 
     /// <summary>Whether blobs may have been written under a key.</summary>
     public bool HasUsed(RecordKeyId key) => Active == key || Wraps.Any(wrap => wrap.Key == key);
@@ -46,6 +57,10 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
 
     /// <summary>Begins another conversion to the same key. The new <see cref="Stamp"/> voids the results of the previous one.</summary>
     public KeyRing Reconverting() => this with { Generation = Generation + 1, IsConverted = false };
+
+    /// <summary>Begins another conversion for a store that is being rebuilt, and records its incarnation.</summary>
+    public KeyRing ReconvertingFor(Guid incarnation) =>
+        Reconverting() with { RestartedFor = [.. RestartedFor.TakeLast(MaximumRestarts - 1), incarnation] };
 
     /// <summary>Drops the pair wraps of regions whose secrets may have changed.</summary>
     public KeyRing Without(IReadOnlyCollection<string> regions) =>
@@ -76,6 +91,7 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
         Generation = Generation,
         IsConverted = IsConverted,
         MayLackKeys = MayLackKeys,
+        RestartedFor = { RestartedFor.Select(incarnation => ByteString.CopyFrom(incarnation.ToByteArray())) },
         Wraps =
         {
             Wraps.Select(wrap => new KeyWrapMessage
@@ -94,7 +110,11 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
             Generation = message.Generation,
             IsConverted = message.IsConverted,
             MayLackKeys = message.MayLackKeys,
+            RestartedFor = [.. message.RestartedFor.Select(ReadIncarnation)],
         };
+
+    private static Guid ReadIncarnation(ByteString bytes) =>
+        bytes.Length == IncarnationLength ? new Guid(bytes.Span) : throw new CorruptReplicasException("The key ring contains an invalid incarnation.");
 
     private static KeyWrap ReadWrap(KeyWrapMessage wrap) =>
         wrap.Envelope.Length == DataKey.Length + BlobEnvelope.Overhead && BlobEnvelope.KeyOf(wrap.Envelope.Span) is not null && wrap.Regions.Count is 0 or 2
