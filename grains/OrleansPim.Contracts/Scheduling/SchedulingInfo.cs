@@ -24,7 +24,7 @@ public sealed record SchedulingInfo
     [Id(4)]
     public bool SendsNothing { get; init; }
 
-    /// <summary>Gets a value indicating whether all subscribers may read the busy time. Otherwise only those who share something with this one may.</summary>
+    /// <summary>Gets a value indicating whether all subscribers may read the busy time. Otherwise a recipient sees that of the shared calendars.</summary>
     [Id(5)]
     public bool SharesBusyTime { get; init; }
 

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -27,8 +28,9 @@ internal static class ProfileDecider
         var own = former.HasOwnEmail ? former.OwnEmail : former.Email;
         if (subscriber.Profile is { } next && next.Email != own && (device == DeviceId.Administration || next.Email == former.Email))
             (next.OwnEmail, next.IsOwnEmailProvisioned) = (own, former.HasOwnEmail ? former.IsOwnEmailProvisioned : former.IsEmailProvisioned);
+        var setsAgain = profile.Trimmed() == StoredProfiles.Of(state) && !MailedLinks.IsUnverified(state);
         if (subscriber.Profile is { Email.Length: > 0 } edited)
-            edited.IsEmailProvisioned = IsProvisioned(former, edited, device, isUnchanged: profile.Trimmed() == StoredProfiles.Of(state));
+            edited.IsEmailProvisioned = IsProvisioned(former, edited, device, setsAgain);
 
         // Links to the account password are mailed to the address.
         var changesAddress = (subscriber.Profile?.Email ?? string.Empty) != former.Email;
@@ -45,8 +47,8 @@ internal static class ProfileDecider
     }
 
     // Staff send the whole profile, so two of their edits vouch for nothing: one of another field, and the return to the subscriber's own address.
-    // An edit that changes nothing sets the address again.
-    private static bool IsProvisioned(StoredProfile former, StoredProfile next, DeviceId device, bool isUnchanged) => next.Email == former.Email
-        ? former.IsEmailProvisioned || (device == DeviceId.Administration && isUnchanged)
+    // An edit that changes nothing sets the address again, unless a device is known to have typed it: the edit may be a mere retry.
+    private static bool IsProvisioned(StoredProfile former, StoredProfile next, DeviceId device, bool setsAgain) => next.Email == former.Email
+        ? former.IsEmailProvisioned || (device == DeviceId.Administration && setsAgain)
         : device == DeviceId.Administration && (next.Email != former.OwnEmail || former.IsOwnEmailProvisioned);
 }

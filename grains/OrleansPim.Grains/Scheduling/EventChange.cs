@@ -10,6 +10,26 @@ namespace OrleansPim.Grains.Scheduling;
 /// <param name="Returns">Whether a new event is one whose deletion has sent messages, so that everybody must be notified again.</param>
 internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index, bool Returns)
 {
+    /// <summary>Whether the change sends nothing, and only keeps the replies that have arrived under its schedule tag.</summary>
+    public bool OnlyMerges { get; private init; }
+
+    /// <summary>Whether a request has a put that relies on a schedule tag.</summary>
+    public static bool HasScheduleTag(ChangeRequest request) =>
+        request.Changes?.Any(change => change is PutItem { Scheduling.IfScheduleTagMatch: not null }) ?? false;
+
+    /// <summary>Finds the puts whose sender has not seen the stored replies. They keep them even where nothing is scheduled any more.</summary>
+    public static IEnumerable<EventChange> FindMerges(SubscriberState state, ChangeRequest request)
+    {
+        for (var index = 0; index < request.Changes.Count; index++)
+        {
+            if (request.Changes[index] is PutItem { Scheduling.IfScheduleTagMatch: { } tag } put
+                && CalendarEvent.At(state, put.Collection, put.Name.Value) is { } stored && stored.Tag.ToETag() != tag)
+            {
+                yield return new EventChange(stored.Item.Uid, stored, index, Returns: false) { OnlyMerges = true };
+            }
+        }
+    }
+
     /// <summary>Whether a request has a marked change of a calendar.</summary>
     public static bool IsMarked(ChangeRequest request) => request.Changes?.Any(change => change is
         PutItem { Scheduling: not null, Component: CalendarEvent.Component } or DeleteItem { Scheduling: not null, Collection.Kind: CollectionKind.Calendar })

@@ -12,6 +12,9 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
     /// <summary>The failures after which a pass gives up on lookups or on mail, since each further attempt would wait for the same timeout.</summary>
     private const int MaximumFailures = 3;
 
+    /// <summary>The attempts without a response after which a mail is given up, since its recipient may have got each of them.</summary>
+    private const int MaximumDoubts = 3;
+
     // By event, so that one mail which always fails cannot hold up the others.
     private readonly HashSet<string> _mailFailures = new(StringComparer.Ordinal);
     private readonly HashSet<string> _unreachable = new(StringComparer.Ordinal);
@@ -104,13 +107,14 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         if (_mailFailures.Contains(message.Job.Uid) || _mailFailures.Count >= MaximumFailures || !lease.IsFresh || context.IsStopping)
             return DeliveryResult.Deferred;
         var outcome = await outlet.SendAsync(Write(message, state, outlet), CancellationToken.None);
-        if (outcome == MailOutcome.Unavailable)
+        if (outcome is MailOutcome.Unavailable or MailOutcome.InDoubt)
             _mailFailures.Add(message.Job.Uid);
-        results.Mails += outcome is MailOutcome.Accepted or MailOutcome.Refused ? 1 : 0;
+        results.Mails += outcome is MailOutcome.Accepted or MailOutcome.Refused or MailOutcome.InDoubt ? 1 : 0;
         return outcome switch
         {
             MailOutcome.Accepted => DeliveryResult.Mailed,
             MailOutcome.Refused => DeliveryResult.Refused,
+            MailOutcome.InDoubt when results.CountDoubt(message.Id) >= MaximumDoubts => DeliveryResult.Expired,
             _ => DeliveryResult.Deferred,
         };
     }

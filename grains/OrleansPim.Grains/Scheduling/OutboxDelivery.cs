@@ -102,6 +102,8 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
 /// <summary>The results of deliveries that the ledger does not have yet. They outlive a failed commit, so that it repeats no mail.</summary>
 internal sealed class UnrecordedResults
 {
+    private readonly Dictionary<Guid, int> _doubts = [];
+
     /// <summary>By job and position of the recipient.</summary>
     public Dictionary<(ByteString Job, int Position), DeliveryStatus> Statuses { get; } = [];
 
@@ -110,6 +112,14 @@ internal sealed class UnrecordedResults
 
     /// <summary>The messages to subscribers that count towards the daily limit.</summary>
     public int Messages { get; set; }
+
+    /// <summary>Counts an attempt that the mail server did not respond to, and returns the mail's count in this activation.</summary>
+    public int CountDoubt(Guid mail)
+    {
+        if (_doubts.Count >= SchedulingLimits.OutboxMessages)
+            _doubts.Clear();
+        return _doubts[mail] = _doubts.GetValueOrDefault(mail) + 1;
+    }
 
     /// <summary>The statuses of a job, with the results that the ledger lacks.</summary>
     public byte[] StatusesOf(StoredJob job) => [.. job.Statuses.Select((stored, position) =>

@@ -15,10 +15,13 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
     public Premise FindPremise(SubscriberState state, ChangeRequest request)
     {
         var mayLoadBodies = !(state.StoredLength > context.Subscriber.Residency?.Capacity.MaximumStateLength);
-        var changes = EventChange.Find(state, request, mayLoadBodies, context.Time.GetUtcNow());
-        return changes.Count > 0 && OwnAddress.Find(state, context.Subscriber.Id) is { } own
-            ? new Premise(own, state.Scheduling.Options is { SendsNothing: true }, changes)
-            : Premise.None;
+        var changes = context.IsEnabled ? EventChange.Find(state, request, mayLoadBodies, context.Time.GetUtcNow()) : [];
+        var own = changes.Count > 0 ? OwnAddress.Find(state, context.Subscriber.Id) : null;
+        if (own is null)
+            changes.Clear();
+        if (EventChange.HasScheduleTag(request))
+            changes.AddRange([.. EventChange.FindMerges(state, request).ExceptBy(changes.Select(change => change.Index), change => change.Index)]);
+        return changes.Count > 0 ? new Premise(own, state.Scheduling.Options is { SendsNothing: true }, changes) : Premise.None;
     }
 
     /// <exception cref="InvalidException">The request changes too many events with guests.</exception>
@@ -27,7 +30,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         var (premise, events, bytes) = (FindPremise(preparation.State, request), new List<PreparedEvent>(), 0L);
         foreach (var change in premise.Changes)
         {
-            if (await TryPlanAsync(request, change, premise.Own!, preparation.State, cancellationToken) is not { } planned)
+            if (await TryPlanAsync(request, change, premise.Own, preparation.State, cancellationToken) is not { } planned)
                 continue;
             if (planned.Plan.Violation is { } violation)
                 return new PreparedRequest(request, premise, []) { Refusal = new StoredRefusal { Index = change.Index, Reason = (int)ReasonOf(violation) } };
@@ -58,9 +61,19 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         _ => throw new InvalidException(InvalidReason.TooLarge, "The event is too large, or its dates too late, to be prepared for its guests."),
     };
 
+    // Only an organizer's copy has statuses on its guests, and only its replies exist nowhere else. The subscriber may no longer have its address.
+    private static byte[]? KeepReplies(byte[]? before, byte[]? after, DateTimeOffset now) =>
+        ScheduledEvent.TryRead(before, null) is { Organizer: { IsValid: true } organizer } stored
+        && stored.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null))
+            ? SchedulePlanner.Plan(new ScheduleChange(before, after, new CalendarUser(organizer.Key, string.Empty, null), now)
+            {
+                KeepsOtherAnswers = true,
+            }).Rewritten
+            : null;
+
     // Null if a side is too long to compare, or is lost.
     private async Task<PreparedEvent?> TryPlanAsync(
-        ChangeRequest request, EventChange change, CalendarUser own, SubscriberState state, CancellationToken cancellationToken)
+        ChangeRequest request, EventChange change, CalendarUser? own, SubscriberState state, CancellationToken cancellationToken)
     {
         var put = request.Changes[change.Index] as PutItem;
         var intent = put?.Scheduling ?? ((DeleteItem)request.Changes[change.Index]).Scheduling!;
@@ -68,6 +81,12 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         var after = put is null ? null : await context.Bodies.ReadAsync(put, cancellationToken);
         if ((change.Before is not null && before is null) || (put is not null && after is null))
             return null;
+        if (own is null || change.OnlyMerges)
+        {
+            var merge = new SchedulePlan(KeepReplies(before, after, context.Time.GetUtcNow()), [], null);
+            return new PreparedEvent(change, merge, SchedulePlanner.MayHaveOrganizer(after), after!.Length);
+        }
+
         var plan = SchedulePlanner.Plan(new ScheduleChange(before, after, own, context.Time.GetUtcNow())
         {
             KeepsOtherAnswers = intent.IfScheduleTagMatch is not null,

@@ -17,7 +17,7 @@ internal sealed class ScheduledChanges(SchedulingContext context, ItemChanges it
 
     /// <inheritdoc cref="ItemChanges.RunAsync(ChangeRequest, Func{SubscriberState, RefusalReason?}?, CancellationToken)"/>
     public Task<ChangeResult> RunAsync(ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken) =>
-        context.IsEnabled && EventChange.IsMarked(request)
+        (context.IsEnabled && EventChange.IsMarked(request)) || EventChange.HasScheduleTag(request)
             ? RunMarkedAsync(request, authorize, cancellationToken)
             : items.RunAsync(request, authorize, cancellationToken);
 

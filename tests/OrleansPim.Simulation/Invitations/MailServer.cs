@@ -45,6 +45,6 @@ internal sealed class MailServer(InvitationCluster cluster)
             return MailOutcome.Deferred;
         attempt.AcceptedAt = cluster.World.Tick();
         cluster.World.Network.Say($"the mail server accepts {attempt}");
-        return cluster.Faults.Happens(FaultKind.AnswerLost, 0.08) ? MailOutcome.Unavailable : MailOutcome.Accepted;
+        return cluster.Faults.Happens(FaultKind.AnswerLost, 0.08) ? MailOutcome.InDoubt : MailOutcome.Accepted;
     }
 }

@@ -30,11 +30,11 @@ internal static class InvitationMutants
             "mustRecord: results.Mails > 0",
             "mustRecord: !MUTANT && results.Mails > 0")),
         Of("unmarked changes send", new MutantEdit(Scheduling + "ScheduledChanges.cs",
-            "        context.IsEnabled && EventChange.IsMarked(request)\n",
-            "        context.IsEnabled && EventChange.IsMarked(request = !MUTANT ? request : request with\n"
+            "EventChange.IsMarked(request))",
+            "EventChange.IsMarked(request = !MUTANT ? request : request with\n"
             + "        {\n"
             + "            Changes = [.. request.Changes.Select(change => change is PutItem put ? put with { Scheduling = new() } : change)],\n"
-            + "        })\n")),
+            + "        }))")),
         Of("void jobs are sent", new MutantEdit(Scheduling + "OutboxPass.cs",
             "IsVoid(message.Job, state) ||",
             "(!MUTANT && IsVoid(message.Job, state)) ||")),

@@ -26,6 +26,7 @@ public sealed class AddressProofTests
     [InlineData("staff:a phone:b", false)]
     [InlineData("staff:a phone:b phone:a", false)]
     [InlineData("phone:a staff:name", false)]
+    [InlineData("phone:a staff:name staff:nothing", false)]
     [InlineData("phone:a staff:b", true)]
     [InlineData("phone:a staff:b staff:a", false)]
     [InlineData("staff:a staff:old", false)]

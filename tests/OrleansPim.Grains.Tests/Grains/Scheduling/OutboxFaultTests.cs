@@ -60,6 +60,24 @@ public sealed class OutboxFaultTests
     });
 
     [Fact]
+    public Task Mail_that_the_server_never_confirms_is_given_up_after_three_attempts() => RunAsync(async () =>
+    {
+        var attempts = new List<Guid>();
+        _world.MailServer = mail =>
+        {
+            attempts.Add(mail.Id);
+            return Task.FromResult(MailOutcome.InDoubt);
+        };
+        await _world.PutAsync("ann", Event("ann", [Gus]));
+
+        for (var sweep = 0; sweep < 5; sweep++)
+            await _world.SweepAsync(OutboxRules.LongestWait);
+
+        Assert.Equal([attempts[0], attempts[0], attempts[0]], attempts);
+        Assert.Contains("SCHEDULE-STATUS=5.1", await _world.ReadAsync("ann"), StringComparison.Ordinal);
+    });
+
+    [Fact]
     public Task Mails_beyond_the_daily_limit_wait_for_the_next_day() => RunAsync(async () =>
     {
         _world.DailyMails = 1;

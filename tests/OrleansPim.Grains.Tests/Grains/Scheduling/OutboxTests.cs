@@ -144,6 +144,23 @@ public sealed class OutboxTests
     });
 
     [Fact]
+    public Task Put_under_the_schedule_tag_keeps_a_reply_although_scheduling_is_off_by_now() => RunAsync(async () =>
+    {
+        var tag = (await _world.ChangeAsync("ann", await _world.NewPutAsync("ann", Event("ann", [Gus])))).Outcomes[0].ETag;
+        await _world["ann"].RespondAsync(_world.NewId(), _world.Mails[0].Token!, new GuestResponse { Answer = "ACCEPTED" }, Stop);
+        _world.IsEnabled = false;
+        var edit = await _world.NewPutAsync("ann", Event("ann", [Gus, Hal]));
+
+        await _world.ChangeAsync("ann", edit with { Scheduling = new SchedulingIntent { IfScheduleTagMatch = tag } });
+        _world.IsEnabled = true;
+        await _world.SweepAsync(TimeSpan.FromMinutes(5));
+
+        var stored = await _world.ReadAsync("ann");
+        Assert.All(["PARTSTAT=ACCEPTED", Hal], part => Assert.Contains(part, stored, StringComparison.Ordinal));
+        Assert.Single(_world.Mails);
+    });
+
+    [Fact]
     public Task Concurrent_changes_of_one_event_are_each_compared_with_their_predecessor() => RunAsync(async () =>
     {
         Change[] puts = [await _world.NewPutAsync("ann", Event("ann", [Gus])), await _world.NewPutAsync("ann", Event("ann", [Gus, Hal]))];
