@@ -990,12 +990,15 @@ groups:
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimInvitationsLimited.md'
 
       # A few deferred messages are normal while other mail leaves. After two days, a message is close to being given up.
+      # Without the gauges, no silo sweeps the outboxes.
       - alert: PimInvitationsStuck
         expr: |
           (max by (namespace) (pim_scheduling_outbox_age_seconds) > 3600
             and sum by (namespace) (increase(pim_scheduling_messages_total{result="deferred"}[1h])) > 0
             unless sum by (namespace) (increase(pim_scheduling_messages_total{result="mailed"}[1h])) > 0)
           or max by (namespace) (pim_scheduling_outbox_age_seconds) > 2 * 86400
+          or (sum by (namespace) (increase(pim_scheduling_messages_total{result="deferred"}[1h])) > 0
+            unless max by (namespace) (pim_scheduling_outboxes))
         for: 15m
         labels:
           severity: ticket

@@ -379,9 +379,25 @@ tests:
               summary: "west: Invitations and replies are not being delivered."
               runbook: runbooks/PimInvitationsStuck.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsStuck.md
+  - name: PimInvitationsStuck fires for deferred messages while no silo sweeps the outboxes
+    interval: 5m
+    input_series:
+      - {series: 'pim_scheduling_messages_total{result="deferred",namespace="east"}', values: 0+1x12}
+      - {series: 'pim_scheduling_messages_total{result="deferred",namespace="west"}', values: 0+1x12}
+      - {series: 'pim_scheduling_outboxes{namespace="west"}', values: 0x12}
+    alert_rule_test:
+      - alertname: PimInvitationsStuck
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east}
+            exp_annotations:
+              summary: "east: Invitations and replies are not being delivered."
+              runbook: runbooks/PimInvitationsStuck.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsStuck.md
   - name: PimInvitationsStuck is silent for one deferred recipient among others, and for a daily limit
     interval: 5m
     input_series:
+      - {series: 'pim_scheduling_outboxes{namespace="east"}', values: 1x12}
       - {series: 'pim_scheduling_outbox_age_seconds{namespace="east"}', values: 9000+300x12}
       - {series: 'pim_scheduling_messages_total{result="deferred",namespace="east"}', values: 0+1x12}
       - {series: 'pim_scheduling_messages_total{result="mailed",namespace="east"}', values: 0+1x12}

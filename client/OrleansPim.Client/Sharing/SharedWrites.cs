@@ -76,7 +76,8 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
 
     // A mismatch that only the grain found would look like a concurrent change, and the request would be repeated in vain.
     private static RefusalReason? FindMismatch(ETag? ifMatch, SchedulingIntent? intent, Item? stored) =>
-        (ifMatch is { } tag && tag != stored?.Info.ETag) || (intent?.IfScheduleTagMatch is { } scheduleTag && scheduleTag != stored?.Info.ScheduleTag)
+        (ifMatch is { } tag && tag != stored?.Info.ETag)
+        || (intent?.IfScheduleTagMatch is { } scheduleTag && scheduleTag != (stored?.Info.ScheduleTag ?? stored?.Info.ETag))
             ? RefusalReason.PreconditionFailed
             : null;
 

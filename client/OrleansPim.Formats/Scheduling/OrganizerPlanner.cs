@@ -39,7 +39,9 @@ internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? a
 
     private void Decide(ILookup<string, Guest> guests)
     {
-        var changes = new GuestChanges(before, _organized);
+        // An event without an organizer has invited nobody.
+        var changes = new GuestChanges(before?.Organizer is null ? null : before, _organized);
+        var isAnswered = GuestsOf(_organized).Any(guest => guest.Answer != Guest.NeedsAction);
         var invited = (_organized?.Parts.SelectMany(part => part.Guests.Where(guest => _organized.Invites(part, guest.Key))) ?? [])
             .ToLookup(guest => guest.Key, StringComparer.Ordinal);
         var isCancelledAgain = change.IsForced && _organized is not null && !_organized.Parts.Any(_organized.IsActive);
@@ -53,8 +55,8 @@ internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? a
                 _cancelledKeys.UnionWith(needs.Cancelled);
             }
 
-            // A new item that still has a delivery status (see StatusMark) is a copy of an event whose invitations were sent already.
-            var isCopy = before is null && lines.Any(guest => guest.Status is not null);
+            // A new item that has any guest's answer or this guest's delivery status (see StatusMark) is a copy, whose invitations were sent already.
+            var isCopy = before is null && (isAnswered || lines.Any(guest => guest.Status is not null));
             if ((needs.NeedsRequest && !isCopy) || invited[lines.Key].Any(guest => change.IsForced || guest.Forces("REQUEST")))
                 _requested.Add(lines.First());
         }

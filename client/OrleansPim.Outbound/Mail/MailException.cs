@@ -13,4 +13,7 @@ public sealed class MailException(string message, Exception? innerException = nu
 
     /// <summary>Whether the recipient's address needs SMTPUTF8 (RFC 6531), which the server lacks.</summary>
     internal bool IsRecipientUnsupported { get; init; }
+
+    /// <summary>Whether the transfer of the message had begun, and the server gave no final response.</summary>
+    internal bool IsInDoubt { get; init; }
 }

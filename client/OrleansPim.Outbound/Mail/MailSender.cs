@@ -66,26 +66,28 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
     /// <summary>Whether an address has characters outside ASCII even after its domain is encoded.</summary>
     internal static bool NeedsUtf8(MailboxAddress address) => !address.GetAddress(idnEncode: true).All(char.IsAscii);
 
-    internal Task SendAsync(MimeMessage message, CancellationToken cancellationToken) => SendAsync(message, envelopeSender: null, cancellationToken);
+    internal Task SendAsync(MimeMessage message, CancellationToken cancellationToken) => SendAsync(message, envelopeSender: null, Patience, cancellationToken);
 
     /// <summary>Sends a message whose bounces go to <paramref name="envelopeSender"/>, or else to its <c>From</c>.</summary>
-    internal async Task SendAsync(MimeMessage message, MailboxAddress? envelopeSender, CancellationToken cancellationToken)
+    internal async Task SendAsync(MimeMessage message, MailboxAddress? envelopeSender, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await ReserveConnectionAsync(cancellationToken).ConfigureAwait(false);
         var mayBeAccepted = false;
+        var progress = new TransferProgress();
         try
         {
-            using var deadline = new CancellationTokenSource(Patience, time);
+            using var deadline = new CancellationTokenSource(timeout, time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
             using var client = new RelayClient(_options.ReadAuthorities()) { LocalDomain = FindHostName() };
             await ConnectAsync(client, either.Token).ConfigureAwait(false);
             mayBeAccepted = true;
-            await TransferAsync(client, message, envelopeSender, either.Token).ConfigureAwait(false);
+            await TransferAsync(client, message, envelopeSender, progress, either.Token).ConfigureAwait(false);
 
             // The message is taken: this does not fail for what the server does now.
             await client.DisconnectAsync(quit: true, either.Token).ConfigureAwait(false);
         }
-        catch (Exception exception) when (!cancellationToken.IsCancellationRequested && Explain(exception, mayBeAccepted) is { } failure)
+        catch (Exception exception)
+            when (!cancellationToken.IsCancellationRequested && Explain(exception, timeout, mayBeAccepted, progress.HasBegun) is { } failure)
         {
             throw failure;
         }
@@ -95,7 +97,8 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         }
     }
 
-    private static Task<string> TransferAsync(SmtpClient client, MimeMessage message, MailboxAddress? envelopeSender, CancellationToken cancellationToken)
+    private static Task<string> TransferAsync(
+        SmtpClient client, MimeMessage message, MailboxAddress? envelopeSender, TransferProgress progress, CancellationToken cancellationToken)
     {
         var format = FormatOptions.Default.Clone();
         format.International = message.To.Mailboxes.Any(NeedsUtf8);
@@ -104,13 +107,13 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         if (!format.International)
             client.Capabilities &= ~SmtpCapabilities.UTF8;
         if (envelopeSender is null)
-            return client.SendAsync(message, cancellationToken);
+            return client.SendAsync(message, cancellationToken, progress);
         return format.International && !client.Capabilities.HasFlag(SmtpCapabilities.UTF8 | SmtpCapabilities.EightBitMime)
             ? throw new MailException("The mail server does not support addresses outside ASCII.") { IsRecipientUnsupported = true }
-            : client.SendAsync(format, message, envelopeSender, message.To.Mailboxes, cancellationToken);
+            : client.SendAsync(format, message, envelopeSender, message.To.Mailboxes, cancellationToken, progress);
     }
 
-    private static MailException? Explain(Exception exception, bool mayBeAccepted)
+    private static MailException? Explain(Exception exception, TimeSpan timeout, bool mayBeAccepted, bool isInDoubt)
     {
         var outcome = mayBeAccepted ? " It may have accepted the message." : string.Empty;
 
@@ -128,9 +131,17 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         return exception switch
         {
             OperationCanceledException or TimeoutException or SslHandshakeException { InnerException: OperationCanceledException } =>
-                new($"The mail server did not respond within {Patience.TotalSeconds} s.{outcome}", exception) { IsTemporary = !mayBeAccepted },
+                new($"The mail server did not respond within {Math.Round(timeout.TotalSeconds)} s.{outcome}", exception)
+                {
+                    IsTemporary = !mayBeAccepted,
+                    IsInDoubt = isInDoubt,
+                },
             IOException or SocketException or ProtocolException =>
-                new($"The mail server cannot be used: {exception.Message.TrimEnd('.')}.{outcome}", exception) { IsTemporary = !mayBeAccepted },
+                new($"The mail server cannot be used: {exception.Message.TrimEnd('.')}.{outcome}", exception)
+                {
+                    IsTemporary = !mayBeAccepted,
+                    IsInDoubt = isInDoubt,
+                },
             SslHandshakeException => new(
                 $"TLS with the mail server failed. For a private CA, set {MailOptions.Section}:AuthorityPath. {exception.Message.ReplaceLineEndings(" ")}",
                 exception),
@@ -173,5 +184,15 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         await client.ConnectAsync(server.IdnHost, Math.Max(server.Port, 0), security, cancellationToken).ConfigureAwait(false);
         if (!string.IsNullOrEmpty(_options.User))
             await client.AuthenticateAsync(_options.User, _options.Password!, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Records whether any of the message's content has been written, which happens only after the envelope is accepted.</summary>
+    private sealed class TransferProgress : ITransferProgress
+    {
+        public bool HasBegun { get; private set; }
+
+        public void Report(long bytesTransferred, long totalSize) => HasBegun = true;
+
+        public void Report(long bytesTransferred) => HasBegun = true;
     }
 }

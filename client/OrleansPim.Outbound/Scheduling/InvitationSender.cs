@@ -24,16 +24,22 @@ internal sealed partial class InvitationSender(
         using var message = _writer.TryWrite(invitation);
         if (message is null)
             return MailOutcome.Refused;
+        var began = time.GetTimestamp();
         if (!await TryTakeTurnAsync(cancellationToken).ConfigureAwait(false))
             return MailOutcome.Unavailable;
         try
         {
-            await sender.SendAsync(message, _writer.FindEnvelopeSender(invitation), cancellationToken).ConfigureAwait(false);
+            // A slow server gets the time that the wait for the turn has left.
+            var spare = TurnWait - time.GetElapsedTime(began);
+            var timeout = MailSender.Patience + (spare > TimeSpan.Zero ? spare : TimeSpan.Zero);
+            await sender.SendAsync(message, _writer.FindEnvelopeSender(invitation), timeout, cancellationToken).ConfigureAwait(false);
             return MailOutcome.Accepted;
         }
         catch (MailException exception)
         {
-            var outcome = exception.IsRecipientUnsupported ? MailOutcome.Refused : Classify(exception.InnerException as SmtpCommandException);
+            var outcome = exception.IsRecipientUnsupported ? MailOutcome.Refused
+                : exception.IsInDoubt ? MailOutcome.InDoubt
+                : Classify(exception.InnerException as SmtpCommandException);
             LogNotSent(outcome == MailOutcome.Refused ? LogLevel.Information : LogLevel.Warning, outcome, exception.Message);
             return outcome;
         }
@@ -43,7 +49,7 @@ internal sealed partial class InvitationSender(
         }
     }
 
-    /// <summary>Only a refusal of the recipient or the content discards a message. An operator can correct any other failure.</summary>
+    /// <summary>Only an enhanced status that blames the recipient or the size discards a message. An operator may correct any other failure.</summary>
     internal static MailOutcome Classify(SmtpCommandException? refusal)
     {
         if (refusal is not { ErrorCode: SmtpErrorCode.RecipientNotAccepted or SmtpErrorCode.MessageNotAccepted })
@@ -55,9 +61,9 @@ internal sealed partial class InvitationSender(
         if (code is 421 or (>= 530 and <= 538) || status is "5.1.7" or "5.1.8" or "5.2.252" or "5.4.5" or "5.7.8" or "5.7.57" or "5.7.60")
             return MailOutcome.Unavailable;
 
-        // A policy refusal of a recipient, such as "relay access denied", may concern the sender or only this recipient.
-        var isPolicy = refusal.ErrorCode == SmtpErrorCode.RecipientNotAccepted && status.StartsWith("5.7.", StringComparison.Ordinal);
-        return code >= 500 && !isPolicy ? MailOutcome.Refused : MailOutcome.Deferred;
+        // Any other refusal, such as "relay not permitted", may concern the sender or only this recipient.
+        var isFinal = status is "5.1.1" or "5.1.2" or "5.1.3" or "5.1.6" or "5.1.10" or "5.2.1" or "5.2.3" or "5.3.4";
+        return code >= 500 && isFinal ? MailOutcome.Refused : MailOutcome.Deferred;
     }
 
     [GeneratedRegex(@"^[45]\.[0-9]{1,3}\.[0-9]{1,3}\b")]

@@ -33,8 +33,11 @@ internal sealed partial record ReplyMail(IReadOnlyList<GuestToken> Tokens, Guest
         var response = reply is { Body: var body } ? new GuestResponse { Reply = body }
             : isReport && parts.OfType<MessageDeliveryStatus>().Any(HasFailed) ? new GuestResponse { IsBounce = true }
             : null;
+
+        // Google marks a person's reply or proposal as automatic.
+        var isAutomatic = isReport || (IsFromProgram(message.Headers) && !parts.Exists(IsCalendar));
         return new ReplyMail(
-            [.. tokens.Distinct().Take(MaximumTokens)], response, isReport || IsFromProgram(message.Headers),
+            [.. tokens.Distinct().Take(MaximumTokens)], response, isAutomatic,
             $"{message.Headers[HeaderId.MessageId]}\n{message.Headers[HeaderId.Date]}");
     }
 

@@ -115,11 +115,12 @@ internal sealed partial class ReplyReader
         {
             if (await mailbox.DescribeAsync(uid, cancellationToken) is not { } summary)
                 return null;
-            var result = await TryRecordAsync(mailbox, recorder, summary, seenAt, cancellationToken);
+            var (result, isReply) = await TryRecordAsync(mailbox, recorder, summary, seenAt, cancellationToken);
             if (result == ReplyResult.Postponed && _time.GetUtcNow() - summary.InternalDate > RetryPeriod)
                 result = ReplyResult.Kept;
+            var isKept = result == ReplyResult.Kept || (result == ReplyResult.Forged && isReply);
             if (result != ReplyResult.Postponed)
-                await (result == ReplyResult.Kept ? mailbox.KeepAsync(uid, cancellationToken) : mailbox.DeleteAsync(uid, cancellationToken));
+                await (isKept ? mailbox.KeepAsync(uid, cancellationToken) : mailbox.DeleteAsync(uid, cancellationToken));
             return result;
         }
         catch (Exception exception) when (exception is CommandException or MessageNotFoundException)
@@ -130,20 +131,20 @@ internal sealed partial class ReplyReader
         }
     }
 
-    private async Task<ReplyResult> TryRecordAsync(
+    private async Task<(ReplyResult Result, bool IsReply)> TryRecordAsync(
         ReplyMailbox mailbox, ReplyRecorder recorder, IMessageSummary summary, long seenAt, CancellationToken cancellationToken)
     {
         try
         {
             return await mailbox.TryReadAsync(summary, cancellationToken) is { } mail
-                ? await recorder.RecordAsync(mail, _time.GetElapsedTime(seenAt), cancellationToken)
-                : ReplyResult.Kept;
+                ? (await recorder.RecordAsync(mail, _time.GetElapsedTime(seenAt), cancellationToken), mail.Response is { IsBounce: false })
+                : (ReplyResult.Kept, false);
         }
         catch (Exception exception) when (exception is CommandException || Explain(exception) is null)
         {
             // The boundary to what strangers write: no mail may stop the batch. The message of the exception could quote the mail.
             LogPostponed(_logger, exception.GetType().Name);
-            return ReplyResult.Postponed;
+            return (ReplyResult.Postponed, false);
         }
     }
 

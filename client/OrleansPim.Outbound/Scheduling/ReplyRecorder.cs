@@ -46,6 +46,9 @@ internal sealed class ReplyRecorder(PimClient client, TimeProvider time)
             return await client.Scheduling(found.Organizer).RespondAsync(mail.RequestIdFor(token), token, response, either.Token) switch
             {
                 GuestResponseOutcome.Recorded => response.IsBounce ? ReplyResult.Bounced : ReplyResult.Recorded,
+
+                // An undo may bring the event back.
+                GuestResponseOutcome.EventGone when !response.IsBounce => ReplyResult.Kept,
                 GuestResponseOutcome.Outdated or GuestResponseOutcome.EventGone => ReplyResult.Outdated,
                 GuestResponseOutcome.UnknownToken => ReplyResult.Forged,
                 GuestResponseOutcome.Invalid => ReplyResult.Kept,
@@ -60,20 +63,20 @@ internal sealed class ReplyRecorder(PimClient client, TimeProvider time)
     }
 }
 
-/// <summary>What became of a mail in the reply mailbox. It is deleted unless it is kept or postponed.</summary>
+/// <summary>What became of a mail in the reply mailbox. It is deleted unless it is kept, postponed, or a forged calendar reply.</summary>
 internal enum ReplyResult
 {
     Recorded,
     Bounced,
 
-    /// <summary>The event is gone or has changed, or a newer reply is recorded.</summary>
+    /// <summary>The event has changed, a newer reply is recorded, or the event of a bounce is gone.</summary>
     Outdated,
 
-    /// <summary>No subscriber issued the token.</summary>
+    /// <summary>No subscriber issued the token. A calendar reply is kept, because a restore may bring its organizer back.</summary>
     Forged,
     Automatic,
 
-    /// <summary>The mail is no usable reply, and a person may have written it. It moves to <see cref="ReplyMailbox.KeptFolder"/>.</summary>
+    /// <summary>The mail cannot be recorded, and a person may have written it. It moves to <see cref="ReplyMailbox.KeptFolder"/>.</summary>
     Kept,
 
     /// <summary>The mail stays in the inbox for another attempt.</summary>

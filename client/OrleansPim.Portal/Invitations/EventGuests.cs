@@ -23,7 +23,7 @@ internal sealed record EventGuests(CalendarOwner Owner, ScheduledEvent Event, Ev
 
     /// <summary>Whether the owner can send the event to its guests now. A past event sends nothing.</summary>
     public bool CanSend => Owner.Sends && MayInvite && (Event.Organizer is null
-        ? Owner.Plan(null, GuestEdit.Organize(Event.Body, Owner.User!))
+        ? Owner.Plan(Event.Body, GuestEdit.Organize(Event.Body, Owner.User!))
         : Owner.Plan(Event.Body, Event.Body, isForced: true)).Count > 0;
 
     /// <summary>The guests without the organizer, at most as many as a change can notify.</summary>

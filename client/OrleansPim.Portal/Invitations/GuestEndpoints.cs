@@ -68,7 +68,7 @@ internal sealed class GuestEndpoints(ItemWriter writer) : IPortalArea
             return NotSent(visit, owner?.Obstacle?.Text ?? visit.Words["invitations.off"]);
         var isOrganized = ScheduledEvent.Read(item.Body, user).Organizer is not null;
         var body = isOrganized ? item.Body : GuestEdit.Organize(item.Body, user);
-        if (owner.Plan(isOrganized ? body : null, body, isForced: isOrganized) is not [{ Method: not ItipMethod.Reply }, ..] messages)
+        if (owner.Plan(item.Body, body, isForced: isOrganized) is not [{ Method: not ItipMethod.Reply }, ..] messages)
             return NotSent(visit, visit.Words["guests.nothing-to-send"]);
 
         // A second click on "Send invitations" finds the event organized, and must not send it again.

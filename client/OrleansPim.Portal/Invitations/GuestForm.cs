@@ -19,10 +19,11 @@ internal static class GuestForm
     public static string[] Split(string text) => text.Split(['\n', ',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>The guests that have a checkbox. A form whose event was deleted knows them only by their checkboxes.</summary>
+    /// <remarks>An orphan's guests are unchecked, because saving it would invite them in the name of the editor, who may have been a guest.</remarks>
     public static IEnumerable<(string Address, bool IsKept)> Listed(ItemForm form)
     {
         var (shown, kept) = (Split(form.Shown[AllField]), Kept(form.Typed));
-        return shown.Union(kept).Select(address => (address, !form.Typed.Has(AddedField) || kept.Contains(address)));
+        return shown.Union(kept).Select(address => (address, !form.IsOrphan && (!form.Typed.Has(AddedField) || kept.Contains(address))));
     }
 
     /// <summary>Combines the checkboxes and the new addresses into the field with all guests. A guest who is entered again keeps the stored spelling.</summary>

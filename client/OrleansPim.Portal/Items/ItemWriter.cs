@@ -229,8 +229,8 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         var kept = edit.Remainder?.Invoke(item.Body) ?? body;
         var put = await NewEditAsync(visit, source, item, kept);
 
-        // A move to another calendar alone is no edit.
-        if (edit.IsScheduled && !kept.AsSpan().SequenceEqual(item.Body))
+        // A move alone is marked too: an unchanged body sends nothing, and an unmarked put would stop the item's delivery statuses.
+        if (edit.IsScheduled)
             put = AsScheduled(put, kept, item.Info);
         if (edit.Remainder is null)
             return [put, .. MoveOf(source, item.Info.Name, edit)];

@@ -40,6 +40,14 @@ public sealed class CopiedEventTests
         Assert.Equal((string.Empty, null), (Sent(plan), plan.Rewritten));
     });
 
+    [Theory]
+    [InlineData(BobAccepts, false, "")]
+    [InlineData(BobDeclines, false, "")]
+    [InlineData(BobAccepts, true, "Request:bob,cat")]
+    [InlineData("ATTENDEE;PARTSTAT=ACCEPTED:mailto:ann@x.org", false, "Request:cat")]
+    public void New_event_that_another_guest_has_answered_sends_only_if_forced(string guest, bool isForced, string sent) =>
+        Assert.Equal(sent, Sent(SchedulePlanner.Plan(Change(null, $"{Once} {guest} {ToCat}") with { IsForced = isForced })));
+
     [Fact]
     public void Mark_is_never_sent() => Assert.DoesNotContain(
         "X-PIM", Text(Render(SchedulePlanner.Plan(new(Answered, Answered, Ann, Now) { IsForced = true }), Bob)), StringComparison.Ordinal);

@@ -31,6 +31,9 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
     /// <summary>Whether what there is can be told. An event that repeats without end must not hide the others; but where it is all there is, its rest would be taken for free time.</summary>
     public bool CanBeTold => !IsOver && (_cut == 0 || _whole > 0 || _firm.Count + _tentative.Count == 0);
 
+    /// <summary>Whether an event was left out because it cannot be parsed, or its times cannot be computed.</summary>
+    public bool HasUnreadableEvents { get; private set; }
+
     /// <summary>Whether nothing more can be added.</summary>
     public bool IsOver => _isFull || budget.IsExhausted;
 
@@ -50,13 +53,14 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
             foreach (var item in page.Items)
             {
                 _isFull |= reading?.TrySpend((int)item.Info.Length) == false;
+                if (item.Info.Component != "VEVENT" || IsOver)
+                    continue;
 
-                // An unreadable event keeps nobody busy, and must not hide the others.
-                if (item.Info.Component == "VEVENT" && !IsOver
-                    && CalendarObject.TryRead(await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation)) is { } read)
-                {
+                // An unreadable event must not hide the others.
+                if (CalendarObject.TryRead(await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation)) is { } read)
                     TryAdd(read, floating);
-                }
+                else
+                    HasUnreadableEvents = true;
             }
         }
     }
@@ -69,7 +73,7 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
         }
         catch (ContentFormatException)
         {
-            // The same holds for an event whose times cannot be computed.
+            HasUnreadableEvents = true;
         }
     }
 

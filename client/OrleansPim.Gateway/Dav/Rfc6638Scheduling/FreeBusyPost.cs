@@ -1,12 +1,13 @@
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
 /// <summary>POST to the outbox: returns the busy time of other subscribers (RFC 6638 section 5).</summary>
-internal sealed class FreeBusyPost(PimClient client, TimeProvider time) : IDavMethod
+internal sealed class FreeBusyPost(PimClient client, GatewayLimits limits, TimeProvider time) : IDavMethod
 {
     public string Verb => "POST";
 
@@ -19,6 +20,7 @@ internal sealed class FreeBusyPost(PimClient client, TimeProvider time) : IDavMe
         var body = await BodyReader.ReadAsync(http, FreeBusyRequest.MaximumLength, Preconditions.MaximumSize(CollectionKind.Calendar));
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var request = FreeBusyRequest.Read(body, new CalendarUser(info.Scheduling!.Address!, string.Empty, info.Id.Value));
+        using var place = limits.BusySearches.Reserve(LimitHolder.Of(call.Subscriber.Id), 1);
         var search = new FreeBusySearch(client, call, request, time);
 
         // The response is streamed, so that only one person's periods are in memory.

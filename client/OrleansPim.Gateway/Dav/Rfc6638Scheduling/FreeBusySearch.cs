@@ -36,7 +36,7 @@ internal sealed class FreeBusySearch(PimClient client, DavCall call, FreeBusyReq
                 return FreeBusyResult.Unknown;
             var person = new DavCall(call.Http, call.Path, client.Subscriber(id), call.Device) { Cancellation = stop.Token };
             var info = await person.Subscriber.GetInfoAsync(ReadConsistency.Bounded, stop.Token);
-            return IsWilling(info, call.Subscriber.Id) ? await ReadAsync(person, info, attendee) : FreeBusyResult.Unknown;
+            return FindVisible(info, call.Subscriber.Id) is { } visible ? await ReadAsync(person, info, visible, attendee) : FreeBusyResult.Unknown;
         }
         catch (Exception exception) when (exception is PimException or HttpRefusal or OperationCanceledException && !call.Cancellation.IsCancellationRequested)
         {
@@ -44,20 +44,30 @@ internal sealed class FreeBusySearch(PimClient client, DavCall call, FreeBusyReq
         }
     }
 
-    // Only the person's own grants count. Otherwise anybody could gain access by sharing something with the person.
-    private static bool IsWilling(SubscriberInfo person, SubscriberId asker) => person.DeletedAt is null
-        && (person.Id == asker || person.Scheduling is { SharesBusyTime: true }
-            || person.Shares?.Grants.Any(grant => grant.With == asker && grant.Standing == ShareStanding.Open) == true);
+    /// <summary>The collections whose busy time the asker may know; <see langword="null"/> if the person reveals nothing.</summary>
+    private static IEnumerable<CollectionInfo>? FindVisible(SubscriberInfo person, SubscriberId asker)
+    {
+        if (person.DeletedAt is not null)
+            return null;
+        if (person.Id == asker || person.Scheduling is { SharesBusyTime: true })
+            return person.Collections;
 
-    private async Task<FreeBusyResult> ReadAsync(DavCall person, SubscriberInfo info, Guest attendee)
+        // Only the person's own grants count. Otherwise anybody could gain access by sharing something with the person.
+        var shared = person.Shares?.Grants
+            .Where(grant => grant.With == asker && grant is { State: ShareState.Accepted, Standing: ShareStanding.Open })
+            .Select(grant => grant.Collection).Where(id => id.Kind == CollectionKind.Calendar).ToHashSet();
+        return shared is { Count: > 0 } ? person.Collections.Where(calendar => shared.Contains(calendar.Id)) : null;
+    }
+
+    private async Task<FreeBusyResult> ReadAsync(DavCall person, SubscriberInfo info, IEnumerable<CollectionInfo> visible, Guest attendee)
     {
         var (steps, bytes) = (new StepBudget(StepBudget.ForRequest / 2, _steps), new StepBudget(MaximumBytes / 2, _bytes));
         var busy = new BusyTime(request.Range, steps) { Person = new CalendarUser(attendee.Key, string.Empty, info.Id.Value) };
         var home = (info.Profile?.TimeZone is { } zone ? DatabaseClock.Find(zone) : null) ?? DatabaseClock.Utc;
-        foreach (var calendar in info.Collections.Where(SchedulingProperties.CountsAsBusy).Where(HasEvents))
+        foreach (var calendar in visible.Where(SchedulingProperties.CountsAsBusy).Where(HasEvents))
         {
             await busy.AddAsync(person, calendar.Id, FloatingClock.Of(calendar, steps) ?? home, bytes);
-            if (busy.IsIncomplete)
+            if (busy.IsIncomplete || busy.HasUnreadableEvents)
                 return FreeBusyResult.Unavailable;
         }
 

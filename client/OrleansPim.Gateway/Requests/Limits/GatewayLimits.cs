@@ -51,6 +51,7 @@ internal sealed class GatewayLimits
         Imports = new("imports", total: 16, share: 2);
         TemporaryFiles = new("temporary_files", total: 6 * GiB, share: 2 * GiB);
         Thumbnails = new("thumbnails", total: 1_024, share: 128);
+        BusySearches = new("busy_searches", total: 32, share: 2);
         var signedIn = new SharedLimit("connections", (heap / (64 * 1024)) + options.Value.MaximumEventStreams, share: 256);
 
         // A connection with an unfinished request head of the greatest length takes about 100 KiB.
@@ -90,6 +91,9 @@ internal sealed class GatewayLimits
     /// <summary>The requests that wait for a thumbnail. A page of the history may ask for 100 at once.</summary>
     public SharedLimit Thumbnails { get; }
 
+    /// <summary>The running searches for other subscribers' busy time.</summary>
+    public SharedLimit BusySearches { get; }
+
     /// <summary>The open connections, if the host limits them.</summary>
     public ConnectionTable Connections { get; }
 
@@ -119,7 +123,7 @@ internal sealed class GatewayLimits
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
         new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Responses, Pages, Lists, Imports, TemporaryFiles, Thumbnails }
-            .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions))
+            .Append(BusySearches).SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions))
             .Concat(Read("anonymous_forms", OverflowForms.Evictions))
             .Concat(new[] { DeviceRequests, EventStreams, HistoryReads, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
 }

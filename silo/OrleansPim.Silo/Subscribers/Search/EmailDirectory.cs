@@ -104,9 +104,10 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
         var (table, isComplete, began) = (_last.Table, false, time.GetTimestamp());
         try
         {
+            var wasRecovering = index.IsRecovering;
             await index.FollowAsync(began, CancellationToken.None);
             var view = index.View;
-            (table, isComplete) = (new EmailTable(view), view.WholeAt is not null);
+            (table, isComplete) = (new EmailTable(view), view.WholeAt is not null && !wasRecovering && !index.IsRecovering);
         }
         finally
         {

@@ -30,6 +30,9 @@ internal sealed class SubscriberIndex(
     /// <summary>What is known now.</summary>
     public IndexView View => _view;
 
+    /// <summary>Whether a recovery or a full restore is under way, during which even a whole listing may lack subscribers.</summary>
+    public bool IsRecovering => regions.Recovery is not null;
+
     /// <summary>Begins a round, unless one runs, or one began at a moment or later.</summary>
     /// <param name="since">A timestamp.</param>
     public void Begin(long since)

@@ -56,7 +56,7 @@ internal sealed class MailServer : MessageStore, IAsyncDisposable
     public override async Task<SmtpResponse> SaveAsync(ISessionContext context, IMessageTransaction transaction, ReadOnlySequence<byte> buffer, CancellationToken cancellationToken)
     {
         if (transaction.To.Any(to => $"{to.User}@{to.Host}" == Unknown))
-            return new SmtpResponse(SmtpReplyCode.MailboxUnavailable, $"{Unknown} is not known");
+            return new SmtpResponse(SmtpReplyCode.MailboxUnavailable, $"5.1.1 {Unknown} is not known");
         if (transaction.To.Any(to => $"{to.User}@{to.Host}" == Busy))
             return new SmtpResponse((SmtpReplyCode)451, "try again later");
         var message = await MimeMessage.LoadAsync(new MemoryStream(buffer.ToArray()), cancellationToken);

@@ -1,5 +1,8 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Sharing;
@@ -57,6 +60,41 @@ public sealed class FreeBusyTests(SchedulingHost world)
     }
 
     [Fact]
+    public async Task Only_an_accepted_calendar_share_reveals_busy_time_and_only_its_own()
+    {
+        var (ann, ben, cem) = (await world.NewPersonAsync(), await world.NewPersonAsync(), await world.NewPersonAsync());
+        var club = new Family(world.Host, ann.Phone, ben.Phone, new CollectionId(CollectionKind.Calendar, "club"));
+        await ann.Phone.SendAsync("MKCALENDAR", club.Own);
+        (await ann.Phone.PutEventAsync(club.Own + "c.ics", Samples.Event("c", "20990109T090000Z", "DURATION:PT1H\r\n"))).EnsureSuccess();
+        (await ann.PutAsync("a", Samples.Event("a", Person.Start, "DURATION:PT1H\r\n"))).EnsureSuccess();
+        await new Family(world.Host, ann.Phone, cem.Phone, CollectionId.Contacts).ShareAsync("read");
+        Assert.Equal([(Unknown, null)], await AskAsync(cem, ann.Address));
+        (await club.GiveAsync("read")).EnsureSuccess();
+        Assert.Equal([(Unknown, null)], await AskAsync(ben, ann.Address));
+
+        await club.ShareAsync("read");
+
+        var data = (await AskAsync(ben, ann.Address)).Single().Data;
+        Assert.Contains("20990109T090000Z/", data, StringComparison.Ordinal);
+        Assert.DoesNotContain(Person.Start, data, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Search_beyond_the_subscribers_share_is_refused()
+    {
+        var (ann, ben) = (await world.NewPersonAsync(), await world.NewPersonAsync());
+        var searches = world.Host.Services.GetRequiredService<GatewayLimits>().BusySearches;
+        using (searches.Reserve(LimitHolder.Of(ann.Id), 2))
+        {
+            var refused = await PostAsync(ann, Request(ann, [ann.Address]));
+            Assert.Equal((429, "busy_searches"), (refused.Code, refused.Headers["Pim-Limit"]));
+            await AskAsync(ben, ben.Address);
+        }
+
+        await AskAsync(ann, ann.Address);
+    }
+
+    [Fact]
     public async Task Unreadable_or_incomplete_calendar_is_unavailable_and_never_free()
     {
         var (ann, lost, restless) = (await world.NewPersonAsync(), await world.NewPersonAsync(), await world.NewPersonAsync());
@@ -74,6 +112,24 @@ public sealed class FreeBusyTests(SchedulingHost world)
         foreach (var region in world.Host.Cluster.Faults)
             region.FailsRead = null;
         Assert.Equal([(Unavailable, false), (Unavailable, false), ("2.0;Success", true)], results.Select(result => (result.Status, result.Data is not null)));
+    }
+
+    [Fact]
+    public async Task Event_that_cannot_be_parsed_is_never_free_time()
+    {
+        var ann = await world.NewPersonAsync();
+        var put = new PutItem
+        {
+            Collection = CollectionId.Calendar,
+            Name = new ItemName("odd.ics"),
+            Body = "BEGIN:VCALENDAR"u8.ToArray(),
+            ContentType = "text/calendar",
+            Uid = "odd",
+            Component = "VEVENT",
+        };
+        await world.Host.Client.Subscriber(ann.Id).ChangeAsync(new DeviceId("phone"), [put], TestContext.Current.CancellationToken);
+
+        Assert.Equal([(Unavailable, null)], await AskAsync(ann, ann.Address));
     }
 
     [Fact]

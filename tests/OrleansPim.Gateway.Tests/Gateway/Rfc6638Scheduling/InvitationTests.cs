@@ -130,6 +130,18 @@ public sealed class InvitationTests(SchedulingHost world)
     }
 
     [Fact]
+    public async Task Share_compares_the_schedule_tag_with_the_ETag_of_an_item_that_has_none()
+    {
+        var (ann, cem) = (await world.NewPersonAsync(), await world.NewPersonAsync());
+        var href = (await new Family(world.Host, ann.Phone, cem.Phone, CollectionId.Calendar).ShareAsync("read-write")).Link + "m.ics";
+        var tag = (await cem.Phone.PutEventAsync(href, Samples.Event("m"))).ETag!;
+        var changed = Samples.Event("m", more: "LOCATION:Roof\r\n");
+
+        Assert.Equal(204, (await cem.Phone.PutEventAsync(href, changed, (Match, tag))).Code);
+        Assert.Equal(412, (await cem.Phone.PutEventAsync(href, changed, (Match, tag))).Code);
+    }
+
+    [Fact]
     public async Task Reader_of_a_confidential_event_gets_no_schedule_tag()
     {
         var (ann, cem) = (await world.NewPersonAsync(), await world.NewPersonAsync());

@@ -85,6 +85,24 @@ public sealed class OrganizerPagesTests(InvitationHost host)
     }
 
     [Fact]
+    public async Task Form_of_a_deleted_event_offers_its_guests_unchecked()
+    {
+        using var ann = await InviteAsync();
+        await host.ReadMailAsync(_guest);
+        var page = await ann.FindAsync("Lunch");
+        var form = await ann.OpenFormAsync(page);
+        await ann.Browser.PressAsync(await ann.Browser.GetAsync(page), "Delete Lunch");
+        Assert.Equal("CANCEL", (await host.ReadMailAsync(_guest)).Method);
+
+        var orphan = await ann.Browser.PressAsync(form, "Save", ("title", "Brunch"));
+
+        Assert.Equal(409, orphan.Status);
+        Assert.Contains("The former guests are not selected.", orphan.Text, StringComparison.Ordinal);
+        Assert.Contains($"name=\"guest-0\" value=\"{_guest}\"", orphan.Html, StringComparison.Ordinal);
+        Assert.DoesNotMatch("name=\"guest-0\"[^>]*checked", orphan.Html);
+    }
+
+    [Fact]
     public async Task Single_occurrence_and_both_parts_of_a_split_series_reach_the_guest()
     {
         using var ann = await InviteAsync(("repeat", "Weekly"));

@@ -8,7 +8,7 @@ using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
 
 namespace OrleansPim.Tests.Gateway.Mail.Invitations;
 
-/// <summary>Goal: only a refusal of the recipient or the content discards an invitation. Method: an SMTP server with scripted responses.</summary>
+/// <summary>Goal: only a refusal of the recipient or the size discards an invitation. Method: an SMTP server with scripted responses.</summary>
 public sealed class InvitationSenderTests
 {
     private readonly TestClock _clock = new();
@@ -25,12 +25,18 @@ public sealed class InvitationSenderTests
     [InlineData("RCPT", "550 5.1.8 unknown sender", MailOutcome.Unavailable)]
     [InlineData("RCPT", "421 closing", MailOutcome.Unavailable)]
     [InlineData("RCPT", "554 5.7.1 relay access denied", MailOutcome.Deferred)]
+    [InlineData("RCPT", "550 relay not permitted", MailOutcome.Deferred)]
+    [InlineData("RCPT", "550 5.1.0 Sender address rejected", MailOutcome.Deferred)]
+    [InlineData("RCPT", "504 5.5.2 Helo command rejected", MailOutcome.Deferred)]
+    [InlineData("RCPT", "550 5.1.10 recipient not found", MailOutcome.Refused)]
     [InlineData("RCPT", "450 4.2.0 greylisted", MailOutcome.Deferred)]
     [InlineData("RCPT", "550 5.1.1 unknown user", MailOutcome.Refused)]
     [InlineData(ScriptedRelay.End, "554 5.2.252 send as denied", MailOutcome.Unavailable)]
     [InlineData(ScriptedRelay.End, "451 try later", MailOutcome.Deferred)]
     [InlineData(ScriptedRelay.End, "552 5.3.4 too large", MailOutcome.Refused)]
-    [InlineData(ScriptedRelay.End, ScriptedRelay.HangUp, MailOutcome.Unavailable)]
+    [InlineData(ScriptedRelay.End, "554 5.7.1 spam", MailOutcome.Deferred)]
+    [InlineData(ScriptedRelay.End, ScriptedRelay.HangUp, MailOutcome.InDoubt)]
+    [InlineData("RCPT", ScriptedRelay.HangUp, MailOutcome.Unavailable)]
     public async Task Response_of_the_server_decides_the_outcome(string step, string response, MailOutcome expected)
     {
         await using var relay = new ScriptedRelay { Respond = now => now == step ? response : null };

@@ -42,6 +42,17 @@ public sealed class ReplyMailTests
         Assert.Equal([(true, true), (null, true), (null, true), (null, false)], mails.Select(Read).Select(mail => (mail.Response?.IsBounce, mail.IsAutomatic)));
     }
 
+    [Theory, InlineData("METHOD:COUNTER"), InlineData("unreadable")]
+    public void Mail_with_a_calendar_is_not_automatic(string line)
+    {
+        var header = $"To: {To}\r\nAuto-Submitted: auto-generated\r\nContent-Type: text/calendar\r\n\r\n";
+
+        var mail = Read(Encoding.ASCII.GetBytes($"{header}BEGIN:VCALENDAR\r\n{line}\r\nEND:VCALENDAR\r\n"));
+
+        Assert.Null(mail.Response);
+        Assert.False(mail.IsAutomatic);
+    }
+
     [Fact]
     public void Attached_reply_of_somebody_else_is_not_taken()
     {

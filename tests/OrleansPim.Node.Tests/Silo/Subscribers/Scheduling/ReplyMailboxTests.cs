@@ -87,8 +87,8 @@ public sealed class ReplyMailboxTests : IAsyncLifetime
         await EmptyAsync(new TestClock(TimeProvider.System.GetUtcNow()));
 
         string[] results = ["recorded", "forged", "outdated", "bounced", "automatic", "kept", "expired"];
-        Assert.Equal([0, 2, 1, 1, 2, 5, 1], results.Select(Count));
-        Assert.Equal((4, 0), (await _imap.CountAsync(ReplyMailbox.KeptFolder), _smtp.Unread));
+        Assert.Equal([0, 2, 0, 1, 2, 6, 1], results.Select(Count));
+        Assert.Equal((7, 0), (await _imap.CountAsync(ReplyMailbox.KeptFolder), _smtp.Unread));
         Assert.Matches("NEEDS-ACTION.*SCHEDULE-STATUS=1.1", await Node.ReadGuestAsync("ann", Bob));
         Assert.Matches("NEEDS-ACTION.*SCHEDULE-STATUS=5.2", await Node.ReadGuestAsync("ann", Cem));
     }
