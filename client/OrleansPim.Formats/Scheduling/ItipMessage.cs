@@ -9,6 +9,9 @@ namespace OrleansPim.Formats.Scheduling;
 /// <param name="Organizer">The normalized address; <see langword="null"/> if there is none or it is no mail address.</param>
 internal sealed record ItipMessage(string Method, string Uid, string Component, string? Organizer)
 {
+    /// <summary>The most <see cref="Exceptions"/>.</summary>
+    public const int MaximumExceptions = 10;
+
     public string OrganizerName { get; init; } = string.Empty;
 
     /// <summary>Unescaped, so it may contain line breaks, like the other texts. Empty if there is none.</summary>
@@ -41,6 +44,9 @@ internal sealed record ItipMessage(string Method, string Uid, string Component, 
     /// <summary>The guests with their answers; a valid address is normalized. A reply has one.</summary>
     public IReadOnlyList<Participant> Attendees { get; init; } = [];
 
+    /// <summary>The first overrides that have not begun at <see cref="Stamp"/>, besides the one that the other properties describe.</summary>
+    public IReadOnlyList<ItipMessage> Exceptions { get; init; } = [];
+
     /// <returns><see langword="null"/> unless the bytes are an iCalendar object with a <c>METHOD</c> and one UID.</returns>
     public static ItipMessage? TryRead(byte[] message)
     {
@@ -60,7 +66,19 @@ internal sealed record ItipMessage(string Method, string Uid, string Component, 
 
     private static ItipMessage Describe(ScheduledEvent message, string method)
     {
-        var part = message.Master ?? message.Parts[0];
+        var main = message.Master ?? message.Parts[0];
+
+        // An override that only holds somebody's answer has nothing to show.
+        var others = message.Overrides.Where(pair => pair.Value != main && pair.Value.IsCancelled == main.IsCancelled && !(pair.Key < main.Stamp)
+            && (message.Master is null || pair.Value.Meaning != message.DerivedMeaning(pair.Key)));
+        return Describe(message, method, main) with
+        {
+            Exceptions = [.. others.OrderBy(pair => pair.Key).Take(MaximumExceptions).Select(pair => Describe(message, method, pair.Value))],
+        };
+    }
+
+    private static ItipMessage Describe(ScheduledEvent message, string method, EventPart part)
+    {
         var instance = part.Timing.At(part.Timing.Start?.Local ?? default);
         return new(method, message.Calendar.Uid, message.Calendar.ComponentName, message.Organizer is { IsValid: true } valid ? valid.Key : null)
         {

@@ -36,9 +36,11 @@ internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, stri
     // A message does not say whether the guest knows the event. A raised SEQUENCE or an earlier answer suggests it.
     private string Kind => itip.Method switch
     {
-        "CANCEL" => "cancelled",
+        "CANCEL" => itip.IsAboutInstances ? "cancelled-dates" : "cancelled",
         "REPLY" => AnswerOf(mail.Sender) switch { "ACCEPTED" => "accepted", "TENTATIVE" => "tentative", "DECLINED" => "declined", _ => "replied" },
-        _ => itip.Sequence > 0 || AnswerOf(mail.Recipient) is "ACCEPTED" or "TENTATIVE" or "DECLINED" ? "updated" : "invited",
+        _ => itip.Exceptions.Append(itip).Any(part => part.Sequence > 0) || AnswerOf(mail.Recipient) is "ACCEPTED" or "TENTATIVE" or "DECLINED"
+            ? "updated"
+            : "invited",
     };
 
     /// <summary>The display name in <c>From</c>.</summary>
@@ -95,7 +97,8 @@ internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, stri
         var names = guests.Take(MaximumGuests).Select(guest => Line(guest.Name.Length > 0 ? guest.Name : guest.Address, MaximumNameLength));
         (string Key, string Value)[] rows =
         [
-            ("when", DescribeTime()),
+            ("when", DescribeTime(itip)),
+            .. itip.Exceptions.Select(other => (itip.IsAboutInstances ? "when" : "exception", DescribeException(other))),
             ("where", Line(itip.Location, MaximumLineLength)),
             ("organizer", isRequest ? Sender : string.Empty),
             ("guests", string.Join(", ", guests.Count > MaximumGuests ? names.Append("…") : names)),
@@ -103,17 +106,24 @@ internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, stri
         return rows.Where(row => row.Value.Length > 0).Select(row => (_words.Format(row.Key), row.Value));
     }
 
-    private string DescribeTime()
+    private string DescribeException(ItipMessage other) => string.Join(", ", new[]
     {
-        if (itip.Start is not { } start)
+        DescribeTime(other),
+        other.Summary == itip.Summary ? string.Empty : Line(other.Summary, MaximumLineLength),
+        other.Location == itip.Location ? string.Empty : Line(other.Location, MaximumLineLength),
+    }.Where(text => text.Length > 0));
+
+    private string DescribeTime(ItipMessage part)
+    {
+        if (part.Start is not { } start)
             return string.Empty;
-        var end = itip.End is { } later && later > start ? later : start;
-        var text = itip.IsAllDay ? _words.Day(start) + (end - start > TimeSpan.FromDays(1) ? $" – {_words.Day(end.AddDays(-1))}" : string.Empty)
+        var end = part.End is { } later && later > start ? later : start;
+        var text = part.IsAllDay ? _words.Day(start) + (end - start > TimeSpan.FromDays(1) ? $" – {_words.Day(end.AddDays(-1))}" : string.Empty)
             : end == start ? $"{_words.Day(start)}, {Clock(start)}"
             : end.Date == start.Date ? $"{_words.Day(start)}, {Clock(start)}–{Clock(end)}"
             : $"{_words.Day(start)}, {Clock(start)} – {_words.Day(end)}, {Clock(end)}";
-        if (itip is { IsAllDay: false, Zone: { } zone })
+        if (part is { IsAllDay: false, Zone: { } zone })
             text += $" ({Line(zone, MaximumNameLength)})";
-        return itip.IsAboutInstances ? _words.Format("instance", text) : itip.IsRecurring ? _words.Format("series", text) : text;
+        return part.IsAboutInstances ? _words.Format("instance", text) : part.IsRecurring ? _words.Format("series", text) : text;
     }
 }

@@ -86,6 +86,21 @@ public sealed class InvitationWriterTests
     }
 
     [Fact]
+    public void Moved_occurrence_is_named_in_an_update_and_a_cancelled_one_does_not_cancel_the_series()
+    {
+        var series = LunchWith("SUMMARY:Lunch", "RRULE:FREQ=WEEKLY\nSUMMARY:Lunch");
+        var master = series[series.IndexOf("BEGIN:VEVENT", StringComparison.Ordinal)..series.IndexOf("END:VCALENDAR", StringComparison.Ordinal)];
+        var moved = master.Replace("RRULE:FREQ=WEEKLY", "RECURRENCE-ID;TZID=Europe/Berlin:20270112T120000", StringComparison.Ordinal)
+            .Replace("20270105", "20270113", StringComparison.Ordinal);
+
+        using var update = Read(Plan(series, series.Replace("END:VCALENDAR", $"{moved}END:VCALENDAR", StringComparison.Ordinal)));
+        using var cancellation = Read(Plan(series, LunchWith("SUMMARY:Lunch", "RRULE:FREQ=WEEKLY\nEXDATE;TZID=Europe/Berlin:20270112T120000\nSUMMARY:Lunch")));
+
+        Assert.Equal(("Updated invitation: Lunch", "Date cancelled: Lunch"), (update.Subject, cancellation.Subject));
+        Assert.Contains("Exception: Wednesday, 13 January 2027, 12:00–13:00 (Europe/Berlin)", update.TextBody, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Reply_goes_to_the_organizer_with_the_own_address_of_the_guest_and_no_link()
     {
         using var mail = Read(Plan(Lunch, LunchWith("NEEDS-ACTION", "DECLINED"), "bob@example.net", "Bob"));

@@ -14,7 +14,7 @@ public sealed class AliasingLoggerFactoryTests
     public static TheoryData<string> GrainTypes =>
     [
         .. new[] { typeof(SubscriberGrain).Assembly, typeof(AliasingLoggerFactory).Assembly }.SelectMany(assembly => assembly.GetTypes())
-            .Where(type => type.IsSubclassOf(typeof(Grain)) && type.IsAssignableTo(typeof(IGrainWithStringKey)))
+            .Where(type => !type.IsAbstract && type.IsSubclassOf(typeof(Grain)) && type.IsAssignableTo(typeof(IGrainWithStringKey)))
             .Select(type => type.Name[..^nameof(Grain).Length].ToLowerInvariant()),
     ];
 
