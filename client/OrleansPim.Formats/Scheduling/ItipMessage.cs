@@ -70,7 +70,7 @@ internal sealed record ItipMessage(string Method, string Uid, string Component, 
 
         // An override that only holds somebody's answer has nothing to show.
         var others = message.Overrides.Where(pair => pair.Value != main && pair.Value.IsCancelled == main.IsCancelled && !(pair.Key < main.Stamp)
-            && (message.Master is null || pair.Value.Meaning != message.DerivedMeaning(pair.Key)));
+            && (message.Master?.Timing.Start is null || pair.Value.Meaning != message.DerivedMeaning(pair.Key)));
         return Describe(message, method, main) with
         {
             Exceptions = [.. others.OrderBy(pair => pair.Key).Take(MaximumExceptions).Select(pair => Describe(message, method, pair.Value))],
