@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client;
 using OrleansPim.Contracts.Identity;
@@ -139,7 +140,19 @@ public sealed class ScheduledMaintenanceTests
         async Task AwaitOverdueAsync(int value)
         {
             await node.Node.Services.GetRequiredService<GarbageWatch>().RunAsync(Stop);
-            await node.AwaitAsync("/metrics", (_, text) => text.Contains($"\npim_gc_erasure_overdue{{}} {value}", StringComparison.Ordinal));
+
+            // The other nodes of this process have a gauge of the same name, and /metrics may show theirs.
+            var (meters, values) = (node.Node.Services.GetRequiredService<IMeterFactory>(), new List<long>());
+            using var listener = new MeterListener();
+            listener.InstrumentPublished = (gauge, _) =>
+            {
+                if (gauge.Name == "pim.gc.erasure_overdue" && gauge.Meter.Scope == meters)
+                    listener.EnableMeasurementEvents(gauge);
+            };
+            listener.SetMeasurementEventCallback<long>((_, measured, _, _) => values.Add(measured));
+            listener.Start();
+            listener.RecordObservableInstruments();
+            Assert.Equal(value, Assert.Single(values));
         }
     }
 
