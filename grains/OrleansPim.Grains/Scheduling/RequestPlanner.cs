@@ -61,16 +61,6 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         _ => throw new InvalidException(InvalidReason.TooLarge, "The event is too large, or its dates too late, to be prepared for its guests."),
     };
 
-    // Only an organizer's copy has statuses on its guests, and only its replies exist nowhere else. The subscriber may no longer have its address.
-    private static byte[]? KeepReplies(byte[]? before, byte[]? after, DateTimeOffset now) =>
-        ScheduledEvent.TryRead(before, null) is { Organizer: { IsValid: true } organizer } stored
-        && stored.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null))
-            ? SchedulePlanner.Plan(new ScheduleChange(before, after, new CalendarUser(organizer.Key, string.Empty, null), now)
-            {
-                KeepsOtherAnswers = true,
-            }).Rewritten
-            : null;
-
     // Null if a side is too long to compare, or is lost.
     private async Task<PreparedEvent?> TryPlanAsync(
         ChangeRequest request, EventChange change, CalendarUser? own, SubscriberState state, CancellationToken cancellationToken)
@@ -83,7 +73,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
             return null;
         if (own is null || change.OnlyMerges)
         {
-            var merge = new SchedulePlan(KeepReplies(before, after, context.Time.GetUtcNow()), [], null);
+            var merge = new SchedulePlan(ScheduleEdit.KeepReplies(before, after), [], null);
             return new PreparedEvent(change, merge, SchedulePlanner.MayHaveOrganizer(after), after!.Length);
         }
 
@@ -93,6 +83,10 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
             SendsReply = !intent.OmitsReply,
             IsForced = change.Returns,
         });
+
+        // The event may be from a former address of the subscriber, so that the planner has merged nothing.
+        if (plan is { Rewritten: null, Messages.Count: 0 } && put is not null && intent.IfScheduleTagMatch is { } tag && change.Before?.Tag.ToETag() != tag)
+            plan = plan with { Rewritten = ScheduleEdit.KeepReplies(before, after) };
         var hasOrganizer = SchedulePlanner.MayHaveOrganizer(after);
         return new PreparedEvent(change, plan, hasOrganizer, hasOrganizer || plan.Messages.Count > 0 ? (before?.Length ?? 0) + (after?.Length ?? 0) : 0)
         {

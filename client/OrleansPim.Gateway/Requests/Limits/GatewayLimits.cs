@@ -51,7 +51,9 @@ internal sealed class GatewayLimits
         Imports = new("imports", total: 16, share: 2);
         TemporaryFiles = new("temporary_files", total: 6 * GiB, share: 2 * GiB);
         Thumbnails = new("thumbnails", total: 1_024, share: 128);
-        BusySearches = new("busy_searches", total: 32, share: 2);
+
+        // Thunderbird asks for each guest separately, on up to six connections.
+        BusySearches = new("busy_searches", total: 32, share: 6);
         var signedIn = new SharedLimit("connections", (heap / (64 * 1024)) + options.Value.MaximumEventStreams, share: 256);
 
         // A connection with an unfinished request head of the greatest length takes about 100 KiB.

@@ -84,7 +84,7 @@ public sealed class FreeBusyTests(SchedulingHost world)
     {
         var (ann, ben) = (await world.NewPersonAsync(), await world.NewPersonAsync());
         var searches = world.Host.Services.GetRequiredService<GatewayLimits>().BusySearches;
-        using (searches.Reserve(LimitHolder.Of(ann.Id), 2))
+        using (searches.Reserve(LimitHolder.Of(ann.Id), 6))
         {
             var refused = await PostAsync(ann, Request(ann, [ann.Address]));
             Assert.Equal((429, "busy_searches"), (refused.Code, refused.Headers["Pim-Limit"]));

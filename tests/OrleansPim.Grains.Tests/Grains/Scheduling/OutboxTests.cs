@@ -143,13 +143,15 @@ public sealed class OutboxTests
         Assert.Equal(RefusalReason.PreconditionFailed, (await _world.ChangeAsync("ann", edit)).Refusal?.Reason);
     });
 
-    [Fact]
-    public Task Put_under_the_schedule_tag_keeps_a_reply_although_scheduling_is_off_by_now() => RunAsync(async () =>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Put_under_the_schedule_tag_keeps_a_reply_although_scheduling_or_the_address_has_ended(bool isEnabled) => RunAsync(async () =>
     {
         var tag = (await _world.ChangeAsync("ann", await _world.NewPutAsync("ann", Event("ann", [Gus])))).Outcomes[0].ETag;
         await _world["ann"].RespondAsync(_world.NewId(), _world.Mails[0].Token!, new GuestResponse { Answer = "ACCEPTED" }, Stop);
-        _world.IsEnabled = false;
-        var edit = await _world.NewPutAsync("ann", Event("ann", [Gus, Hal]));
+        _world.IsEnabled = isEnabled;
+        if (isEnabled)
+            await _world["ann"].SetProfileAsync(_world.NewId(), DeviceId.Administration, new SubscriberProfile { Email = "new@pim.example" }, Stop);
+        var edit = await _world.NewPutAsync("ann", Event("ann", [Gus, Hal], hour: 20));
 
         await _world.ChangeAsync("ann", edit with { Scheduling = new SchedulingIntent { IfScheduleTagMatch = tag } });
         _world.IsEnabled = true;
