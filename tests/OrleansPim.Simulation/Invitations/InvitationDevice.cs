@@ -74,7 +74,13 @@ internal sealed class InvitationDevice(InvitationCluster cluster, SimulatedProce
 
     private static PutItem NewPut(ItemName item, string uid, byte[] body, SchedulingIntent? intent) => new()
     {
-        Collection = CollectionId.Calendar, Name = item, Uid = uid, Component = "VEVENT", ContentType = "text/calendar", Body = body, Scheduling = intent,
+        Collection = CollectionId.Calendar,
+        Name = item,
+        Uid = uid,
+        Component = "VEVENT",
+        ContentType = "text/calendar",
+        Body = body,
+        Scheduling = intent,
     };
 
     private static DeleteItem NewDelete(ItemName item, SchedulingIntent? intent) =>

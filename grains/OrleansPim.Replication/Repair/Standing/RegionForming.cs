@@ -48,8 +48,12 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         // Silos noted down how far the regions had come that are gone. Nobody knows that here, but versions are far fewer than seconds.
         var version = recovery?.Since.ToUnixTimeSeconds() ?? 0;
         await configuration.ChangeAsync(
-            before => before ?? Encrypt(Describe(deployment, marked), isNew: restored is null)
-                with { Recovery = recovery, Version = version, IsUpgradeFinalized = isFinalized },
+            before => before ?? Encrypt(Describe(deployment, marked), isNew: restored is null) with
+            {
+                Recovery = recovery,
+                Version = version,
+                IsUpgradeFinalized = isFinalized,
+            },
             cancellationToken);
     }
 
