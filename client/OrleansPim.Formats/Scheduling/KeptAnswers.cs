@@ -1,3 +1,5 @@
+using OrleansPim.Formats.Editing;
+
 namespace OrleansPim.Formats.Scheduling;
 
 /// <summary>Carries answers from the stored version of an event into a new one that was written without knowing them.</summary>
@@ -19,7 +21,7 @@ internal static class KeptAnswers
                 {
                     // The organizer's client records the answers of the guests that it schedules itself.
                     if (old?.Find(guest.Key) is { } known && (guest.IsServerScheduled || !stored.IsOrganizedByOwn))
-                        guest.Set(edit, [AnswerFor(guest, known), .. ServiceParameters.Select(known.Copy)]);
+                        Copy(edit, guest, known);
                 }
             }
         });
@@ -39,6 +41,9 @@ internal static class KeptAnswers
         bool IsOwnAnswer(Guest guest) => counts(guest) && guest.Answer != Guest.NeedsAction && master.Find(guest.Key)?.Answer is { } usual
             && usual != guest.Answer;
     }
+
+    /// <summary>Gives a line the answer and the status of another.</summary>
+    public static void Copy(BodyEdit edit, Guest guest, Guest source) => guest.Set(edit, [AnswerFor(guest, source), .. ServiceParameters.Select(source.Copy)]);
 
     /// <summary>The <c>PARTSTAT</c> that gives a line the answer of another, without a rewrite if it only spells that answer differently.</summary>
     public static (string Name, string? Value) AnswerFor(Guest guest, Guest source) =>

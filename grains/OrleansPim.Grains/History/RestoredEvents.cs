@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -8,7 +9,10 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Keeps a restore, undo or revert from lowering the <c>SEQUENCE</c> of an event or task, which other calendars would then ignore.</summary>
+/// <summary>
+/// Keeps a restore, undo or revert from lowering the <c>SEQUENCE</c> of an event or task, which other calendars would then ignore, and from dropping
+/// <see cref="LaterReplies"/>.
+/// </summary>
 /// <remarks>
 /// It edits the past before the first entry, so the entries are ordinary puts. An edited item keeps the tag of its version
 /// (<see cref="ItemTag.OfVersion"/>), so retries, previews and later undos still recognize it.
@@ -81,11 +85,11 @@ internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSee
         // Only the name or the properties go back.
         if (RestoreComparison.IsSameVersion(present, earlier) && !scope.TakesBackAnswers(present, earlier))
             return WithBody(marked, ItemTag.Of(present), present.Length, present.Body, present.Content);
-        if (await TryReadAsync(present, cancellationToken) is not { } stored || await TryReadAsync(earlier, cancellationToken) is not { } old
-            || EventStamps.Raise(stored.Span, old.Span, time.UtcDateTime) is not { } body)
-        {
+        if (await TryReadAsync(present, cancellationToken) is not { } stored || await TryReadAsync(earlier, cancellationToken) is not { } old)
             return null;
-        }
+        var answered = KeepsReplies(present, earlier, scope) ? LaterReplies.CopyInto(old.ToArray(), stored.ToArray()) : null;
+        if ((EventStamps.Raise(stored.Span, answered is null ? old.Span : answered, time.UtcDateTime) ?? answered) is not { } body)
+            return null;
 
         if (earlier.Content is null && body.Length <= PutItem.MaximumInlineLength)
             return WithBody(marked, ItemTag.Of(body), body.Length, UnsafeByteOperations.UnsafeWrap(body), content: null);
@@ -99,6 +103,10 @@ internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSee
 
         return WithBody(marked, ItemTag.Of(body), body.Length, ByteString.Empty, content);
     }
+
+    private static bool KeepsReplies(StoredItem present, StoredItem earlier, RestoreScope scope) =>
+        present.HasOrganizer && Math.Max(present.Length, earlier.Length) <= SchedulingLimits.BodyLength
+        && !scope.DistrustsAnswers && !scope.TakesBackAnswers(present, earlier);
 
     private static StoredItem WithBody(StoredItem item, ItemTag tag, long length, ByteString body, StoredContent? content)
     {

@@ -229,10 +229,7 @@ internal sealed class UndoTrace(UndoRequest request)
     // The oldest past counts as long as each chosen change went on from the one before.
     private void Note(RestoreDifference place, StoredVersion? before, StoredVersion? after, DateTimeOffset at)
     {
-        var goesOn = _notes.TryGetValue(place, out var noted)
-            && (request.Overwrites || (RestoreComparison.DifferInAnswers(before?.Item, after?.Item)
-                ? AreSameFor(noted.Before, noted.After, noted.After, before)
-                : AreSame(noted.After, before)));
+        var goesOn = _notes.TryGetValue(place, out var noted) && (request.Overwrites || AreSameFor(noted.Before, noted.After, noted.After, before));
         _notes[place] = (goesOn ? noted.Before : before, after, at);
         if (before?.Item is { Uid.Length: > 0 } item)
             _placesByUid[(place.Collection, item.Uid)] = place;

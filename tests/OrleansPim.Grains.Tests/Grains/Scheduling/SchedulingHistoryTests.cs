@@ -54,6 +54,7 @@ public sealed class SchedulingHistoryTests
         Assert.Equal(0, (await UndoAsync(edit)).Kept);
 
         Assert.Contains("T180000Z", await _world.ReadAsync("ann"), StringComparison.Ordinal);
+        Assert.Contains("PARTSTAT=NEEDS-ACTION", LineOf(await _world.ReadAsync("ann"), Gus), StringComparison.Ordinal);
         Assert.NotNull((await _world.FindAsync("ann")).ScheduleTag);
     });
 
@@ -72,6 +73,51 @@ public sealed class SchedulingHistoryTests
         Assert.True(await UndoAsync(history[0].Span) is { Kept: 0, Span: null });
         await UndoAsync(undo.Span!.Value);
         Assert.Contains("PARTSTAT=DECLINED", LineOf(await _world.ReadAsync("ann"), Hal), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public Task Undo_of_a_reply_and_a_later_edit_keeps_the_reply_between_them() => RunAsync(async () =>
+    {
+        await RespondAsync(0, "ACCEPTED");
+        await RespondAsync(1, "DECLINED");
+        await EditAsync("T180000Z", "T200000Z");
+        var history = await HistoryAsync();
+
+        await UndoAsync(history[2].Span, history[0].Span);
+
+        Assert.Contains("T180000Z", await _world.ReadAsync("ann"), StringComparison.Ordinal);
+        Assert.Contains("PARTSTAT=DECLINED", LineOf(await _world.ReadAsync("ann"), Hal), StringComparison.Ordinal);
+    });
+
+    [Theory, InlineData("restore"), InlineData("undo")]
+    public Task Taking_back_an_edit_keeps_the_later_replies_for_the_same_time(string how) => RunAsync(async () =>
+    {
+        await RespondAsync(0, "TENTATIVE");
+        var then = await _world.SequenceAsync("ann");
+        await EditAsync("SUMMARY:Party", "SUMMARY:Party\r\nDESCRIPTION:Wrong");
+        var edit = (await HistoryAsync())[0].Span;
+        await RespondAsync(0, "ACCEPTED");
+        await RespondAsync(1, "DECLINED");
+
+        await (how == "undo" ? UndoAsync(edit) : (Task)_world["ann"].RestoreAsync(new RestoreRequest { Sequence = then }, Stop));
+
+        var text = await _world.ReadAsync("ann");
+        Assert.DoesNotContain("Wrong", text, StringComparison.Ordinal);
+        Assert.Contains("PARTSTAT=ACCEPTED", LineOf(text, Gus), StringComparison.Ordinal);
+        Assert.Contains("PARTSTAT=DECLINED", LineOf(text, Hal), StringComparison.Ordinal);
+        Assert.True(await UndoAsync(edit) is { Kept: 0, Span: null });
+    });
+
+    [Fact]
+    public Task Undo_takes_back_an_answer_that_the_organizer_entered() => RunAsync(async () =>
+    {
+        await RespondAsync(0, "ACCEPTED");
+        await EditAsync("PARTSTAT=ACCEPTED", "PARTSTAT=DECLINED");
+        Assert.Contains("PARTSTAT=DECLINED", LineOf(await _world.ReadAsync("ann"), Gus), StringComparison.Ordinal);
+
+        await UndoAsync((await HistoryAsync())[0].Span);
+
+        Assert.Contains("PARTSTAT=ACCEPTED", LineOf(await _world.ReadAsync("ann"), Gus), StringComparison.Ordinal);
     });
 
     [Theory, InlineData("restore"), InlineData("undo"), InlineData("revert")]
@@ -177,7 +223,13 @@ public sealed class SchedulingHistoryTests
 
     private async Task<IReadOnlyList<HistoryEvent>> HistoryAsync() => (await _world["ann"].GetHistoryAsync(new HistoryRequest(), Stop)).Events;
 
-    private Task<UndoResult> UndoAsync(ChangeSpan span) => _world["ann"].UndoAsync(new UndoRequest { Order = _world.NewId(), Spans = [span] }, Stop);
+    private Task<UndoResult> UndoAsync(params ChangeSpan[] spans) => _world["ann"].UndoAsync(new UndoRequest { Order = _world.NewId(), Spans = spans }, Stop);
+
+    private async Task EditAsync(string text, string replacement)
+    {
+        await _world.PutAsync("ann", (await _world.ReadAsync("ann"))!.Replace(text, replacement, StringComparison.Ordinal));
+        _world.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
+    }
 
     // Changes that are minutes apart are separate events of the history.
     private async Task RespondAsync(int guest, string answer)
