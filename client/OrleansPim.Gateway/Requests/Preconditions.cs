@@ -68,6 +68,8 @@ internal static class Preconditions
 
     public static Precondition AllowedAttendeeChange { get; } = new(PropertyName.CalDav("allowed-attendee-scheduling-object-change"));
 
+    public static Precondition DefaultCalendarNeeded { get; } = new(PropertyName.CalDav("default-calendar-needed"));
+
     public static Precondition ValidOrganizer { get; } = new(PropertyName.CalDav("valid-organizer"));
 
     public static Precondition ValidSchedulingMessage { get; } = new(PropertyName.CalDav("valid-scheduling-message"));

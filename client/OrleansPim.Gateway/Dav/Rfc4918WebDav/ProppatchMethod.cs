@@ -26,6 +26,8 @@ internal sealed class ProppatchMethod : IDavMethod
         if (update.Values.Count == 0 && !update.Outcomes.Any())
             throw HttpRefusal.BadRequest("A PROPPATCH request must set or remove at least one property.");
         var isBox = SchedulingBoxes.Of(call) is not null;
+        if (isBox && update.Values.ContainsKey(SchedulingProperties.DefaultCalendar.Expanded))
+            update.Refuse(SchedulingProperties.DefaultCalendar, StatusCodes.Status403Forbidden, Preconditions.ProtectedProperty);
         if (isBox || call.Subscriber.Source?.Origin.Owner is not null)
         {
             foreach (var name in update.Values.Keys.Where(name => isBox || call.Path.Kind == DavPathKind.Item || !LinkProperties.IsAccepted(name)).ToList())

@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
 
@@ -10,7 +11,7 @@ namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 /// Who is in step with a collection that was moved finds 404 at its address and the collection in its home under the new one, with the same items under the same
 /// tags. Never an empty listing: there is no moment in which either is there without its items.
 /// </remarks>
-internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : IDavMethod
+internal abstract class TransferMethod(CrossTransfer crossing, SchedulingSupport scheduling, bool isCopy) : IDavMethod
 {
     public abstract string Verb { get; }
 
@@ -19,10 +20,18 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
         var destination = Destination.Read(call);
         if (call.Path.Kind is not (DavPathKind.Item or DavPathKind.Collection))
             throw HttpRefusal.Forbidden("This resource cannot be copied or moved.");
+        if (SchedulingBoxes.Named(destination.Path.Collection) is not null && await SchedulingBoxes.AreOfferedAsync(call))
+            throw HttpRefusal.Forbidden("Nothing can be copied or moved to the scheduling inbox or outbox.");
+        var scheduleTag = await scheduling.CheckSourceAsync(call);
         var isCreated = await crossing.TryAsync(call, destination, isCopy);
+
+        // Within one ledger, the destination keeps the schedule tag. In another, it has none.
+        var isWithinLedger = isCreated is null;
         isCreated ??= call.Path.Kind == DavPathKind.Item && !await IsFolderAsync(call)
             ? await TransferItemAsync(call, destination)
             : await TransferCollectionAsync(call, destination);
+        if (isWithinLedger && scheduleTag is { } tag)
+            ScheduleHeaders.WriteTag(call.Http.Response, tag);
         call.Answer(isCreated.Value ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
     }
 
@@ -101,13 +110,13 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
 }
 
 /// <summary>COPY.</summary>
-internal sealed class CopyMethod(CrossTransfer crossing) : TransferMethod(crossing, isCopy: true)
+internal sealed class CopyMethod(CrossTransfer crossing, SchedulingSupport scheduling) : TransferMethod(crossing, scheduling, isCopy: true)
 {
     public override string Verb => "COPY";
 }
 
 /// <summary>MOVE.</summary>
-internal sealed class MoveMethod(CrossTransfer crossing) : TransferMethod(crossing, isCopy: false)
+internal sealed class MoveMethod(CrossTransfer crossing, SchedulingSupport scheduling) : TransferMethod(crossing, scheduling, isCopy: false)
 {
     public override string Verb => "MOVE";
 }

@@ -20,6 +20,9 @@ internal static class SchedulingBoxes
     public static bool AreOffered(SubscriberInfo? info) =>
         info?.Scheduling is { IsActive: true } && !info.Collections.Any(collection => collection.Origin is null && Named(collection.Id) is not null);
 
+    /// <summary>Asks whether the subscriber of a request has both boxes.</summary>
+    public static async Task<bool> AreOfferedAsync(DavCall call) => AreOffered(await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation));
+
     /// <summary>The box that has this name if it is offered.</summary>
     public static SchedulingBox? Named(CollectionId id) => id == Inbox ? SchedulingBox.Inbox : id == Outbox ? SchedulingBox.Outbox : null;
 

@@ -10,6 +10,8 @@ internal static class SchedulingProperties
 {
     private static readonly PropertyName Transparency = PropertyName.CalDav("schedule-calendar-transp");
 
+    public static PropertyName DefaultCalendar { get; } = PropertyName.CalDav("schedule-default-calendar-URL");
+
     public static IReadOnlyList<LiveProperty> All { get; } =
     [
         new(PropertyName.CalDav("schedule-inbox-URL"), IsScheduler, HrefOf(SchedulingBoxes.Inbox)),
@@ -17,7 +19,7 @@ internal static class SchedulingProperties
         new(PropertyName.CalDav("calendar-user-type"), IsScheduler, static (_, _, output) => output.Raw("INDIVIDUAL"u8)),
         new(PropertyName.CalDav("schedule-tag"), static (resource, _) => resource.Item?.ScheduleTag is not null, static (resource, _, output) =>
             output.Raw($"\"{resource.Item!.ScheduleTag}\"")),
-        Settable(PropertyName.CalDav("schedule-default-calendar-URL"), IsInbox, HrefOf(CollectionId.Calendar)),
+        Settable(DefaultCalendar, IsInbox, HrefOf(CollectionId.Calendar)),
         Settable(Transparency, IsScheduledCalendar, static (resource, _, output) =>
             output.Raw(CountsAsBusy(resource.Collection!) ? "<c:opaque/>"u8 : "<c:transparent/>"u8)),
     ];

@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
@@ -8,7 +9,9 @@ namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 /// The operator enables scheduling on the silos. A gateway learns that setting from every PROPFIND, so it makes no extra call while scheduling is off, and no
 /// call at all for an anonymous client. Thread-safe; one for a process.
 /// </remarks>
-internal sealed class SchedulingSupport(PimClient client)
+/// <param name="client">The client library.</param>
+/// <param name="outlet">That of the silo in this process, if there is one.</param>
+internal sealed class SchedulingSupport(PimClient client, ISchedulingOutlet? outlet = null)
 {
     private volatile Setting _setting;
 
@@ -19,6 +22,9 @@ internal sealed class SchedulingSupport(PimClient client)
         BetweenSubscribers,
         WithMail,
     }
+
+    // A gateway without a silo knows nothing before its first authenticated request.
+    private bool MaySendMail => _setting == Setting.WithMail || (_setting == Setting.Unknown && outlet?.IsMailEnabled != false);
 
     /// <summary>Notes the setting of the silo that has described a subscriber.</summary>
     public void Observe(SubscriberInfo info)
@@ -34,7 +40,7 @@ internal sealed class SchedulingSupport(PimClient client)
     /// invitation a second time.
     /// </remarks>
     public bool NeedsUser(string target) =>
-        _setting == Setting.WithMail && DavPath.TryParse(target, out var path) is null && path.Kind != DavPathKind.Root && ConcernsCalendars(path);
+        MaySendMail && DavPath.TryParse(target, out var path) is null && path.Kind != DavPathKind.Root && ConcernsCalendars(path);
 
     /// <summary>Whether OPTIONS states <c>calendar-auto-schedule</c>, after which clients send no mail themselves.</summary>
     /// <exception cref="PimException">The answer is unknown, and either guess could lose or repeat invitations.</exception>
@@ -70,6 +76,27 @@ internal sealed class SchedulingSupport(PimClient client)
             // The change is committed and must be acknowledged. Without the tag, the client uses the ETag or fetches the item.
             return false;
         }
+    }
+
+    /// <summary>Reads the schedule tag of the source of a COPY or MOVE, and checks <c>If-Schedule-Tag-Match</c> against it.</summary>
+    /// <exception cref="HttpRefusal">412: the source has another tag.</exception>
+    public async ValueTask<ETag?> CheckSourceAsync(DavCall call)
+    {
+        if (call.Path.Kind != DavPathKind.Item || ScheduleHeaders.ReadIntent(call) is not { IfScheduleTagMatch: var expected }
+            || (expected is null && _setting == Setting.Disabled))
+        {
+            return null;
+        }
+
+        var source = (await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation))?.Info;
+        if (expected is not null)
+        {
+            if (source is null || expected != (source.ScheduleTag ?? source.ETag))
+                throw HttpRefusal.PreconditionFailed();
+            call.JudgedTag ??= source.ETag;
+        }
+
+        return source?.ScheduleTag;
     }
 
     private static bool ConcernsCalendars(DavPath path) =>

@@ -27,6 +27,12 @@ internal sealed class DeleteMethod(RecentDeletions deletions) : IDavMethod
         var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { Reason: RefusalReason.ItemMissing or RefusalReason.CollectionMissing })
             throw HttpRefusal.NotFound();
+        if ((result.Refusal?.Reason, path.Collection) == (RefusalReason.DefaultCollection, CollectionId.Calendar)
+            && await SchedulingBoxes.AreOfferedAsync(call))
+        {
+            throw HttpRefusal.Refused(Preconditions.DefaultCalendarNeeded, "The calendar that receives invitations cannot be deleted.");
+        }
+
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, path.Owner, path.Collection);
         deletions.Note(call.Subscriber, call.Device);

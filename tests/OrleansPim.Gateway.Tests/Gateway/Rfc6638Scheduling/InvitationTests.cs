@@ -70,6 +70,28 @@ public sealed class InvitationTests(SchedulingHost world)
     }
 
     [Fact]
+    public async Task Forced_request_and_reply_are_sent_again_and_the_parameter_is_not_stored()
+    {
+        var (ann, ben) = await world.NewPairAsync();
+        await ann.PutAsync("m", ann.Meeting("m", [ben.Address]));
+        await ben.Phone.SendAsync("DELETE", (await ben.AwaitAsync("UID:m")).Href);
+
+        await ForceAsync(ann, await ann.AwaitAsync(Delivered), "ATTENDEE", "REQUEST");
+        var invitation = await ben.AwaitAsync("UID:m");
+        await ben.Phone.PutEventAsync(invitation.Href, invitation.Answered(ben, "ACCEPTED"), ("Schedule-Reply", "F"));
+        await ForceAsync(ben, await ben.AwaitAsync("UID:m"), "ORGANIZER", "REPLY");
+
+        await ann.AwaitAsync("PARTSTAT=ACCEPTED");
+
+        static async Task ForceAsync(Person sender, Copy copy, string line, string method)
+        {
+            var forced = copy.Text.Replace($"\n{line}", $"\n{line};SCHEDULE-FORCE-SEND={method}", StringComparison.Ordinal);
+            Assert.Null((await sender.Phone.PutEventAsync(copy.Href, forced)).EnsureSuccess().ETag);
+            Assert.False((await sender.AwaitAsync("UID:m")).Has("FORCE-SEND"));
+        }
+    }
+
+    [Fact]
     public async Task Guest_of_one_occurrence_gets_only_that_one_and_another_guest_declines_one()
     {
         var ((ann, ben), cem) = (await world.NewPairAsync(), await world.NewPersonAsync());

@@ -1,8 +1,10 @@
 using System.Xml.Linq;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Mail;
 using OrleansPim.Tests.Gateway.Sharing;
 
 namespace OrleansPim.Tests.Gateway.Rfc6638Scheduling;
@@ -88,6 +90,25 @@ public sealed class SchedulingDiscoveryTests(SchedulingHost world)
         Assert.Equal((200, 200), ((await anonymous.SendAsync("OPTIONS", "/")).Code, (await anonymous.SendAsync("OPTIONS", ann.Phone.Contacts)).Code));
         await world.SetAsync(ann, new SetSchedulingOptions(SendsNothing: true, null));
         Assert.False(await AdvertisesAsync(ann, ann.Home));
+    }
+
+    [Theory, InlineData(true, 401), InlineData(false, 200)]
+    public async Task Fresh_gateway_challenges_an_anonymous_OPTIONS_only_if_guests_get_mail(bool mails, int status)
+    {
+        await using var mail = await MailServer.StartAsync();
+        await using var host = new GatewayHost { Scheduling = new() { Mail = mails ? mail : null } };
+        await host.InitializeAsync();
+        var phone = await host.NewPhoneAsync();
+
+        Assert.Equal(status, (await phone.With(password: null).SendAsync("OPTIONS", phone.Calendar)).Code);
+    }
+
+    [Fact]
+    public void Fresh_gateway_without_a_silo_challenges_an_anonymous_OPTIONS_only_for_calendars()
+    {
+        var support = new SchedulingSupport(world.Host.Client);
+
+        Assert.Equal([true, false, false], ((string[])["/dav/calendars/ann/", "/dav/addressbooks/ann/", "/"]).Select(support.NeedsUser));
     }
 
     [Theory, InlineData("inbox", true), InlineData("outbox", true), InlineData("scheduling-inbox", false)]

@@ -80,6 +80,19 @@ public sealed class SchedulingInboxTests(SchedulingHost world)
         Assert.Empty(await ben.ReadAsync(ben.Outbox));
     }
 
+    [Fact]
+    public async Task Default_calendar_can_be_neither_changed_nor_deleted()
+    {
+        var ann = await world.NewPersonAsync();
+        var property = $"<schedule-default-calendar-URL xmlns='{Person.CalDav}'><href xmlns='DAV:'>{ann.Phone.Tasks}</href></schedule-default-calendar-URL>";
+
+        var patch = await ann.Phone.SendAsync("PROPPATCH", ann.Inbox, $"<propertyupdate xmlns='DAV:'><set><prop>{property}</prop></set></propertyupdate>");
+
+        Assert.Equal(403, patch.PropertyStatus(ann.Inbox, Person.CalDav + "schedule-default-calendar-URL"));
+        Assert.Equal(["cannot-modify-protected-property"], patch.Preconditions);
+        Assert.Equal(["default-calendar-needed"], (await ann.Phone.SendAsync("DELETE", ann.Phone.Calendar)).Preconditions);
+    }
+
     private static async Task<string> CTagAsync(Person person) =>
         (await person.Phone.PropfindAsync(person.Home, 1, $"<getctag xmlns='{CTag.Namespace}'/>")).Property(person.Inbox, CTag)!.Value;
 
