@@ -53,8 +53,10 @@ internal sealed class GuestEndpoints(ItemWriter writer) : IPortalArea
                 : null;
         }
 
-        IResult Done(WholeItem item, Undo? _) =>
-            Answered(visit, back, answer, ItemTitle.Of(item.Body), owner.Sends ? owner.Confirm(before ?? item.Body, item.Body) : owner.Obstacle!.Text);
+        // A form that is sent again finds its first commit, whose answer may have been replaced since.
+        IResult Done(WholeItem item, Undo? undo) => undo is null && Apply(item.Body)?.SequenceEqual(item.Body) != true
+            ? NotAnswered()
+            : Answered(visit, back, answer, ItemTitle.Of(item.Body), owner.Sends ? owner.Confirm(before ?? item.Body, item.Body) : owner.Obstacle!.Text);
 
         IResult NotAnswered() => visit.Tell(back, new Notice(visit.Words["answer.not-saved"], visit.Words["answer.changed"], null) { Kind = "wrong" });
     }

@@ -33,7 +33,7 @@ internal sealed record MailedInvitation(string Guest, string Organizer, Invitati
 internal sealed record MissingInvitation(string Key, string? Title = null);
 
 /// <summary>The Yes, Maybe, No page of a guest who was invited by mail. Opening it changes nothing, because mail scanners open links.</summary>
-internal sealed class MailedInvitationEndpoints(PimClient client, PageSupplies supplies) : IPortalArea
+internal sealed class MailedInvitationEndpoints(PimClient client, PageSupplies supplies, RequestIdSource requestIds) : IPortalArea
 {
     /// <summary>The most requests of one client address in a minute.</summary>
     public const int MaximumRequests = 60;
@@ -68,12 +68,13 @@ internal sealed class MailedInvitationEndpoints(PimClient client, PageSupplies s
         };
     }
 
-    private static async Task<IResult> AnswerAsync(Guest guest, SubscriberScheduling organizer, GuestToken token, MailedInvitation shown)
+    // Each POST is a request of its own. Under the form's id, a guest who returns to an earlier answer would get the first result, and change nothing.
+    private async Task<IResult> AnswerAsync(Guest guest, SubscriberScheduling organizer, GuestToken token, MailedInvitation shown)
     {
         var answer = AnswerButtons.Read(guest);
         var outcome = guest.Field("sequence") != shown.Sequence
             ? GuestResponseOutcome.Outdated
-            : await organizer.RespondAsync(ItemWriter.IntentionOf(guest.Request, answer), token, new GuestResponse { Answer = answer }, guest.Cancellation);
+            : await organizer.RespondAsync(requestIds.Next(), token, new GuestResponse { Answer = answer }, guest.Cancellation);
         return outcome switch
         {
             GuestResponseOutcome.Recorded => new SeeOther($"/invitation/{token}?answered=1&lang={guest.Words.Language.Code}#done"),

@@ -91,6 +91,60 @@ public sealed class GuestPagesTests(InvitationHost host)
     }
 
     [Fact]
+    public async Task Old_page_does_not_confirm_an_answer_that_was_replaced()
+    {
+        using var ann = await host.NewAsync("Ann");
+        using var ben = await host.NewAsync("Ben");
+        await ann.InviteAsync("Lunch", ben.Address);
+        await ben.Browser.PressAsync(await ben.SeeAsync(Open, "Lunch"), "Maybe");
+        var page = await ben.FindAsync("Lunch");
+        var old = await ben.Browser.GetAsync(page);
+        await ben.Browser.PressAsync(old, "Yes");
+        await ben.SeeAsync(page, "Last reply to the organizer: Delivered");
+        var declined = (await ben.ReadCalendarAsync()).Replace("ACCEPTED", "DECLINED", StringComparison.Ordinal)
+            .Replace(";SCHEDULE-STATUS=1.2", string.Empty, StringComparison.Ordinal);
+        await ben.Owner.PutAsync(ben.Owner.Phone.Calendar + page.Split('/')[^1], declined.ReplaceLineEndings("\r\n"));
+        await ann.SeeAsync(await ann.FindAsync("Lunch"), "declined");
+        await ben.SeeAsync(page, "Last reply to the organizer: Delivered");
+
+        var again = await ben.Browser.PressAsync(old, "Yes");
+
+        Assert.Contains("PARTSTAT=DECLINED", await ben.ReadCalendarAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("Your answer was not saved", again.Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Move_to_another_calendar_sends_nothing_for_organizer_and_guest()
+    {
+        using var ann = await host.NewAsync("Ann");
+        using var ben = await host.NewAsync("Ben");
+        await ann.InviteAsync("Lunch", ben.Address, ("repeat", "Weekly"));
+        await ben.Browser.PressAsync(await ben.SeeAsync(Open, "Lunch"), "Maybe");
+        await ann.SeeAsync(await ann.FindAsync("Lunch"), "maybe");
+
+        foreach (var person in (Attendee[])[ann, ben])
+        {
+            await person.Owner.Phone.SendAsync("MKCALENDAR", person.Owner.Phone.Calendar.Replace("/calendar/", "/work/", StringComparison.Ordinal));
+            var form = await person.OpenFormAsync(await person.FindAsync("Lunch"));
+            var moved = await person.Browser.PressAsync(form, "Save", ("which", "all"), ("collection", "work"));
+            Assert.DoesNotContain("notified", moved.Notice, StringComparison.Ordinal);
+            Assert.StartsWith("/agenda/work/", await person.FindAsync("Lunch"), StringComparison.Ordinal);
+        }
+
+        // The messages of one event arrive in order, so these two come after any that the moves have sent.
+        await ben.Owner.PressAsync(await ben.FindAsync("Lunch"), "Yes", ("which", "all"));
+        await ann.SeeAsync(await ann.FindAsync("Lunch"), "accepted");
+        await ann.Browser.PressAsync(await ann.OpenFormAsync(await ann.FindAsync("Lunch")), "Save", ("which", "all"), ("place", "Roof"));
+        await ben.SeeAsync(await ben.FindAsync("Lunch"), "Roof");
+        Assert.Equal(["REPLY", "REPLY"], await ListMessagesAsync(ann));
+        Assert.Equal(["REQUEST"], await ListMessagesAsync(ben));
+
+        async Task<IEnumerable<string>> ListMessagesAsync(Attendee person) =>
+            (await host.Account.Gateway.Client.Scheduling(person.Owner.Phone.Subscriber).GetInboxAsync(CancellationToken.None)).Messages
+            .Select(message => message.Method);
+    }
+
+    [Fact]
     public async Task Past_cancelled_and_other_peoples_invitations_are_not_open()
     {
         using var ben = await host.NewAsync("Ben");

@@ -40,6 +40,16 @@ public sealed class MailedInvitationTests(InvitationHost host) : IDisposable
     }
 
     [Fact]
+    public async Task Last_answer_counts_even_if_the_same_page_has_given_it_before()
+    {
+        using var ann = await host.NewAsync("Ann", confirms: true);
+        var page = await _browser.GetAsync(await InviteAsync(ann));
+
+        foreach (var answer in (string[])["Yes", "No", "Yes", "No"])
+            Assert.Matches($"Your answer was saved.*Your answer: {answer}", (await _browser.PressAsync(page, answer)).Text);
+    }
+
+    [Fact]
     public async Task Page_tells_of_a_new_time_a_cancellation_and_a_deletion()
     {
         using var ann = await host.NewAsync("Ann", confirms: true);
