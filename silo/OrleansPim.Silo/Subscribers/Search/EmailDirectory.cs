@@ -18,11 +18,17 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     /// <summary>The pause after a round grows with the number of subscribers, so that rounds list this many a second on average.</summary>
     private const int SubscribersPerSecond = 1_000;
 
+    /// <summary>The most unreadable subscribers that a message passes over after <see cref="LongestWaitForUnread"/>. Such a recipient gets a mail.</summary>
+    private const int MaximumUnread = 100;
+
+    /// <summary>How long a message waits for a few unreadable subscribers. One hold must not stop the mails of the whole deployment.</summary>
+    private static readonly TimeSpan LongestWaitForUnread = TimeSpan.FromMinutes(15);
+
     /// <summary>The longest pause for which a message waits. Above 60,000 subscribers, a recipient missing from the last round is an outsider.</summary>
     private static readonly TimeSpan LongestAwaitedPause = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private volatile Round _last = new(new EmailTable(new IndexView([], WholeAt: null)), IsComplete: false, BeganAt: long.MinValue, EndedAt: 0, TimeSpan.Zero);
+    private volatile Round _last = new(new EmailTable(new IndexView([], WholeAt: null)), Unread: null, BeganAt: long.MinValue, EndedAt: 0, TimeSpan.Zero);
     private Task? _refresh;
 
     /// <summary>The pause that a round needs for each subscriber.</summary>
@@ -42,7 +48,9 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
         var since = Before(age ?? TimeSpan.Zero);
         var round = await FollowAsync(since, cancellationToken);
         var mustBeNew = age is not null && round.Pause <= LongestAwaitedPause;
-        return round.Table.HasOwner(address) || IsCurrent(round, mustBeNew ? since : null) ? round.Table.Find(address) : throw Outdated();
+        return round.Table.HasOwner(address) || IsCurrent(round, mustBeNew ? since : null, age > LongestWaitForUnread ? MaximumUnread : 0)
+            ? round.Table.Find(address)
+            : throw Outdated();
     }
 
     /// <inheritdoc cref="IEmailDirectoryGrain.FindByTokenAsync"/>
@@ -60,7 +68,8 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
 
     private long Before(TimeSpan age) => time.GetTimestamp() - (long)(Math.Clamp(age.TotalSeconds, 0, TimeSpan.SecondsPerDay) * time.TimestampFrequency);
 
-    private bool IsCurrent(Round round, long? since) => round.IsComplete && time.GetElapsedTime(round.EndedAt) < 2 * round.Interval && !(round.BeganAt < since);
+    private bool IsCurrent(Round round, long? since, int mayBeUnread = 0) =>
+        round.Unread <= mayBeUnread && time.GetElapsedTime(round.EndedAt) < 2 * round.Interval && !(round.BeganAt < since);
 
     /// <summary>Waits briefly for the round that is due, and for one that began at a timestamp or later. Returns the last round that has ended.</summary>
     private async Task<Round> FollowAsync(long? since, CancellationToken cancellationToken)
@@ -101,22 +110,22 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     {
         // The round and the sort leave the grain's scheduler, so that the grain answers meanwhile.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var (table, isComplete, began) = (_last.Table, false, time.GetTimestamp());
+        var (table, unread, began) = (_last.Table, (int?)null, time.GetTimestamp());
         try
         {
             var wasRecovering = index.IsRecovering;
             await index.FollowAsync(began, CancellationToken.None);
             var view = index.View;
-            (table, isComplete) = (new EmailTable(view), view.WholeAt is not null && !wasRecovering && !index.IsRecovering);
+            (table, unread) = (new EmailTable(view), wasRecovering || index.IsRecovering ? null : view.Unread);
         }
         finally
         {
             // A failed round starts a pause too.
-            _last = new Round(table, isComplete, began, time.GetTimestamp(), index.View.Count * PausePerSubscriber);
+            _last = new Round(table, unread, began, time.GetTimestamp(), index.View.Count * PausePerSubscriber);
         }
     }
 
-    private sealed record Round(EmailTable Table, bool IsComplete, long BeganAt, long EndedAt, TimeSpan Pause)
+    private sealed record Round(EmailTable Table, int? Unread, long BeganAt, long EndedAt, TimeSpan Pause)
     {
         public TimeSpan Interval => Pause > MinimumInterval ? Pause : MinimumInterval;
     }

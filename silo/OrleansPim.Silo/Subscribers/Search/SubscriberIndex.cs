@@ -31,7 +31,7 @@ internal sealed class SubscriberIndex(
     public IndexView View => _view;
 
     /// <summary>Whether a recovery or a full restore is under way, during which even a whole listing may lack subscribers.</summary>
-    public bool IsRecovering => regions.Recovery is not null;
+    public bool IsRecovering => regions.Recovery is not null || regions.Restore is { Cause: RecoveryCause.Restored };
 
     /// <summary>Begins a round, unless one runs, or one began at a moment or later.</summary>
     /// <param name="since">A timestamp.</param>
@@ -71,26 +71,26 @@ internal sealed class SubscriberIndex(
         await Task.Yield();
         var former = _view;
         var rest = new ArraySegment<IndexEntry>([.. former.Parts.SelectMany(part => part)]);
-        var (parts, isWhole, free) = (new List<ArraySegment<IndexEntry>>(), true, MemoryLimit);
+        var (parts, unread, free) = (new List<ArraySegment<IndexEntry>>(), 0, MemoryLimit);
         try
         {
             await foreach (var (keys, _, pages) in Paging.ReadAsync(
                 (BlobKey? after) => listing.ReadAsync(after, IRegionStore.MaximumPageSize, _stopping), page => page.After))
             {
                 (var listed, rest) = Compare(keys, pages, rest);
-                isWhole &= await ReadAsync([.. listed.Where(one => one.Entry?.IsCurrent(one.Stamps) != true)]);
+                unread += await ReadAsync([.. listed.Where(one => one.Entry?.IsCurrent(one.Stamps) != true)]);
                 parts.Add(listed.Select(one => one.Entry!.Value).TakeWhile(entry => (free -= entry.Memory) >= 0).ToArray());
                 if (free < 0)
                     break;
                 _view = former with { Parts = [.. parts, rest] };
             }
 
-            _view = new IndexView(parts, isWhole && free >= 0 ? began : null);
+            _view = new IndexView(parts, unread == 0 && free >= 0 ? began : null) { Unread = free >= 0 ? unread : null };
         }
         catch (Exception exception) when (exception is UnavailableException || (exception is OperationCanceledException && _stopping.IsCancellationRequested))
         {
             // Every search says so until a round has read everybody.
-            _view = _view with { WholeAt = null };
+            _view = _view with { WholeAt = null, Unread = null };
         }
     }
 
@@ -123,13 +123,13 @@ internal sealed class SubscriberIndex(
         return HashCode.Combine(region.Standing.Incarnation, version) | 1;
     }
 
-    // Who cannot be read is found by the id, and by what was known before.
-    private async Task<bool> ReadAsync(List<Listed> changed)
+    // Who cannot be read is found by the id, and by what was known before. Returns their number.
+    private async Task<int> ReadAsync(List<Listed> changed)
     {
         var read = await round.AskAsync(changed.ConvertAll(one => one.Id), Pace, ReadEntryAsync, static (_, _) => null, _stopping);
         foreach (var (one, entry) in changed.Zip(read))
             one.Entry = entry?.Stamped(one.Stamps) ?? (one.Entry is { IsNobody: false } known ? known.Stamped([]) : IndexEntry.Of(one.Id, SubscriberProfile.Empty));
-        return Array.TrueForAll(read, entry => entry is not null);
+        return read.Count(entry => entry is null);
     }
 
     private async Task<IndexEntry?> ReadEntryAsync(string id, CancellationToken cancellationToken)
@@ -149,6 +149,9 @@ internal sealed class SubscriberIndex(
 /// <param name="WholeAt">When the last round began, as a timestamp; <see langword="null"/> if it could not read everybody, or none has ended.</param>
 internal sealed record IndexView(IReadOnlyList<ArraySegment<IndexEntry>> Parts, long? WholeAt)
 {
+    /// <summary>How many subscribers the last round could not read; <see langword="null"/> if it did not list everybody, or none has ended.</summary>
+    public int? Unread { get; init; }
+
     /// <summary>How many are known.</summary>
     public long Count => Parts.Sum(part => (long)part.Count);
 
