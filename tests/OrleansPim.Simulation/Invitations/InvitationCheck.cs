@@ -19,6 +19,9 @@ internal sealed class InvitationCheck(InvitationCluster cluster, SimulatedProces
     public const string RepeatedMessage = "invitations: a repeated message took effect once";
     public const string VoidJob = "invitations: a job from before a recovery was dropped";
 
+    /// <summary>A refused reply is no violation, so only this state shows that replies arrive at all.</summary>
+    public const string AcceptedReply = $"invitations: {EventText.Reply} arrived at a subscriber";
+
     private readonly InvitationHistory _history = cluster.History;
     private readonly ILookup<Guid, DeliveryAttempt> _attempts = cluster.History.Attempts.ToLookup(attempt => attempt.Id);
     private readonly List<CommittedJob> _jobs = [];

@@ -37,7 +37,8 @@ internal sealed class InvitationScenario : Scenario
     }
 
     /// <summary>The states that a run of all seeds must reach.</summary>
-    public static IReadOnlyList<string> RequiredStates { get; } = [InvitationCheck.RepeatedMail, InvitationCheck.RepeatedMessage, InvitationCheck.VoidJob];
+    public static IReadOnlyList<string> RequiredStates { get; } =
+        [InvitationCheck.RepeatedMail, InvitationCheck.RepeatedMessage, InvitationCheck.VoidJob, InvitationCheck.AcceptedReply];
 
     /// <inheritdoc/>
     protected override void Play()
