@@ -46,12 +46,19 @@ internal sealed class OutboxIndex(LedgerSettings settings)
         current.Subscriber, entries => entries.RemoveAll(entry => entry.Subscriber == current.Subscriber && entry.Round < current.Round) > 0,
         cancellationToken);
 
-    /// <summary>Reads a shard linearizably.</summary>
+    /// <summary>Reads a shard linearizably, or what remains of it if it has lost its quorum.</summary>
     /// <exception cref="ReplicationException">The shard cannot be read now.</exception>
     public async Task<List<PendingOutbox>> ReadAsync(BlobKey shard, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(new RegisterName(shard));
-        return Parse(await register.ReadAsync(cancellationToken));
+        try
+        {
+            return Parse(await register.ReadAsync(cancellationToken));
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            return Parse(await AcquireAsync(register, cancellationToken));
+        }
     }
 
     private static Func<List<PendingOutbox>, bool> Add(PendingOutbox entry) => entries =>

@@ -26,7 +26,7 @@ internal sealed class OutboxJobs(SchedulingContext context)
         if (!Sends(state, plan))
             return null;
         var stored = ToStored(own, plan);
-        ThrowIfFull(state, [], state.Scheduling.CountsAt(context.Time.GetUtcNow()).PlanBytes);
+        ThrowIfFull(state);
         var (writing, indexing) = (context.Bodies.WriteAsync(stored.ToByteArray(), preparation, cancellationToken), IndexAsync(state, cancellationToken));
         await Task.WhenAll(writing, indexing);
         var job = new StoredJob
@@ -51,8 +51,8 @@ internal sealed class OutboxJobs(SchedulingContext context)
         var (scheduling, job) = (state.Scheduling, prepared.Job);
         if (scheduling.Round != prepared.Round || state.Stored.Epoch != job.Epoch || scheduling.Options is { SendsNothing: true })
             return false;
+        ThrowIfFull(state);
         change.Counts ??= scheduling.CountsAt(context.Time.GetUtcNow());
-        ThrowIfFull(state, change.Jobs, change.Counts.PlanBytes);
 
         // Other people's replies must not use up the subscriber's allowance.
         change.Counts.PlanBytes += job.IsUpdate ? 0 : prepared.Length;
@@ -104,12 +104,13 @@ internal sealed class OutboxJobs(SchedulingContext context)
         DateTimeOffset.UnixEpoch, organizerAddress: null);
 
     // Jobs from before a restore do not count: they are in no index, so only the pass after a new job drops them.
-    private void ThrowIfFull(SubscriberState state, IEnumerable<StoredJob> added, long planBytes)
+    // Neither do those of the same request: refused after storing its plans, it could be repeated without limit.
+    private void ThrowIfFull(SubscriberState state)
     {
-        var jobs = state.Scheduling.Jobs.Where(job => job.Epoch == state.Stored.Epoch && job.Recovery == context.Recovery).Concat(added).ToList();
+        var jobs = state.Scheduling.Jobs.Where(job => job.Epoch == state.Stored.Epoch && job.Recovery == context.Recovery).ToList();
         if (jobs.Count >= SchedulingLimits.OutboxJobs || jobs.Sum(OutboxRules.CountWaiting) >= SchedulingLimits.OutboxMessages)
             throw new UnavailableException("Too many of this subscriber's invitations still wait for delivery. Try again later.");
-        if (planBytes >= SchedulingLimits.DailyBytes)
+        if (state.Scheduling.CountsAt(context.Time.GetUtcNow()).PlanBytes >= SchedulingLimits.DailyBytes)
             throw new UnavailableException("This subscriber has sent too many long invitations today. Try again tomorrow.");
     }
 

@@ -20,9 +20,10 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
     /// <returns>Whether the pass may continue: the activation still has the lease, and is not stopping.</returns>
     public async Task<bool> TryDeliverAsync(StoredJob job)
     {
-        if (await TryReadAsync(job) is not { } plan)
+        var (plan, isLost) = await TryReadAsync(job);
+        if (plan is null)
         {
-            await SkipAsync(job);
+            await SkipAsync(job, isLost);
             return true;
         }
 
@@ -54,10 +55,13 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
     // After a restore or recovery, the lost history may have delivered the job, or replaced it.
     private bool IsVoid(StoredJob job, SubscriberState state) => job.Epoch != state.Stored.Epoch || job.Recovery != context.Recovery;
 
-    // One unreadable plan must not hold up the other events.
-    private async Task SkipAsync(StoredJob job)
+    // One unreadable plan must not hold up the other events. A lost one waits for a repair from the vault, but not at the expense of a later change.
+    private async Task SkipAsync(StoredJob job, bool isLost)
     {
-        var isDropped = IsVoid(job, await lease.ReadAsync()) || OutboxRules.IsExpired(job, context.Time.GetUtcNow());
+        var state = await lease.ReadAsync();
+        var later = state.Scheduling.Jobs.SkipWhile(other => other.Id != job.Id).Skip(1);
+        var isDropped = IsVoid(job, state) || OutboxRules.IsExpired(job, context.Time.GetUtcNow())
+            || (isLost && later.Any(other => other.Uid == job.Uid && !other.IsUpdate));
         if (isDropped || OutboxRules.IsNew(job))
             await lease.FinishAsync(job, isDropped, _ => Task.FromResult<(Mutation, CalendarEvent)?>(null));
         Instruments.Count(isDropped ? DeliveryResult.Dropped : DeliveryResult.Deferred, OutboxRules.CountWaiting(job));
@@ -120,17 +124,17 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
             : null;
     }
 
-    private async Task<JobPlan?> TryReadAsync(StoredJob job)
+    private async Task<(JobPlan? Plan, bool IsLost)> TryReadAsync(StoredJob job)
     {
         try
         {
             var plan = JobPlan.Parser.ParseFrom(await context.Bodies.ReadAsync(job.Plan, CancellationToken.None));
-            return plan.Messages.Sum(message => message.Recipients.Count) == job.Statuses.Length ? plan : null;
+            return plan.Messages.Sum(message => message.Recipients.Count) == job.Statuses.Length ? (plan, false) : (null, true);
         }
         catch (Exception exception) when (exception is ReplicationException or UnavailableException or InvalidProtocolBufferException)
         {
             SchedulingLog.DeliveryFailed(context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id, exception.Message);
-            return null;
+            return (null, exception is not ReplicationException or CorruptReplicasException { IsTooNew: false });
         }
     }
 }

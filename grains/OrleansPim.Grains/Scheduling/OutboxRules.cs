@@ -33,6 +33,10 @@ internal static class OutboxRules
     /// <summary>Whether a job has not had its first turn.</summary>
     public static bool IsNew(StoredJob job) => job.Statuses.All(status => status < Shown);
 
+    /// <summary>Whether a mail of an event may have left without the event showing its status yet.</summary>
+    public static bool MayOweStatuses(StoredScheduling state, string uid) => state.Jobs.Any(
+        job => job.Uid == uid && !job.IsUpdate && (state.Delivery is { Lease.IsEmpty: false } || job.Statuses.Any(status => status < Shown)));
+
     /// <summary>The time until a pass may begin; <see langword="null"/> if one may begin now.</summary>
     /// <param name="state">The outbox.</param>
     /// <param name="ownLease">The lease of the asking activation, which need not wait for itself.</param>

@@ -31,12 +31,16 @@ internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs
             Length = text.Length,
             IsWaiting = effect.IsWaiting,
         };
-        return new PreparedEffect(put, message, effect.UpdatesGuests ? await TryPrepareUpdateAsync(effect, preparation, cancellationToken) : null);
+        var update = effect.UpdatesGuests ? await TryPrepareUpdateAsync(effect, preparation, cancellationToken) : null;
+        return new PreparedEffect(put, message, update) { BouncedUid = effect.IsBounce ? effect.Uid : null };
     }
 
     /// <summary>Whether a device could store the event too: the same limits and placement rules decide.</summary>
+    /// <remarks>A bounce fits only after the outbox has written the status of the mail, which would otherwise replace it.</remarks>
     public bool Fits(SubscriberState state, PreparedEffect prepared, DateTimeOffset time)
     {
+        if (prepared.BouncedUid is { } uid && OutboxRules.MayOweStatuses(state.Scheduling, uid))
+            return false;
         if (prepared.Put?.ItemPut is not { Item: var item, Key: var key })
             return true;
         var put = new PutItem
@@ -80,8 +84,10 @@ internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs
     // The update is a courtesy to the other guests, so the reply never waits for it.
     private async Task<PreparedJob?> TryPrepareUpdateAsync(ReceivedEffect effect, Preparation preparation, CancellationToken cancellationToken)
     {
+        // This update replaces a waiting one, whose answers the sender has not seen either.
+        var replier = preparation.State.Scheduling.Jobs.Any(job => job.IsUpdate && job.Uid == effect.Uid) ? string.Empty : effect.Sender;
         if (effect.Event!.Length > MaximumUpdateLength
-            || ScheduleEdit.UpdateAfterReply(effect.Event, effect.Own, effect.Sender) is not { Recipients.Count: <= SchedulingLimits.Recipients } update)
+            || ScheduleEdit.UpdateAfterReply(effect.Event, effect.Own, replier) is not { Recipients.Count: <= SchedulingLimits.Recipients } update)
         {
             return null;
         }
@@ -122,7 +128,14 @@ internal sealed record ReceivedEffect(CalendarUser Own, string Sender, string Ui
 
     /// <summary>Whether an answer changed, so that the other guests get a quiet update.</summary>
     public bool UpdatesGuests { get; init; }
+
+    /// <summary>Whether a mail server reports that the sender did not get the invitation.</summary>
+    public bool IsBounce { get; init; }
 }
 
 /// <summary>The parts of an entry whose content is stored.</summary>
-internal sealed record PreparedEffect(Mutation? Put, StoredInboxMessage? Message, PreparedJob? Update);
+internal sealed record PreparedEffect(Mutation? Put, StoredInboxMessage? Message, PreparedJob? Update)
+{
+    /// <summary>The UID of the event, if the effect is a bounce.</summary>
+    public string? BouncedUid { get; init; }
+}

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Scheduling;
 
@@ -99,9 +100,22 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
     {
         var waiting = state.Scheduling.Messages.Where(message => message.IsWaiting && message.Uid == uid).ToList();
         return waiting.Count > 0 && ScheduledEvent.TryRead(body, own) is { } stored && waiting.Find(one => stored.IsOrganizedBy(one.Sender)) is { } invitation
-            && !(ItipMessage.TryRead(await context.Bodies.ReadAsync(invitation.Content, cancellationToken))?.Sequence > stored.Sequence)
+            && await IsAnsweredByAsync(invitation, stored, cancellationToken)
             ? invitation.Id
             : null;
+    }
+
+    // A lost text must not prevent the person's change. Its invitation may be newer, and so keeps waiting.
+    private async Task<bool> IsAnsweredByAsync(StoredInboxMessage invitation, ScheduledEvent stored, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return !(ItipMessage.TryRead(await context.Bodies.ReadAsync(invitation.Content, cancellationToken))?.Sequence > stored.Sequence);
+        }
+        catch (Exception exception) when (exception is UnavailableException or CorruptReplicasException)
+        {
+            return false;
+        }
     }
 
     // Among other changes, a longer inline body could exceed the limit of the request.

@@ -29,8 +29,9 @@ internal static class ResponseRules
         if (guest.HasReplied)
             return (GuestResponseOutcome.Outdated, null);
         var statuses = new Dictionary<string, string> { [guest.Address] = OutboxRules.TextOf(DeliveryStatus.Refused) };
-        var body = ScheduleEdit.SetStatus(guest.Event.Body, effect.Own, statuses);
-        return (GuestResponseOutcome.Recorded, body is null ? null : effect with { Event = body });
+
+        // Even a bounce that changes nothing is an effect: the outbox may be about to replace the status of an earlier bounce.
+        return (GuestResponseOutcome.Recorded, effect with { Event = ScheduleEdit.SetStatus(guest.Event.Body, effect.Own, statuses), IsBounce = true });
     }
 
     private static (GuestResponseOutcome, ReceivedEffect?) JudgeReply(GuestView guest, byte[] reply, ReceivedEffect effect, DateTimeOffset now)

@@ -228,9 +228,48 @@ public sealed class OutboxFaultTests
         Assert.True((await _world.ChangeAsync("ann", Delete())).IsCommitted);
     });
 
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Bounce_that_arrives_before_its_job_ends_is_not_overwritten(bool hasBouncedBefore) => RunAsync(async () =>
+    {
+        if (hasBouncedBefore)
+        {
+            await _world.PutAsync("ann", Event("ann", [Gus, Hal], hour: 17));
+            await BounceAsync();
+        }
+
+        var outcome = default(GuestResponseOutcome);
+        _world.MailServer = async mail =>
+        {
+            outcome = mail.Recipient == Hal ? await BounceAsync() : outcome;
+            return MailOutcome.Accepted;
+        };
+        await _world.PutAsync("ann", (await _world.ReadAsync("ann"))?.Replace("T17", "T18", StringComparison.Ordinal) ?? Event("ann", [Gus, Hal]));
+
+        // The reader of the mailbox presents a postponed mail again.
+        Assert.Equal(GuestResponseOutcome.Recorded, outcome == GuestResponseOutcome.Limited ? await BounceAsync() : outcome);
+        Assert.Contains("SCHEDULE-STATUS=5.2", Receiving.LineOf(await _world.ReadAsync("ann"), Gus), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public Task Bounce_does_not_wait_for_another_guest_whose_mail_is_deferred() => RunAsync(async () =>
+    {
+        _world.MailServer = mail => Task.FromResult(mail.Recipient == Hal ? MailOutcome.Deferred : MailOutcome.Accepted);
+        await _world.PutAsync("ann", Event("ann", [Gus, Hal]));
+
+        Assert.Equal(GuestResponseOutcome.Recorded, await BounceAsync());
+        Respond(MailOutcome.Accepted);
+        await _world.SweepAsync(OutboxRules.LongestWait);
+
+        Assert.Equal(2, _world.Mails.Count);
+        Assert.Contains("SCHEDULE-STATUS=5.2", Receiving.LineOf(await _world.ReadAsync("ann"), Gus), StringComparison.Ordinal);
+    });
+
     private static bool IsMoved(InvitationMail mail) => Unfold(mail.Body).Contains("T200000Z", StringComparison.Ordinal);
 
     private void Respond(MailOutcome outcome) => _world.MailServer = _ => Task.FromResult(outcome);
+
+    private Task<GuestResponseOutcome> BounceAsync() =>
+        _world["ann"].RespondAsync(_world.NewId(), _world.Mails[0].Token!, new GuestResponse { IsBounce = true }, Stop);
 
     private async Task AssertIndexIsEmptyAsync()
     {

@@ -84,6 +84,19 @@ public sealed class ReceiverTests
     });
 
     [Fact]
+    public Task Two_guests_who_reply_within_a_minute_both_see_both_answers() => RunAsync(async () =>
+    {
+        await InviteThreeAsync();
+
+        await _world.AnswerAsync("bob", "ACCEPTED");
+        await _world.AnswerAsync("cyd", "TENTATIVE");
+        await _world.SweepAsync(2 * OutboxRules.UpdateDelay);
+
+        Assert.Contains("PARTSTAT=TENTATIVE", LineOf(await _world.ReadAsync("bob"), "cyd"), StringComparison.Ordinal);
+        Assert.Contains("PARTSTAT=ACCEPTED", LineOf(await _world.ReadAsync("cyd"), "bob"), StringComparison.Ordinal);
+    });
+
+    [Fact]
     public Task Quiet_update_does_not_recreate_an_event_that_the_guest_deleted() => RunAsync(async () =>
     {
         await InviteThreeAsync();

@@ -53,6 +53,9 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
     /// <summary>The mail server's response to each attempt.</summary>
     public Func<InvitationMail, Task<MailOutcome>> MailServer { get; set; } = _ => Task.FromResult(MailOutcome.Accepted);
 
+    /// <summary>The names of the candidates for an address; by default all subscribers.</summary>
+    public Func<string, string[]>? Directory { get; set; }
+
     public OutboxSweeper Sweeper => _sweeper ??= new OutboxSweeper(NewSettings(Cluster.Regions), id => this[id.Value]);
 
     private static CancellationToken Stop => CancellationToken.None;
@@ -171,7 +174,7 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
     }
 
     Task<IReadOnlyList<SubscriberId>> ISchedulingOutlet.FindCandidatesAsync(string address, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<SubscriberId>>([.. _grains.Keys]);
+        Task.FromResult<IReadOnlyList<SubscriberId>>([.. Directory?.Invoke(address).Select(SubscriberId.Parse) ?? _grains.Keys]);
 
     string? ISchedulingOutlet.GetReplyAddress(GuestToken token) => $"replies+{token}@pim.example";
 
