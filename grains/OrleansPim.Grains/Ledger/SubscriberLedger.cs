@@ -18,6 +18,7 @@ namespace OrleansPim.Grains.Ledger;
 /// method              returns                freshness   item bodies
 /// ReadOutlineAsync    a summary or a state   rule L1     may lack them, all items, and the properties of collections
 /// ReadSummaryAsync    a summary or a state   rule L1     may lack them, or all items
+/// ReadIndexAsync      the state              rule L1     may lack them
 /// ReadAsync           the state              rule L1     loaded
 /// OpenFreshAsync      the ledger             rule L1     loaded
 /// OpenAsync           the ledger             any         loaded
@@ -134,6 +135,11 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <inheritdoc cref="OpenAsync"/>
     public async ValueTask<SubscriberState> ReadAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
         (await OpenFreshAsync(consistency, cancellationToken)).Committed;
+
+    /// <summary>Like <see cref="ReadAsync"/>, for a read that needs no bodies.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public async ValueTask<SubscriberState> ReadIndexAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        (await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken))?.Committed ?? throw Unknown();
 
     /// <summary>Returns a state for a read that needs no items: the head's summary if possible, and otherwise the ledger's state.</summary>
     /// <inheritdoc cref="TryOpenAsync"/>

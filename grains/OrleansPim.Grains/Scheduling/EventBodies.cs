@@ -4,6 +4,7 @@ using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.State.Packing;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 
@@ -24,9 +25,7 @@ internal sealed class EventBodies(SubscriberLedger subscriber, ContentChunks chu
             return null;
         if (stored.Item.Content is { } content)
             return await TryReadAsync(content, cancellationToken);
-
-        // Packing leaves an event with this flag alone, so it has its body in every state.
-        if (!state.IsPartial || stored.Item.HasOrganizer)
+        if (!state.IsPartial || PackedBodies.IsLoaded(stored.Item.Body))
             return stored.Item.Body.ToByteArray();
         var loaded = (await subscriber.OpenAsync(cancellationToken)).Decided;
         return !loaded.IsPartial && CalendarEvent.At(loaded, stored.Calendar, stored.Item.Name) is { Item.Content: null } same && same.Tag == stored.Tag

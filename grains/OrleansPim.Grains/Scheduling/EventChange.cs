@@ -1,5 +1,7 @@
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.State.Packing;
 
 namespace OrleansPim.Grains.Scheduling;
 
@@ -38,7 +40,7 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     /// <summary>Finds the changes that may send a message, without reading any content. Pure.</summary>
     /// <param name="state">The state before the request.</param>
     /// <param name="request">A request that is valid in that state.</param>
-    /// <param name="mayLoadBodies">Whether the subscriber is small enough to load the bodies for a deletion.</param>
+    /// <param name="mayLoadBodies">Whether the subscriber is small enough to load the bodies for an event that scheduling never stored.</param>
     /// <param name="time">The time of the request.</param>
     public static List<EventChange> Find(SubscriberState state, ChangeRequest request, bool mayLoadBodies, DateTimeOffset time)
     {
@@ -47,7 +49,8 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
         {
             var change = request.Changes[index] switch
             {
-                PutItem { Scheduling: not null, Component: CalendarEvent.Component } put when Remains(request, index) => OfPut(state, put, index),
+                PutItem { Scheduling: not null, Component: CalendarEvent.Component } put when Remains(request, index) =>
+                    OfPut(state, put, index, mayLoadBodies),
                 DeleteItem { Scheduling: not null } delete when !IsInMassDeletion(state, request, delete.Collection, time) =>
                     OfDeletion(state, request, index, mayLoadBodies),
                 _ => null,
@@ -65,12 +68,12 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     public static bool AreSame(List<EventChange> some, List<EventChange> others) => some.Count == others.Count && some.Zip(others).All(
         pair => pair.First with { Before = null } == pair.Second with { Before = null } && CalendarEvent.AreSame(pair.First.Before, pair.Second.Before));
 
-    // A put without an organizer reads nothing more than it does without scheduling, so it sees only the flag and a body in memory.
-    private static EventChange? OfPut(SubscriberState state, PutItem put, int index)
+    // A put without an organizer reads the replaced body only if that is known to have one.
+    private static EventChange? OfPut(SubscriberState state, PutItem put, int index, bool mayLoadBodies)
     {
         var (uid, replaced) = (put.Uid!, CalendarEvent.At(state, put.Collection, put.Name.Value));
         var mayHaveOrganizer = put.Body is { } body ? SchedulePlanner.MayHaveOrganizer(body) : !put.Scheduling!.LacksOrganizer;
-        if (!mayHaveOrganizer && (replaced is null || !IsKnownToHaveOrganizer(state, replaced)))
+        if (!mayHaveOrganizer && (replaced is null || FindOrganizer(state, replaced, mayLoadBodies) != OrganizerLine.Present))
             return null;
         var before = replaced ?? CalendarEvent.WithUid(state, uid).FirstOrDefault();
         return new EventChange(uid, before, index, Returns: before is null && state.Scheduling.Withdrawn.Contains(OwnAddress.DigestOf(uid)));
@@ -80,7 +83,7 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     {
         var delete = (DeleteItem)request.Changes[index];
         if (CalendarEvent.At(state, delete.Collection, delete.Name.Value) is not { } stored
-            || !(IsKnownToHaveOrganizer(state, stored) || stored.Item.Content is not null || (state.IsPartial && mayLoadBodies)))
+            || FindOrganizer(state, stored, mayLoadBodies) == OrganizerLine.Absent)
         {
             return null;
         }
@@ -93,8 +96,13 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
         return isKept ? null : new EventChange(uid, stored, index, Returns: false);
     }
 
-    private static bool IsKnownToHaveOrganizer(SubscriberState state, CalendarEvent stored) =>
-        stored.Item.HasOrganizer || (!state.IsPartial && SchedulePlanner.MayHaveOrganizer(stored.Item.Body.Span));
+    private static OrganizerLine FindOrganizer(SubscriberState state, CalendarEvent stored, bool mayLoadBodies) => stored.Item switch
+    {
+        { HasOrganizer: true } => OrganizerLine.Present,
+        { Content: not null } => OrganizerLine.Unknown,
+        { Body: var body } when PackedBodies.IsLoaded(body) => SchedulePlanner.MayHaveOrganizer(body.Span) ? OrganizerLine.Present : OrganizerLine.Absent,
+        _ => mayLoadBodies ? state.FindCollection(stored.Calendar)!.Items.FindOrganizerLine(stored.Item.Name) : OrganizerLine.Absent,
+    };
 
     private static bool Remains(ChangeRequest request, int index) =>
         request.Changes[index] is PutItem put && !Deletes(request.Changes.Skip(index + 1), put.Collection, put.Name.Value);

@@ -8,7 +8,11 @@ internal sealed class InboxChanges(SchedulingContext context)
     /// <inheritdoc cref="ISchedulingGrain.GetInboxAsync"/>
     public async Task<SchedulingInbox> ListAsync(CancellationToken cancellationToken)
     {
-        var state = (await context.Subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken)).Scheduling;
+        // Some clients list the inbox in every poll.
+        var summary = (await context.Subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken)).SchedulingSummary;
+        if (summary is null or { HasEmptyInbox: true })
+            return new SchedulingInbox(summary?.InboxSequence ?? 0, [], []);
+        var state = (await context.Subscriber.ReadIndexAsync(ReadConsistency.Bounded, cancellationToken)).Scheduling;
         var messages = state.Messages.Select(message => new InboxMessage
         {
             Id = new Guid(message.Id.Span, bigEndian: true),

@@ -17,6 +17,9 @@ internal sealed class KnownSenders(SchedulingContext context)
     /// <summary>The most long contacts, usually those with a photo, that one search fetches from the regions.</summary>
     private const int MaximumLongContacts = 32;
 
+    /// <summary>How many of them are fetched at once. The sender's other guests wait meanwhile.</summary>
+    private const int Concurrency = 8;
+
     private const int MaximumRemembered = 64;
 
     // The results of searches, so that a flood repeats none. They hold until an address book changes.
@@ -80,9 +83,10 @@ internal sealed class KnownSenders(SchedulingContext context)
         if (!state.IsPartial && SearchInline(state, address))
             return true;
         var stored = BooksOf(state).SelectMany(book => book.Items.WithContent).Where(item => item.Length <= ContentReference.ChunkLength);
-        foreach (var item in stored.OrderByDescending(item => item.Sequence).Take(MaximumLongContacts).ToList())
+        foreach (var group in stored.OrderByDescending(item => item.Sequence).Take(MaximumLongContacts).Chunk(Concurrency).ToList())
         {
-            if (await TryReadAsync(item.Content, cancellationToken) is { } card && HasAddress(card, address))
+            var cards = await Task.WhenAll(group.Select(item => TryReadAsync(item.Content, cancellationToken)));
+            if (Array.Exists(cards, card => card is not null && HasAddress(card, address)))
                 return true;
         }
 

@@ -38,6 +38,10 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     public string? FindByUid(string uid) =>
         trees.Uids.GetValueOrDefault(uid) ?? (packed.IndexOfUid(uid) is var position && IsVisible(position) ? packed.NameAt(position) : null);
 
+    /// <summary>What the snapshot says of a packed event's body. It is unknown for an item that has since been moved or changed.</summary>
+    public OrganizerLine FindOrganizerLine(string name) =>
+        packed.IndexOf(name) is var position && IsVisible(position) ? packed.OrganizerLineAt(position) : OrganizerLine.Unknown;
+
     /// <summary>Items above a name (exclusive), in order; enumerate as far as needed.</summary>
     public IEnumerable<StoredItem> After(string? name) =>
         packed.Count == 0 ? trees.After(name) : Merge(packed.After(name).Where(IsVisible).Select(packed.Get), trees.After(name), ItemNameOrder.Instance);

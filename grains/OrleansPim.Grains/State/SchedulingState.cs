@@ -42,6 +42,7 @@ internal static class SchedulingState
         Options = state.Options,
         InboxSequence = state.InboxSequence,
         WaitingInvitations = state.Messages.Count(message => message.IsWaiting),
+        HasEmptyInbox = state is { Messages.Count: 0, BlockedSenders.Count: 0 },
     };
 
     /// <summary>The content that jobs and messages name.</summary>

@@ -24,10 +24,13 @@ internal static class StateRecords
             yield return Write(new StateRecord { DeletionWindow = window });
         if (state.SchedulingSummary is not null)
             yield return Write(new StateRecord { Scheduling = state.Scheduling });
+
+        // The outbox writes statuses into these events, and must not need the bodies to record a mail.
+        var pending = state.Scheduling.Jobs.Select(job => job.Uid).ToList();
         foreach (var collection in state.Collections.Values)
         {
             yield return Write(new StateRecord { Collection = collection.Stored });
-            foreach (var record in packer?.Pack(collection.Items) ?? collection.Items.Items.Select(item => Write(new StateRecord { Item = item })))
+            foreach (var record in packer?.Pack(collection.Items, pending) ?? collection.Items.Items.Select(item => Write(new StateRecord { Item = item })))
                 yield return record;
             foreach (var (name, sequence) in collection.Items.Tombstones)
                 yield return Write(new StateRecord { Tombstone = new StoredTombstone { Name = name, Sequence = sequence } });

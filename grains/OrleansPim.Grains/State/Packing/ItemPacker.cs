@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Google.Protobuf;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
@@ -34,14 +35,16 @@ internal sealed class ItemPacker
     public static bool IsShortAscii(string text) => text.Length <= byte.MaxValue && Ascii.IsValid(text);
 
     /// <summary>The records of one collection's items, and the blocks of bodies that fill up meanwhile.</summary>
-    public IEnumerable<PackedRecord> Pack(ItemIndex items)
+    /// <param name="items">The items.</param>
+    /// <param name="plainUids">The UIDs of items that stay plain records, so that a partial state has their bodies.</param>
+    public IEnumerable<PackedRecord> Pack(ItemIndex items, IEnumerable<string> plainUids)
     {
         // Two items have one UID for a moment during a revert. Plain records know which of them holds it.
-        var sharedUids = items.Items.Where(item => item.Uid.Length > 0).CountBy(item => item.Uid, StringComparer.Ordinal)
-            .Where(uid => uid.Value > 1).Select(uid => uid.Key).ToHashSet(StringComparer.Ordinal);
+        var unpacked = items.Items.Where(item => item.Uid.Length > 0).CountBy(item => item.Uid, StringComparer.Ordinal)
+            .Where(uid => uid.Value > 1).Select(uid => uid.Key).Concat(plainUids).ToHashSet(StringComparer.Ordinal);
         foreach (var item in items.Items)
         {
-            if (!IsOrdinary(item) || sharedUids.Contains(item.Uid))
+            if (!IsOrdinary(item) || unpacked.Contains(item.Uid))
             {
                 yield return PackedRecord.Plain(new StateRecord { Item = item }.ToByteArray());
                 continue;
@@ -79,15 +82,29 @@ internal sealed class ItemPacker
             CreatedUnixMs = item.CreatedUnixMs,
             ModifiedUnixMs = item.ModifiedUnixMs,
             Body = item.Body,
+            HasOrganizer = item.HasOrganizer,
+
+            // A restore also sets a version, in a deployment that may return to a release whose packed items have none.
+            Version = item is { HasOrganizer: true, Version: { } version } ? ItemTag.Of(version).ToStored() : null,
         };
 
         // Any other field, known or not, makes the item longer.
         return packed.CalculateSize() == item.CalculateSize();
     }
 
+    private static StoredItemForm FormOf(StoredItem item) => new()
+    {
+        Component = item.Component,
+        ContentType = item.ContentType,
+        HasOrganizer = item.HasOrganizer,
+        HasVersion = item.Version is not null,
+        OrganizerLine = item.Component != "VEVENT" ? OrganizerLine.Unknown
+            : SchedulePlanner.MayHaveOrganizer(item.Body.Span) ? OrganizerLine.Present : OrganizerLine.Absent,
+    };
+
     private void Add(StoredItem item)
     {
-        var form = new StoredItemForm { Component = item.Component, ContentType = item.ContentType };
+        var form = FormOf(item);
         if (!_block.Forms.Contains(form))
             _block.Forms.Add(form);
         var prefix = item.Name.AsSpan().CommonPrefixLength(item.Uid);
@@ -98,6 +115,8 @@ internal sealed class ItemPacker
         _block.UidSuffix.Add(item.Uid[prefix..]);
         _block.Tags.Add(item.TagHigh);
         _block.Tags.Add(item.TagLow);
+        if (item.Version is { } version)
+            _block.Versions.Add([version.High, version.Low]);
         _block.Sequence.Add(item.Sequence);
         _block.CreatedUnixMs.Add(item.CreatedUnixMs);
         _block.ModifiedAfterMs.Add(item.ModifiedUnixMs - item.CreatedUnixMs);

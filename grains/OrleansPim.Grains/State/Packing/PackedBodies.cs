@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Blobs;
@@ -42,6 +43,9 @@ internal sealed class PackedBodies
 
     /// <summary>Bytes of heap, without inflated blocks, which every garbage collection may free.</summary>
     public long EstimatedMemory { get; }
+
+    /// <summary>Whether the bytes of an item's body can be used. A partial state has those of all items that its snapshot did not pack.</summary>
+    public static bool IsLoaded(ByteString body) => !MemoryMarshal.TryGetMemoryManager<byte, BodyBlock>(body.Memory, out var block) || block != Missing;
 
     /// <summary>Whether a body can lie there.</summary>
     public bool Contains(long offset, int length) =>

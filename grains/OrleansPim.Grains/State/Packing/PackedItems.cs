@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using OrleansPim.Grains.State.Format;
 
@@ -50,8 +51,12 @@ internal sealed class PackedItems
             CreatedUnixMs = row.CreatedUnixMs,
             ModifiedUnixMs = row.ModifiedUnixMs,
             Body = _bodies.Get(row.BodyOffset, row.BodyLength),
+            HasOrganizer = _forms[row.Form].HasOrganizer,
+            Version = _forms[row.Form].HasVersion ? VersionOf(row) : null,
         };
     }
+
+    public OrganizerLine OrganizerLineAt(int position) => _forms[_rows[position].Form].OrganizerLine;
 
     public string NameAt(int position) => Encoding.ASCII.GetString(Name(position));
 
@@ -103,12 +108,19 @@ internal sealed class PackedItems
         return low;
     }
 
+    private StoredTag VersionOf(in PackedRow row) => new()
+    {
+        High = MemoryMarshal.Read<ulong>(_text.AsSpan(row.NameOffset - (2 * sizeof(ulong)))),
+        Low = MemoryMarshal.Read<ulong>(_text.AsSpan(row.NameOffset - sizeof(ulong))),
+    };
+
     private ReadOnlySpan<byte> Name(int position) => _text.AsSpan(_rows[position].NameOffset, _rows[position].NameLength);
 
     private ReadOnlySpan<byte> Uid(int position) => _text.AsSpan(_rows[position].UidOffset, _rows[position].UidLength);
 }
 
 /// <summary>One packed item, in 64 bytes. Its name and UID lie in the text of its collection, where a UID that begins the name takes no room.</summary>
+/// <remarks>If its form has a version, the two words of that tag precede the name.</remarks>
 internal readonly record struct PackedRow(
     ItemTag Tag,
     long Sequence,

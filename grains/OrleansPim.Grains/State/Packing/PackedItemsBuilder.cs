@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text;
 using OrleansPim.Grains.State.Format;
 
@@ -27,9 +28,13 @@ internal sealed class PackedItemsBuilder
         if (count > ItemPacker.BlockItems || block.Forms.Count > count || block.Tags.Count != 2 * count || Array.Exists(columns, column => column != count))
             throw StoredShape.Refuse("block of items");
         var forms = block.Forms.Select(AddForm).ToArray();
-        var (bodyEnd, bytes, recordBytes) = (0L, 0L, 0L);
+        if (block.Form.Any(form => form >= forms.Length) || block.Versions.Count != 2 * block.Form.Count(form => _forms[forms[form]].HasVersion))
+            throw StoredShape.Refuse("block of items");
+        var (bodyEnd, bytes, recordBytes, versions) = (0L, 0L, 0L, 0);
         for (var index = 0; index < count; index++)
         {
+            if (_forms[forms[block.Form[index]]].HasVersion)
+                _text.Write(MemoryMarshal.AsBytes<ulong>([block.Versions[versions++], block.Versions[versions++]]));
             var row = ReadRow(block, index, forms, bodyEnd);
             _rows.Add(row);
             (bodyEnd, bytes) = (row.BodyOffset + row.BodyLength, bytes + row.BodyLength);
@@ -51,7 +56,14 @@ internal sealed class PackedItemsBuilder
     {
         if (!ItemPacker.IsShortAscii(form.Component) || !ItemPacker.IsShortAscii(form.ContentType))
             throw StoredShape.Refuse("content type");
-        var known = new StoredItemForm { Component = form.Component, ContentType = form.ContentType };
+        var known = new StoredItemForm
+        {
+            Component = form.Component,
+            ContentType = form.ContentType,
+            HasOrganizer = form.HasOrganizer,
+            HasVersion = form.HasVersion,
+            OrganizerLine = form.OrganizerLine,
+        };
         if (_formPositions.TryAdd(known, _forms.Count))
             _forms.Add(known);
         return _formPositions[known];
@@ -64,7 +76,7 @@ internal sealed class PackedItemsBuilder
         var isRight = ItemName.IsValid(name) && ItemPacker.IsShortAscii(name) && string.CompareOrdinal(name, _lastName) > 0
             && prefix <= name.Length && prefix + suffix.Length <= byte.MaxValue && Ascii.IsValid(suffix)
             && StoredShape.IsTime(created) && StoredShape.IsTime(modified)
-            && block.Form[index] < forms.Length && block.BodyLength[index] is > 0 and <= ItemPacker.MaximumBodyLength;
+            && block.BodyLength[index] is > 0 and <= ItemPacker.MaximumBodyLength;
         if (!isRight)
             throw StoredShape.Refuse("item");
         _lastName = name;
