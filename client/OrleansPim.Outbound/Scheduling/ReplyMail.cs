@@ -17,9 +17,36 @@ internal sealed partial record ReplyMail(IReadOnlyList<GuestToken> Tokens, Guest
     private const int MaximumTokens = 4;
     private const int MaximumCalendars = 8;
 
+    /// <summary>The parser keeps about 3 KB for every part, so a mail of empty parts would take 300 times its length.</summary>
+    private const int MaximumParts = 1_000;
+
+    /// <summary>The same for header lines, addresses and parameters, which take some hundred bytes each. The longest reply has room twice.</summary>
+    private const int MaximumSeparators = 300_000;
+
     private static readonly string[] RecipientHeaders = ["To", "Delivered-To", "X-Original-To", "Cc"];
 
-    public static ReplyMail Read(MimeMessage message)
+    /// <returns><see langword="null"/> if the bytes are no MIME message, or if parsing them could take far more memory than they do.</returns>
+    public static ReplyMail? TryRead(byte[] raw)
+    {
+        if (raw.AsSpan().Count("\n--"u8) > MaximumParts || raw.Count(unit => (char)unit is '\n' or ',' or ';' or '@') > MaximumSeparators)
+            return null;
+        try
+        {
+            using var stream = new MemoryStream(raw, writable: false);
+            using var message = MimeMessage.Load(stream);
+            return Read(message);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The id under which the response takes effect once, even if the mail is read again.</summary>
+    public RequestId RequestIdFor(GuestToken token) =>
+        new(new Guid(SHA256.HashData([.. Encoding.UTF8.GetBytes($"{token}\n{Identity}\n"), .. Response?.Reply ?? []]).AsSpan(0, 16)));
+
+    private static ReplyMail Read(MimeMessage message)
     {
         // The parts of an attached message are not searched: a bounce or a forwarded mail may quote somebody's reply.
         var parts = message.BodyParts.OfType<MimePart>().Where(part => part.Content is not null).ToList();
@@ -40,10 +67,6 @@ internal sealed partial record ReplyMail(IReadOnlyList<GuestToken> Tokens, Guest
             [.. tokens.Distinct().Take(MaximumTokens)], response, isAutomatic,
             $"{message.Headers[HeaderId.MessageId]}\n{message.Headers[HeaderId.Date]}");
     }
-
-    /// <summary>The id under which the response takes effect once, even if the mail is read again.</summary>
-    public RequestId RequestIdFor(GuestToken token) =>
-        new(new Guid(SHA256.HashData([.. Encoding.UTF8.GetBytes($"{token}\n{Identity}\n"), .. Response?.Reply ?? []]).AsSpan(0, 16)));
 
     private static bool IsCalendar(MimePart part) => part.ContentType.IsMimeType("text", "calendar") || part.ContentType.IsMimeType("application", "ics")
         || part.FileName?.EndsWith(".ics", StringComparison.OrdinalIgnoreCase) == true;

@@ -4,7 +4,6 @@ using MailKit;
 using MailKit.Net.Imap;
 using MailKit.Search;
 using MailKit.Security;
-using MimeKit;
 using OrleansPim.Gateway.Mail;
 
 namespace OrleansPim.Gateway.Scheduling;
@@ -48,21 +47,15 @@ internal sealed class ReplyMailbox(SchedulingOptions options) : IDisposable
         (await Inbox.FetchAsync([uid], MessageSummaryItems.UniqueId | MessageSummaryItems.Size | MessageSummaryItems.InternalDate, cancellationToken))
             .FirstOrDefault(summary => summary.UniqueId.Id == uid.Id);
 
-    /// <returns><see langword="null"/> if the mail is too long, or is no MIME message.</returns>
+    /// <returns><see langword="null"/> if the mail is too long or too complex, or is no MIME message.</returns>
     public async Task<ReplyMail?> TryReadAsync(IMessageSummary summary, CancellationToken cancellationToken)
     {
         if (summary.Size > MaximumLength)
             return null;
         await using var stream = await Inbox.GetStreamAsync(summary.UniqueId, 0, MaximumLength + 1, cancellationToken);
-        try
-        {
-            using var message = stream.Length > MaximumLength ? null : await MimeMessage.LoadAsync(stream, cancellationToken);
-            return message is null ? null : ReplyMail.Read(message);
-        }
-        catch (FormatException)
-        {
-            return null;
-        }
+        using var raw = new MemoryStream();
+        await stream.CopyToAsync(raw, cancellationToken);
+        return raw.Length > MaximumLength ? null : ReplyMail.TryRead(raw.ToArray());
     }
 
     public Task DeleteAsync(UniqueId uid, CancellationToken cancellationToken) => DeleteAsync(Inbox, [uid], cancellationToken);

@@ -1,5 +1,4 @@
 using System.Text;
-using MimeKit;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Scheduling;
 using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
@@ -71,9 +70,20 @@ public sealed class ReplyMailTests
         Assert.NotEqual(id, Read(GuestMails.Gmail(To, Bob, "lunch", "DECLINED")).RequestIdFor(Token));
     }
 
-    private static ReplyMail Read(byte[] raw)
+    [Theory]
+    [InlineData("Content-Type: multipart/mixed; boundary=b\r\n\r\n", "--b\r\n\r\nx\r\n", 20_000)]
+    [InlineData("To: ", "a@b,", 250_000)]
+    [InlineData("", "a:\r\n", 400_000)]
+    public void Mail_of_countless_parts_or_fields_is_not_parsed(string start, string repeated, int count)
     {
-        using var message = MimeMessage.Load(new MemoryStream(raw));
-        return ReplyMail.Read(message);
+        var raw = Encoding.ASCII.GetBytes($"{start}{string.Concat(Enumerable.Repeat(repeated, count))}\r\n\r\n");
+        var allocated = GC.GetAllocatedBytesForCurrentThread();
+
+        var mail = ReplyMail.TryRead(raw);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 10 * raw.Length);
+        Assert.Null(mail);
     }
+
+    private static ReplyMail Read(byte[] raw) => ReplyMail.TryRead(raw)!;
 }
