@@ -43,6 +43,13 @@ internal static class AddedOverrides
         });
     }
 
+    /// <summary>Whether a reply has added an override.</summary>
+    public static bool IsForReply(EventPart part) => part.Component.Find(GuestProperty) is not null;
+
+    /// <summary>Makes an override count towards the same share as the one that it replaces.</summary>
+    public static void CopyMark(BodyEdit edit, EventPart old, EventPart part) =>
+        edit.Set(part.Component, GuestProperty, old.Component.Find(GuestProperty)?.Text ?? string.Empty);
+
     private static ScheduledEvent Add(ScheduledEvent series, IEnumerable<DateTime> keys, int maximumCount, int maximumBytes) => series.Edit(edit =>
     {
         var (bytes, lines) = (series.Body.Length, series.Body.AsSpan().Count((byte)'\n'));

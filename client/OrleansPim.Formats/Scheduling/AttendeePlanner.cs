@@ -54,7 +54,7 @@ internal sealed class AttendeePlanner(ScheduledEvent? before, ScheduledEvent? af
     /// <summary>The organizer may have reset these answers, or never have got them, while the instances stay deleted.</summary>
     private IEnumerable<InstanceAnswer> AnswersToDeletedInstances(ScheduledEvent edited) => ReceivedExceptions.Of(edited) is not { } received ? []
         : edited.Excluded.Where(key => key > change.Now.UtcDateTime.AddDays(-1) && edited.PartOf(key) is null && !received.IsRemoved(key))
-            .Select(key => new InstanceAnswer(edited, key, Guest.Declined));
+            .Select(key => new InstanceAnswer(edited, key, Guest.Declined) { SequenceOfMoved = received.SequenceOfMoved(key) });
 
     private InstanceAnswer? ChangedAnswerAt(ScheduledEvent edited, DateTime? key)
     {
@@ -73,4 +73,8 @@ internal sealed class AttendeePlanner(ScheduledEvent? before, ScheduledEvent? af
 }
 
 /// <summary>A guest's answer for the instance with a key, and the version of the event that describes the instance.</summary>
-internal sealed record InstanceAnswer(ScheduledEvent Event, DateTime? Key, string Answer);
+internal sealed record InstanceAnswer(ScheduledEvent Event, DateTime? Key, string Answer)
+{
+    /// <summary>The <c>SEQUENCE</c> of a moved instance that the guest has deleted. Its time went with its override, so the reply has none.</summary>
+    public int? SequenceOfMoved { get; init; }
+}

@@ -11,6 +11,9 @@ internal sealed record Guest(ContentLine Line, string Key, bool IsValid)
     public const string NeedsAction = "NEEDS-ACTION";
     public const string Declined = "DECLINED";
 
+    /// <summary>The status of a guest whose reply is recorded, and of one with answers for instances that are not (RFC 5546 section 3.6).</summary>
+    public const string Replied = "2.0", RepliedInPart = "2.6";
+
     /// <summary>The parameter that keeps the <c>DTSTAMP</c> of the guest's latest reply (RFC 5546 section 2.1.5).</summary>
     public const string RepliedParameter = "X-PIM-REPLIED";
 
@@ -21,6 +24,9 @@ internal sealed record Guest(ContentLine Line, string Key, bool IsValid)
     public string Answer => AnswerOf(Line.Parameter("PARTSTAT")) ?? NeedsAction;
 
     public string? Status => Line.Parameter("SCHEDULE-STATUS");
+
+    /// <summary>Whether the answer comes from a reply to the latest invitation.</summary>
+    public bool HasReplied => Status is Replied or RepliedInPart && Answer != NeedsAction;
 
     /// <summary>Whether the server sends this person's messages. An unknown agent counts as <c>NONE</c> (RFC 6638 section 7.1).</summary>
     public bool IsServerScheduled => Line.Parameter("SCHEDULE-AGENT")?.ToUpperInvariant() is null or "SERVER";

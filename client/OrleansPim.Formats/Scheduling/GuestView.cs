@@ -9,7 +9,7 @@ internal sealed record GuestView(ScheduledEvent Event, string Address)
     public bool IsInvited => Invitations.Any();
 
     /// <summary>Whether the guest's own reply has arrived since the latest invitation.</summary>
-    public bool HasReplied => Invitations.Any(guest => guest is { Status: "2.0", Answer: not Guest.NeedsAction });
+    public bool HasReplied => Invitations.Any(guest => guest.HasReplied);
 
     private IEnumerable<Guest> Invitations => Event.Parts.Where(part => Event.Invites(part, Address)).Select(part => part.Find(Address)!);
 

@@ -64,6 +64,9 @@ internal static class ItipReceiver
 /// <param name="ChangesOnlyAnswers">Whether the item keeps its <c>Schedule-Tag</c> (RFC 6638 section 3.2.10).</param>
 internal sealed record IncomingResult(IncomingOutcome Outcome, byte[]? Body, bool ChangesOnlyAnswers)
 {
+    /// <summary>Whether an applied reply has answers that could not be recorded. The body says so to the organizer; the caller must tell the guest.</summary>
+    public bool IsPartial { get; init; }
+
     public static IncomingResult Of(IncomingOutcome outcome) => new(outcome, null, ChangesOnlyAnswers: false);
 
     public static IncomingResult Of(ScheduledEvent stored, ScheduledEvent result, bool changesOnlyAnswers) =>

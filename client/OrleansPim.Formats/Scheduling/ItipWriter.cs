@@ -56,10 +56,13 @@ internal static class ItipWriter
         List<string> common = stamp is { } time ? [$"DTSTAMP:{MessageWriter.TextOf(time)}"] : [];
         if (scheduled.Organizer is { IsValid: true } organizer)
             common.Add($"{NamedHeader("ORGANIZER", organizer)}:mailto:{organizer.Key}");
-        foreach (var (version, key, answer) in answers.Take(MaximumAnswers))
+        foreach (var one in answers.Take(MaximumAnswers))
         {
-            var attendee = $"{NamedHeader("ATTENDEE", (version.PartOf(key) ?? version.Master!).Find(guest)).With($"PARTSTAT={answer}")}:mailto:{guest}";
-            WriteOutline(writer, version, key, version.SequenceAt(key), [.. common, attendee]);
+            var part = one.Event.PartOf(one.Key) ?? one.Event.Master!;
+            List<string> lines = [.. common, $"{NamedHeader("ATTENDEE", part.Find(guest)).With($"PARTSTAT={one.Answer}")}:mailto:{guest}"];
+            if (one.SequenceOfMoved is null && ReceivedVersion.OfCopy(part) is { } received)
+                lines.Add($"{ReceivedVersion.Property}:{received}");
+            WriteOutline(writer, one.Event, one.Key, one.SequenceOfMoved ?? part.Sequence, lines, hasTimes: one.SequenceOfMoved is null);
         }
 
         return writer.End();
@@ -133,7 +136,7 @@ internal static class ItipWriter
     }
 
     /// <summary>Writes a component that identifies an instance, with the times and texts that mail programs need to show it.</summary>
-    private static void WriteOutline(MessageWriter writer, ScheduledEvent scheduled, DateTime? key, int sequence, List<string> more)
+    private static void WriteOutline(MessageWriter writer, ScheduledEvent scheduled, DateTime? key, int sequence, List<string> more, bool hasTimes = true)
     {
         var part = scheduled.PartOf(key) ?? scheduled.Master!;
         var start = part.Key == key ? part.Timing.Start!.Value : scheduled.DateOf(key!.Value);
@@ -144,8 +147,9 @@ internal static class ItipWriter
             writer.Write(part.Component.Find("RECURRENCE-ID")!);
         else if (key is not null)
             writer.Write(MessageWriter.LineOf("RECURRENCE-ID", start));
-        writer.Write(MessageWriter.LineOf("DTSTART", start));
-        if (part.Timing.At(start.Local).End is { } end && end != start)
+        if (hasTimes)
+            writer.Write(MessageWriter.LineOf("DTSTART", start));
+        if (hasTimes && part.Timing.At(start.Local).End is { } end && end != start)
             writer.Write(MessageWriter.LineOf("DTEND", end));
         foreach (var rule in part.Component.Lines.Where(line => key is null && line.Name is "RRULE" or "EXRULE"))
             writer.Write(rule);

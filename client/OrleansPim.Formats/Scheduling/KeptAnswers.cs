@@ -17,6 +17,8 @@ internal static class KeptAnswers
             foreach (var part in complete.Parts)
             {
                 var old = stored.PartAt(part.Key);
+                if (uploaded.PartOf(part.Key) is null)
+                    AddedOverrides.CopyMark(edit, old!, part);
                 foreach (var guest in part.Guests.Where(guest => guest.Key != stored.OwnAddress))
                 {
                     // The organizer's client records the answers of the guests that it schedules itself.

@@ -1,9 +1,13 @@
+using System.Globalization;
 using OrleansPim.Formats.Editing;
 
 namespace OrleansPim.Formats.Scheduling;
 
 /// <summary>The instances that the organizer has removed or moved. A guest's master lists them, to identify the guest's own <c>EXDATE</c> values.</summary>
-/// <remarks>The value is a format number and then the entries, separated by slashes. An entry is <c>R</c> (removed) or <c>M</c> (moved), and a key.</remarks>
+/// <remarks>
+/// The value is a format number and then the entries, separated by slashes. An entry is <c>R</c> (removed) or <c>M</c> (moved), and a key.
+/// That of a moved instance ends with <c>=</c> and its <c>SEQUENCE</c>.
+/// </remarks>
 internal sealed class ReceivedExceptions
 {
     public const string Property = "X-PIM-EXCEPTIONS";
@@ -14,8 +18,10 @@ internal sealed class ReceivedExceptions
     private const int MaximumEntries = 1_000;
 
     private readonly HashSet<string> _entries;
+    private readonly ILookup<string, string> _sequences;
 
-    private ReceivedExceptions(string[] entries) => _entries = [.. entries];
+    private ReceivedExceptions(string[] entries) =>
+        (_entries, _sequences) = ([.. entries], entries.Select(entry => entry.Split('=')).ToLookup(parts => parts[0], parts => parts[^1]));
 
     /// <returns><see langword="null"/> if the copy has no list.</returns>
     public static ReceivedExceptions? Of(ScheduledEvent copy) =>
@@ -23,7 +29,8 @@ internal sealed class ReceivedExceptions
 
     /// <summary>The value for a request with a master; <see langword="null"/> if it would be too long.</summary>
     public static string? TextOf(ScheduledEvent message) => TextOf(message.Excluded.Select(Removed).Concat(message.Overrides
-        .Where(one => one.Value.IsCancelled || !message.IsAtUsualTime(one.Value)).Select(one => one.Value.IsCancelled ? Removed(one.Key) : Moved(one.Key))));
+        .Where(one => one.Value.IsCancelled || !message.IsAtUsualTime(one.Value))
+        .Select(one => one.Value.IsCancelled ? Removed(one.Key) : $"{Moved(one.Key)}={one.Value.Sequence}")));
 
     /// <summary>Adds cancelled instances to the list of a copy, if it has one.</summary>
     public static void AddRemoved(BodyEdit edit, ScheduledEvent copy, IEnumerable<DateTime> keys)
@@ -34,7 +41,11 @@ internal sealed class ReceivedExceptions
 
     public bool IsRemoved(DateTime key) => _entries.Contains(Removed(key));
 
-    public bool IsMoved(DateTime key) => _entries.Contains(Moved(key));
+    public bool IsMoved(DateTime key) => _sequences.Contains(Moved(key));
+
+    /// <returns><see langword="null"/> unless the instance is moved.</returns>
+    public int? SequenceOfMoved(DateTime key) =>
+        int.TryParse(_sequences[Moved(key)].FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var sequence) ? sequence : null;
 
     private static string Removed(DateTime key) => $"R{MessageWriter.TextOf(key)}";
 

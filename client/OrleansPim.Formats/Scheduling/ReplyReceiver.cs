@@ -24,7 +24,7 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
             if (FindRefusal(part, key, guest) is { } reason)
                 refusal ??= reason;
             else
-                answers.Add(new(key, guest!.Answer, part.Stamp, IsByAlias: guest.Key != sender));
+                answers.Add(new(key, guest!.Answer, part.Stamp, IsByAlias: guest.Key != sender, IsForRange: HasRange(part) && !HasRange(stored.PartOf(key))));
         }
 
         return answers.Count == 0 ? IncomingResult.Of(refusal!.Value) : Record([.. answers.DistinctBy(answer => answer.Key)]);
@@ -36,7 +36,9 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
         : [.. stored.Parts.SelectMany(part => part.Guests.Concat(part.Organizers)).Select(person => person.Key)];
 
     private static bool IsOwnReply(Guest guest) =>
-        guest.Answer != Guest.NeedsAction && (guest.Status == "2.0" || RepliedAt(guest) is not null) && guest.Line.Parameter(Guest.AliasParameter) is null;
+        (guest.HasReplied || (guest.Answer != Guest.NeedsAction && RepliedAt(guest) is not null)) && guest.Line.Parameter(Guest.AliasParameter) is null;
+
+    private static bool HasRange(EventPart? part) => part?.Component.Find("RECURRENCE-ID")?.Parameter("RANGE") is not null;
 
     private DateTime? KeyOf(EventPart part)
     {
@@ -69,6 +71,9 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
     /// <remarks>The sequence decides little: it also rises for reasons that leave an answer valid, and a guest's own edits raise that of the reply.</remarks>
     private bool IsForCurrentTime(EventPart part, DateTime? key, EventPart target)
     {
+        // A subscriber's reply names the version that the guest has received. Its times are those of the guest's copy, which the guest may have edited.
+        if (ReceivedVersion.OfCopy(part)?.Sequence == target.Sequence)
+            return true;
         if (part.Timing.Start is not { } start)
             return !(part.WrittenSequence < target.Sequence);
         var (time, form) = (stored.MeaningAt(key).Time, target.Timing.Start!.Value);
@@ -88,37 +93,50 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
     private static DateTime? RepliedAt(Guest guest) =>
         ICalendarDate.TryParse(guest.Line.Parameter(Guest.RepliedParameter) ?? string.Empty, null, out var stamp) ? stamp.Local : null;
 
+    /// <remarks>
+    /// What fits is recorded even if the rest does not. A client may repeat all its answers in each reply, so refusing the whole would lock its guest out.
+    /// </remarks>
     private IncomingResult Record(List<Answer> answers)
     {
         var (series, usual) = (answers.Find(answer => answer.Key is null), stored.Master?.Find(sender)?.Answer);
-        var exceptions = answers.Where(answer => answer.Key is not null && answer.Value != series?.Value).Select(answer => answer.Key!.Value).ToList();
-        var complete = AddedOverrides.AddForReply(stored, exceptions, sender);
+        var exceptions = answers.Where(answer => answer.Key is not null && answer.Value != series?.Value)
+            .OrderByDescending(Matters).ThenBy(answer => answer.Key).ToList();
+        var complete = AddedOverrides.AddForReply(stored, exceptions.Select(answer => answer.Key!.Value), sender);
+        var isPartial = exceptions.Exists(answer => answer.IsForRange || (Matters(answer) && complete.PartOf(answer.Key) is null));
         var named = answers.Where(answer => answer.Key is not null).ToDictionary(answer => answer.Key!.Value);
         var result = complete.Edit(edit =>
         {
             foreach (var part in complete.Parts)
             {
+                var isMarked = isPartial && part.Key is null;
                 if ((part.Key is not { } key ? series : named.GetValueOrDefault(key) ?? (FollowsSeries(part) ? series : null)) is { } answer)
-                    Write(edit, part, answer);
+                    Write(edit, part, answer, isMarked ? Guest.RepliedInPart : Guest.Replied);
+                else if (isMarked)
+                    part.LinesOf(sender).ToList().ForEach(guest => guest.Set(edit, ("SCHEDULE-STATUS", Guest.RepliedInPart)));
             }
         });
-        return result == stored && exceptions.Exists(key => stored.PartOf(key) is null)
-            ? IncomingResult.Of(IncomingOutcome.Invalid)
-            : IncomingResult.Of(stored, result == stored ? stored : StatusMark.Set(result), changesOnlyAnswers: true);
+        return result == stored
+            ? IncomingResult.Of(isPartial ? IncomingOutcome.Invalid : IncomingOutcome.Outdated)
+            : IncomingResult.Of(stored, StatusMark.Set(result), changesOnlyAnswers: true) with { IsPartial = isPartial };
 
-        // The guest may not know an override, such as one that another guest's reply has made.
+        // Nobody misses an answer that the series gives too, or one for a past instance.
+        bool Matters(Answer answer) => answer.Value != (series?.Value ?? usual) && !(answer.Stamp - answer.Key > TimeSpan.FromDays(1));
+
+        // The guest may not know an override, such as one that another guest's reply has made. A guest who has answered for a moved one knows it.
         bool FollowsSeries(EventPart part) => series is not null && series.Value != usual
-            && part.Find(sender) is { } guest && guest.Answer == usual && !(series.Stamp < RepliedAt(guest)) && complete.IsAtUsualTime(part);
+            && part.Find(sender) is { } guest && guest.Answer == usual && !(series.Stamp < RepliedAt(guest))
+            && (usual != Guest.NeedsAction || complete.IsAtUsualTime(part));
     }
 
-    private void Write(BodyEdit edit, EventPart part, Answer answer)
+    private void Write(BodyEdit edit, EventPart part, Answer answer, string status)
     {
         foreach (var guest in part.LinesOf(sender))
         {
             var replied = answer.Stamp is { } stamp ? (Guest.RepliedParameter, MessageWriter.TextOf(stamp)) : guest.Copy(Guest.RepliedParameter);
-            guest.Set(edit, ("PARTSTAT", answer.Value), ("SCHEDULE-STATUS", "2.0"), replied, (Guest.AliasParameter, answer.IsByAlias ? "TRUE" : null));
+            guest.Set(edit, ("PARTSTAT", answer.Value), ("SCHEDULE-STATUS", status), replied, (Guest.AliasParameter, answer.IsByAlias ? "TRUE" : null));
         }
     }
 
-    private sealed record Answer(DateTime? Key, string Value, DateTime? Stamp, bool IsByAlias);
+    /// <remarks><c>IsForRange</c> means that the answer is also meant for the following instances, which no stored component covers.</remarks>
+    private sealed record Answer(DateTime? Key, string Value, DateTime? Stamp, bool IsByAlias, bool IsForRange);
 }

@@ -17,7 +17,7 @@ internal static class ScheduleEdit
             {
                 // A reply can arrive before the delivery of its invitation is recorded.
                 if (statusByAddress.TryGetValue(person.Key, out var status) && status.Length > 0 && status.All(digit => digit is '.' or (>= '0' and <= '9'))
-                    && !(status[0] == '1' && person.Status == "2.0" && person.Answer != Guest.NeedsAction))
+                    && !(status[0] == '1' && person.HasReplied))
                 {
                     person.Set(edit, ("SCHEDULE-STATUS", status));
                 }

@@ -51,6 +51,8 @@ internal static class SchedulePlanner
         var merged = change.KeepsOtherAnswers && before is not null && after is not null ? KeptAnswers.OfOthers(before, after) : after;
         if (before is null && after is { IsOrganizedByOwn: true } && StatusMark.IsOfAnotherEvent(after) && !after.IsPast(change.Now))
             merged = StatusMark.Reset(after);
+        if (before is { IsOrganizedByOwn: true } && merged is { IsOrganizedByOwn: true })
+            merged = ReplyOverrides.FollowMaster(before, merged);
         var plan = before is { IsOrganizedByOwn: true } || after is { IsOrganizedByOwn: true }
             ? new OrganizerPlanner(before, merged, change).Plan()
             : new AttendeePlanner(before, merged, change).Plan();

@@ -59,10 +59,12 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
         // A message that is not refused for a stored event comes from its organizer, or from one of its guests. Declining makes no organizer known.
         var isKnown = (situation.Stored is not null && !IsDeclined(before, own))
             || await _known.ContainsAsync(state, message.From, arrival.Sender, cancellationToken);
-        return await AdmitAsync(arrival, ReceptionRules.FindEffect(arrival, situation, before, result, isKnown), isKnown, preparation, cancellationToken);
+        var effect = ReceptionRules.FindEffect(arrival, situation, before, result, isKnown);
+        return await AdmitAsync(arrival, effect, isKnown, result.IsPartial ? DeliveryStatus.Refused : DeliveryStatus.Delivered, preparation, cancellationToken);
     }
 
-    private async Task<Decider> AdmitAsync(Arrival arrival, ReceivedEffect effect, bool isKnown, Preparation preparation, CancellationToken cancellationToken)
+    private async Task<Decider> AdmitAsync(
+        Arrival arrival, ReceivedEffect effect, bool isKnown, DeliveryStatus status, Preparation preparation, CancellationToken cancellationToken)
     {
         // The limits are checked before the content is stored too, so that a flood stores none.
         var prepared = ReceptionRules.Admit(preparation.State.Scheduling, arrival, effect, isKnown, context.Time.GetUtcNow()) is null
@@ -76,7 +78,7 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
                 return null;
             if (!effects.Fits(state, prepared, time))
                 return Decision<DeliveryStatus>.Nothing(DeliveryStatus.Refused);
-            return effects.ToEntry(state, prepared, change) is { } entry ? Decision<DeliveryStatus>.Commit(entry, _ => DeliveryStatus.Delivered) : null;
+            return effects.ToEntry(state, prepared, change) is { } entry ? Decision<DeliveryStatus>.Commit(entry, _ => status) : null;
         };
     }
 }

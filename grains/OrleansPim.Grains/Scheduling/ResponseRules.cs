@@ -52,7 +52,7 @@ internal static class ResponseRules
 
         // The inbox gets a reply in the service's own words: the mailed text is not trusted, and may name other people.
         var changed = guest.WriteChangedAnswers(body, now);
-        return changed is null && guest.HasReplied
+        return changed is null && guest.HasReplied && !result.IsPartial
             ? (GuestResponseOutcome.Recorded, null)
             : (GuestResponseOutcome.Recorded, effect with { Event = body, Text = changed, UpdatesGuests = changed is not null });
     }

@@ -83,6 +83,32 @@ public sealed class GuestInstanceTests
         Assert.Equal(("AD", "- 20310331T190000"), (Answers(reply, Bob), Values(reply, "RECURRENCE-ID")));
     }
 
+    [Theory]
+    [InlineData(1, "AD")]
+    [InlineData(2, "AN")]
+    public void Repeated_decline_of_a_moved_instance_counts_unless_it_has_moved_again(int sequence, string answers)
+    {
+        var copy = DeleteThird(Applied(null, Event($"{Series}|{ThirdMoved} SEQUENCE:1 {ToBob}", "REQUEST"), Ann, Bob));
+
+        var reply = Render(SchedulePlanner.Plan(new(copy, ScheduleEdit.Answer(copy, Bob, "ACCEPTED", null), Bob, Now)), Ann, Bob);
+
+        Assert.Equal(answers, Answers(Applied(Event($"{Series}|{ThirdMoved} SEQUENCE:{sequence} {ToBob}"), reply, Bob, Ann), Bob));
+        Assert.Equal("20310317T190000 -", Values(reply, "DTSTART"));
+    }
+
+    [Theory]
+    [InlineData(0, "D")]
+    [InlineData(1, "A")]
+    public void Guest_who_changed_the_time_of_the_own_copy_can_still_answer(int sequence, string answer)
+    {
+        var copy = Replace(Applied(null, Event(Series, "REQUEST"), Ann, Bob), End, $"DTEND{Zone}:20310317T193000\r\nSEQUENCE:1");
+        var stored = Event($"{Weekly} SEQUENCE:{sequence} {BobAccepts}");
+
+        var reply = Render(SchedulePlanner.Plan(new(copy, ScheduleEdit.Answer(copy, Bob, "DECLINED", null), Bob, Now)), Ann, Bob);
+
+        Assert.Equal(answer, Answers(Receive(stored, reply, Bob, Ann).Body ?? stored, Bob));
+    }
+
     private static byte[] DeleteThird(byte[] copy) => SeriesInstances.Delete(copy, DatabaseClock.Utc, new(2031, 3, 31, 19, 0, 0))!;
 
     private static byte[] Request(byte[] copy, string update) => Applied(copy, Event($"LOCATION:Hall SEQUENCE:1 {update}", "REQUEST"), Ann, Bob);

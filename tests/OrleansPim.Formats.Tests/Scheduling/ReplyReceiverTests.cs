@@ -90,6 +90,12 @@ public sealed class ReplyReceiverTests
     public void Answer_for_the_series_reaches_the_overrides_that_follow_it(string instance, string answers) =>
         Assert.Equal(answers, Answers(Applied(Event($"{Series}|{instance}"), Event(BobAccepts, "REPLY"), Bob, Ann), Bob));
 
+    [Theory]
+    [InlineData(BobDeclines, "DD")]
+    [InlineData($"{BobDeclines}|{ThirdMoved} {BobAccepts}", "DA")]
+    public void Declining_the_series_reaches_a_moved_instance_that_the_guest_had_accepted(string reply, string answers) =>
+        Assert.Equal(answers, Answers(Applied(Event($"{Weekly} {BobAccepts}|{ThirdMoved} {BobAccepts}"), Event(reply, "REPLY"), Bob, Ann), Bob));
+
     [Fact]
     public void Replies_add_a_limited_number_of_overrides()
     {
@@ -165,7 +171,8 @@ public sealed class ReplyReceiverTests
         foreach (var reply in new[] { ReplyForDays(1, 200, BobDeclines), ReplyForDays(1, 200, BobAccepts), Event(BobAccepts, "REPLY") })
             stored = Receive(stored, reply, Bob, Ann).Body!;
 
-        Assert.Equal(IncomingOutcome.Invalid, Receive(stored, ReplyForDays(201, 1, BobDeclines), Bob, Ann).Outcome);
+        var excess = Receive(stored, ReplyForDays(201, 1, BobDeclines), Bob, Ann);
+        Assert.Equal((true, Answers(stored, Bob)), (excess.IsPartial, Answers(excess.Body, Bob)));
         Assert.EndsWith("NA", Answers(Applied(stored, ReplyForDays(201, 1, CatAccepts), Cat, Ann), Cat), StringComparison.Ordinal);
     }
 

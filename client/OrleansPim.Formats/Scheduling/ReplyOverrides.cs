@@ -1,0 +1,59 @@
+using OrleansPim.Formats.Editing;
+
+namespace OrleansPim.Formats.Scheduling;
+
+/// <summary>Keeps the overrides that replies have added in step with the master. Many clients edit only the master.</summary>
+internal static class ReplyOverrides
+{
+    /// <summary>Writes the overrides again from the new master, with their guests' answers, unless the organizer has given them content of their own.</summary>
+    public static ScheduledEvent FollowMaster(ScheduledEvent before, ScheduledEvent after)
+    {
+        var stale = FindStale(before, after);
+        var rest = after.Edit(edit => stale.ForEach(part => edit.Remove(part.Component)));
+        var complete = AddedOverrides.Add(rest, stale.Select(part => part.Key!.Value));
+
+        // Only a new time, which resets the answers anyway, may cost an override.
+        if (stale.Exists(part => complete.PartOf(part.Key) is null) && before.Master!.Meaning.Time == after.Master!.Meaning.Time)
+            return after;
+        return complete.Edit(edit =>
+        {
+            foreach (var old in stale)
+            {
+                if (complete.PartOf(old.Key) is not { } part)
+                    continue;
+                AddedOverrides.CopyMark(edit, old, part);
+                foreach (var guest in part.Guests.Where(guest => old.Find(guest.Key) is not null))
+                    edit.Replace(guest.Line, LineHeader.Of(old.Find(guest.Key)!.Line));
+            }
+        });
+    }
+
+    private static List<EventPart> FindStale(ScheduledEvent before, ScheduledEvent after)
+    {
+        var added = after.Overrides.Values.Where(part => AddedOverrides.IsForReply(part) && before.PartOf(part.Key) is not null)
+            .Take(AddedOverrides.MaximumOverrides).ToList();
+        if (added.Count == 0 || before.Master is not { } oldMaster || after.Master is not { } master)
+            return [];
+        var (old, current) = (ContentOf(oldMaster), ContentOf(master));
+        return added.FindAll(part =>
+        {
+            var content = ContentOf(part);
+            var differing = content.Keys.Union(current.Keys).Where(name => content.GetValueOrDefault(name) != current.GetValueOrDefault(name)).ToList();
+            return differing.TrueForAll(name => content.GetValueOrDefault(name) == old.GetValueOrDefault(name))
+                && (after.IsAtUsualTime(part) ? differing.Count > 0 : part.Meaning.Time == before.DerivedMeaning(part.Key!.Value).Time);
+        });
+    }
+
+    /// <summary>The values by property name, without times and without the lines that clients and the service rewrite by themselves.</summary>
+    private static Dictionary<string, string> ContentOf(EventPart part) => part.Component.Lines
+        .Where(line => !RuleEdit.IsOfSeries(line) && !IsBookkeeping(line) && line.Name is not ("DTSTART" or "DTEND" or "DURATION" or "ATTENDEE"))
+        .Select(line => (line.Name, line.Value))
+        .Concat(part.Guests.Select(guest => (Name: "ATTENDEE", Value: guest.Key)))
+        .Concat(part.Component.Components.SelectMany(
+            inner => inner.Lines.Where(line => !IsBookkeeping(line)).Select(line => (inner.Name, Value: $"{line.Name}:{line.Value}"))))
+        .GroupBy(line => line.Name, line => line.Value)
+        .ToDictionary(values => values.Key, values => string.Join('\n', values.Order(StringComparer.Ordinal)));
+
+    private static bool IsBookkeeping(ContentLine line) => line.Name is "UID" or "DTSTAMP" or "CREATED" or "LAST-MODIFIED" or "SEQUENCE" or "ACKNOWLEDGED"
+        || line.Name.StartsWith("X-PIM-", StringComparison.Ordinal) || line.Name.StartsWith("X-MOZ-", StringComparison.Ordinal);
+}
