@@ -34,6 +34,8 @@ internal static class LaterReplies
         {
             foreach (var part in complete.Parts.Where(part => !complete.IsRescheduled(part.Key, present)))
             {
+                if (IsAdded(part))
+                    AddedOverrides.CopyMark(edit, present.PartOf(part.Key)!, part);
                 foreach (var guest in part.Guests)
                 {
                     if (present.PartAt(part.Key)!.Find(guest.Key) is { } known && HasReplied(known) && (IsNewer(known, guest) || IsAdded(part)))
@@ -45,7 +47,8 @@ internal static class LaterReplies
         bool IsAdded(EventPart part) => restored.PartOf(part.Key) is null;
     }
 
-    private static bool HasReplied(Guest guest) => guest.Status == "2.0" || guest.Line.Parameter(Guest.RepliedParameter) is not null;
+    private static bool HasReplied(Guest guest) =>
+        guest.Status is Guest.Replied or Guest.RepliedInPart || guest.Line.Parameter(Guest.RepliedParameter) is not null;
 
     // The stamps are in UTC and of one length.
     private static bool IsNewer(Guest known, Guest guest) => !HasReplied(guest)

@@ -39,6 +39,14 @@ public sealed class ReplyOverrideTests
         Assert.Equal(("Church Church", "AD", "AA"), (Values(request, "LOCATION"), Answers(request, Bob), Answers(request, Cat)));
     }
 
+    [Fact]
+    public void Override_that_an_undo_has_kept_follows_the_series_too()
+    {
+        var restored = LaterReplies.CopyInto(Event(Series), Declined)!;
+
+        Assert.Equal("Church Church", Values(EditMaster(restored, (edit, master) => edit.Set(master, "LOCATION", "Church")).Rewritten ?? restored, "LOCATION"));
+    }
+
     [Theory]
     [InlineData("DTSTART", "20310317T193000", "N", "0331-1730-1800 Choir N")]
     [InlineData("DTEND", "20310317T210000", "NN", "0331-1700-1900 Choir N")]
