@@ -18,6 +18,11 @@ internal readonly record struct ReceivedVersion(int Sequence, DateTime? Stamp)
             ? new ReceivedVersion(sequence, ICalendarDate.TryParse(time, null, out var stamp) ? stamp.Local : null)
             : null;
 
+    /// <summary>Whether a guest's upload lacks a message that the stored copy has. One whose client drops the property is never behind.</summary>
+    public static bool IsBehind(ScheduledEvent uploaded, ScheduledEvent stored) =>
+        stored.Parts.Any(part => uploaded.PartAt(part.Key) is { } seen && OfCopy(seen) is { } version
+            && OfCopy(part) is { } known && (version.Stamp < known.Stamp || (version.Stamp == known.Stamp && version.Sequence < known.Sequence)));
+
     /// <summary>Whether this message is older than a component. Two messages may share a second; the later delivery then wins.</summary>
     public bool IsOlderThan(EventPart copy) =>
         OfCopy(copy) is { } known && (Sequence < known.Sequence || (Sequence == known.Sequence && Stamp < known.Stamp));

@@ -48,7 +48,9 @@ internal static class SchedulePlanner
             return Nothing with { Violation = violation };
         if ((after ?? before)!.HasDifferentOrganizers)
             return Nothing;
-        var merged = change.KeepsOtherAnswers && before is not null && after is not null ? KeptAnswers.OfOthers(before, after) : after;
+        var merged = before is null || after is null ? after
+            : change.KeepsOtherAnswers ? KeptAnswers.OfOthers(before, after)
+            : LaterReplies.CopyInto(after, before);
         if (before is null && after is { IsOrganizedByOwn: true } && StatusMark.IsOfAnotherEvent(after) && !after.IsPast(change.Now))
             merged = StatusMark.Reset(after);
         if (before is { IsOrganizedByOwn: true } && merged is { IsOrganizedByOwn: true })
@@ -69,8 +71,10 @@ internal static class SchedulePlanner
             return null;
         if (after.HasDifferentOrganizers)
             return ScheduleViolation.DifferentOrganizers;
-        if (before is null || !HasPart(before) || before.Organizer!.Key == after.Organizer?.Key)
+        if (before is null || !HasPart(before))
             return null;
+        if (before.Organizer!.Key == after.Organizer?.Key)
+            return !before.IsOrganizedByOwn && ReceivedVersion.IsBehind(after, before) ? ScheduleViolation.OutdatedCopy : null;
 
         // Clients remove the organizer together with the last guest.
         var isAllowed = before.IsOrganizedByOwn
@@ -151,4 +155,7 @@ internal enum ScheduleViolation
 
     /// <summary>The required rewrite would exceed the limits of an item, or a date is at the very end of the calendar.</summary>
     BeyondLimits = 3,
+
+    /// <summary>A guest edited a copy from before the organizer's latest message, and would take that message back.</summary>
+    OutdatedCopy = 4,
 }

@@ -4,7 +4,6 @@ using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
-using OrleansPim.Portal.Items;
 using ItipMessage = OrleansPim.Formats.Scheduling.ItipMessage;
 
 namespace OrleansPim.Portal.Invitations;

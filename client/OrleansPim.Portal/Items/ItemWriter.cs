@@ -60,7 +60,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         var change = new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota, Batch = batch };
         var result = await subscriber.ChangeAsync(change, visit.Cancellation);
         return result.Refusal is { } refusal && refusal.Reason is RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed
-            or RefusalReason.ComponentNotAccepted or RefusalReason.DifferentOrganizers or RefusalReason.OrganizerChanged
+            or RefusalReason.ComponentNotAccepted or RefusalReason.DifferentOrganizers or RefusalReason.OrganizerChanged or RefusalReason.OutdatedInvitation
             ? throw Refusals.Translate(refusal, visit.Subscriber.Id, changes[refusal.Index].Collection)
             : result;
     }

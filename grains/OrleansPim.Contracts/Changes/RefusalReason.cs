@@ -45,4 +45,7 @@ public enum RefusalReason
 
     /// <summary>A guest changed the organizer of an event.</summary>
     OrganizerChanged = 14,
+
+    /// <summary>A guest changed a copy of an event from before the organizer's latest message. Read the event again, and repeat the change.</summary>
+    OutdatedInvitation = 15,
 }

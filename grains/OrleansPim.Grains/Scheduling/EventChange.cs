@@ -114,9 +114,11 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     private static bool IsOutsideShare(SubscriberState state, ChangeRequest request, EventChange change) => request.Device.Person() is not null
         && CalendarEvent.WithUid(state, change.Uid).Any(copy => copy.Calendar != request.Changes[change.Index].Collection);
 
-    // A wiped phone must not cancel every meeting, because no undo recalls a mail.
+    // A wiped phone must not cancel every meeting, because no undo recalls a mail. The portal deletes one event for each click, and says that it notifies.
     private static bool IsInMassDeletion(SubscriberState state, ChangeRequest request, CollectionId calendar, DateTimeOffset time)
     {
+        if (request is { Changes.Count: 1 } && request.Device.SignedInWith() is not null)
+            return false;
         var earlier = state.Deletions.All.LastOrDefault(window => window.Device == request.Device.Value && window.Key.ToId() == calendar) is { } last
             && DeletionWindows.Covers(last, time.ToUnixTimeMilliseconds()) ? last.Items : 0;
         return earlier + request.Changes.Count(change => change is DeleteItem && change.Collection == calendar) > MassDeletion.MinimumItems;

@@ -59,6 +59,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
     {
         ScheduleViolation.DifferentOrganizers => RefusalReason.DifferentOrganizers,
         ScheduleViolation.OrganizerChanged => RefusalReason.OrganizerChanged,
+        ScheduleViolation.OutdatedCopy => RefusalReason.OutdatedInvitation,
         _ => throw new InvalidException(InvalidReason.TooLarge, "The event is too large, or its dates too late, to be prepared for its guests."),
     };
 

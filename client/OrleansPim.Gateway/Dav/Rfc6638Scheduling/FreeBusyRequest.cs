@@ -20,6 +20,9 @@ internal sealed record FreeBusyRequest(string Uid, string Organizer, TimeRange R
     /// <summary>The longest range, in days.</summary>
     public const int MaximumDays = 366;
 
+    /// <summary>The offsets from UTC, in hours, between which a day may begin. Thunderbird asks for days without naming its time zone.</summary>
+    private const int EarliestZone = 14, LatestZone = -12;
+
     /// <exception cref="HttpRefusal">403 with a precondition of RFC 6638 section 5.2.</exception>
     public static FreeBusyRequest Read(ReadOnlyMemory<byte> body, CalendarUser asker)
     {
@@ -31,7 +34,7 @@ internal sealed record FreeBusyRequest(string Uid, string Organizer, TimeRange R
             throw Invalid("The request must have an ATTENDEE.");
         if (attendees.Count > MaximumAttendees)
             throw HttpRefusal.Refused(Preconditions.MaximumAttendees, $"A request for busy time is limited to {MaximumAttendees} attendees.");
-        var range = new TimeRange(ReadTime(query, "DTSTART"), ReadTime(query, "DTEND"));
+        var range = new TimeRange(ReadTime(query, "DTSTART", EarliestZone), ReadTime(query, "DTEND", LatestZone));
         if (range.End <= range.Start)
             throw Invalid("DTEND must be after DTSTART.");
         if (range.End - range.Start > TimeSpan.FromDays(MaximumDays))
@@ -59,8 +62,10 @@ internal sealed record FreeBusyRequest(string Uid, string Organizer, TimeRange R
             : throw Invalid("The outbox accepts only METHOD:REQUEST with one VFREEBUSY. To invite guests, store the event in a calendar.");
     }
 
-    private static DateTime ReadTime(Component query, string name) =>
-        query.Find(name) is { } line && ICalendarDate.TryParse(line, out var date) && date.IsUtc ? date.Local : throw Invalid($"{name} must be a time in UTC.");
+    private static DateTime ReadTime(Component query, string name, int hoursOfZone) =>
+        query.Find(name) is not { } line || !ICalendarDate.TryParse(line, out var date) || !(date.IsUtc || date is { IsDate: true, Local.Year: > 1 })
+            ? throw Invalid($"{name} must be a time in UTC, or a date.")
+            : date.IsDate ? date.Local.AddHours(-hoursOfZone) : date.Local;
 
     private static HttpRefusal Invalid(string message) => HttpRefusal.Refused(Preconditions.ValidSchedulingMessage, message);
 }

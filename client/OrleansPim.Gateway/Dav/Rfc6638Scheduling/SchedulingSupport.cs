@@ -23,8 +23,8 @@ internal sealed class SchedulingSupport(PimClient client, ISchedulingOutlet? out
         WithMail,
     }
 
-    // A gateway without a silo knows nothing before its first authenticated request.
-    private bool MaySendMail => _setting == Setting.WithMail || (_setting == Setting.Unknown && outlet?.IsMailEnabled != false);
+    // A gateway without a silo knows nothing before its first authenticated request. Until then, it answers as versions without scheduling do.
+    private bool MaySendMail => _setting == Setting.WithMail || (_setting == Setting.Unknown && outlet is { IsMailEnabled: true });
 
     /// <summary>Notes the setting of the silo that has described a subscriber.</summary>
     public void Observe(SubscriberInfo info)

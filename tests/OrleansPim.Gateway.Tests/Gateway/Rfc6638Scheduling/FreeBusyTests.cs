@@ -132,6 +132,23 @@ public sealed class FreeBusyTests(SchedulingHost world)
         Assert.Equal([(Unavailable, null)], await AskAsync(ann, ann.Address));
     }
 
+    /// <summary>Thunderbird asks in days for an event outside its working hours, and does not name its time zone.</summary>
+    [Fact]
+    public async Task Range_of_days_covers_those_days_in_every_time_zone()
+    {
+        var ann = await world.NewPersonAsync();
+        foreach (var start in (string[])["20981231T080000Z", "20981231T110000Z", "20990201T100000Z", "20990201T130000Z"])
+            (await ann.PutAsync(start, Samples.Event(start, start, "DURATION:PT1H\r\n"))).EnsureSuccess();
+        var request = Request(ann, [ann.Address]).Replace(":20990101T000000Z", ";VALUE=DATE:20990101", StringComparison.Ordinal)
+            .Replace(":20990201T000000Z", ";VALUE=DATE:20990201", StringComparison.Ordinal);
+
+        var data = (await PostAsync(ann, request)).EnsureSuccess().Xml.Descendants(Person.CalDav + "calendar-data").Single().Value;
+
+        Assert.Equal(
+            ["20981231T110000Z/20981231T120000Z", "20990201T100000Z/20990201T110000Z"],
+            data.Split("\r\n").Where(line => line.StartsWith("FREEBUSY", StringComparison.Ordinal)).Select(line => line.Split(':')[1]));
+    }
+
     [Fact]
     public async Task Forged_malformed_or_oversized_request_is_refused_with_its_precondition()
     {

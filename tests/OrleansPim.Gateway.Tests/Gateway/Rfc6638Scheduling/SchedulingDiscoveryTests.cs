@@ -104,12 +104,8 @@ public sealed class SchedulingDiscoveryTests(SchedulingHost world)
     }
 
     [Fact]
-    public void Fresh_gateway_without_a_silo_challenges_an_anonymous_OPTIONS_only_for_calendars()
-    {
-        var support = new SchedulingSupport(world.Host.Client);
-
-        Assert.Equal([true, false, false], ((string[])["/dav/calendars/ann/", "/dav/addressbooks/ann/", "/"]).Select(support.NeedsUser));
-    }
+    public void Fresh_gateway_without_a_silo_answers_an_anonymous_OPTIONS_as_earlier_versions_do() =>
+        Assert.False(new SchedulingSupport(world.Host.Client).NeedsUser("/dav/calendars/ann/"));
 
     [Theory, InlineData("inbox", true), InlineData("outbox", true), InlineData("scheduling-inbox", false)]
     public async Task Existing_calendar_keeps_its_name_and_its_events(string name, bool hasBoxes)

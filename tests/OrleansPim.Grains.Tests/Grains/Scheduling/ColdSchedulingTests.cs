@@ -54,7 +54,7 @@ public sealed class ColdSchedulingTests
         };
         await _world.ChangeAsync("ann", Delete("plain"));
         Assert.Null((await _world.ChangeAsync("ann", move)).Refusal);
-        Assert.Equal(Index, _read.Count);
+        Assert.Single(_read);
 
         await _world.ChangeAsync("ann", Delete("plain"));
 

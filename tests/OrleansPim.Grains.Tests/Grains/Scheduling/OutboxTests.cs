@@ -113,6 +113,18 @@ public sealed class OutboxTests
     });
 
     [Fact]
+    public Task Person_who_deletes_events_one_by_one_in_the_portal_cancels_all() => RunAsync(async () =>
+    {
+        for (var index = 0; index < 30; index++)
+            await _world.ChangeAsync("ann", await _world.NewPutAsync("ann", Event("ann", [Gus], $"e{index}")) with { Scheduling = null });
+        for (var index = 0; index < 30; index++)
+            await _world["ann"].ChangeAsync(_world.NewRequest(Delete($"e{index}")) with { Device = Phone.InBrowser() }, Stop);
+        await _world.SettleAsync();
+
+        Assert.Equal(30, _world.Mails.Count);
+    });
+
+    [Fact]
     public Task Repeated_request_gets_its_first_result_although_the_body_was_rewritten() => RunAsync(async () =>
     {
         await _world.PutAsync("ann", Event("ann", [Gus]));
