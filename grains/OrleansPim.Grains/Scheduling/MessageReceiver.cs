@@ -9,6 +9,7 @@ namespace OrleansPim.Grains.Scheduling;
 internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects effects)
 {
     private readonly KnownSenders _known = new(context);
+    private readonly ReceptionQueue _queue = new(context.Time);
 
     private delegate Decision<DeliveryStatus>? Decider(SubscriberState state, DateTimeOffset time);
 
@@ -20,7 +21,9 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
             return DeliveryStatus.Waiting;
         if (Arrival.TryRead(message) is not { } arrival)
             return DeliveryStatus.Refused;
-        return await context.CommitAsync<DeliveryStatus>(new RequestId(context.NextId()), DeviceId.Scheduling, Prepare, cancellationToken);
+        return await _queue.RunAsync(
+            arrival.Uid, () => context.CommitAsync<DeliveryStatus>(new RequestId(context.NextId()), DeviceId.Scheduling, Prepare, cancellationToken),
+            cancellationToken);
 
         async Task<Func<SubscriberState, DateTimeOffset, Decision<DeliveryStatus>?>> Prepare(Preparation preparation)
         {
