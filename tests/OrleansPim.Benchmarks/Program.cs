@@ -6,6 +6,7 @@ using OrleansPim.Benchmarks.Dav;
 using OrleansPim.Benchmarks.Disaster;
 using OrleansPim.Benchmarks.GrainStorages;
 using OrleansPim.Benchmarks.Growth;
+using OrleansPim.Benchmarks.Invitations;
 using OrleansPim.Benchmarks.Layers;
 using OrleansPim.Benchmarks.Memory;
 using OrleansPim.Benchmarks.Nodes;
@@ -34,6 +35,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["memory"] = MemoryBenchmark.RunAsync,
     ["dav"] = DavBenchmark.RunAsync,
     ["phones"] = stop => PhonesBenchmark.RunAsync(new PhonesOptions(), stop),
+    ["invitations"] = stop => InvitationsBenchmark.RunAsync([], stop),
     ["bill"] = stop => BillBenchmark.RunAsync(BillInputs.DefaultPath, stop),
     ["push"] = stop => PushBenchmark.RunAsync(PushBenchmark.Seconds, stop),
     ["subscriber"] = SubscriberBenchmark.RunAsync,
@@ -122,6 +124,9 @@ if (args is [DisasterStep.Name, var step, var vault, var work, var count])
     await DisasterStep.RunAsync(step, vault, work, count, CancellationToken.None);
     return 0;
 }
+
+if (args is ["invitations", ['-', ..], ..])
+    return await InvitationsBenchmark.RunAsync(args[1..], CancellationToken.None);
 
 // That of phones has options of its own.
 if (args is ["phones", ['-', ..], ..])

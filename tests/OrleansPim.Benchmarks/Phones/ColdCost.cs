@@ -36,9 +36,10 @@ internal sealed record ColdCost(double Reads, double Bytes, double FileBytes, do
     }
 
     /// <summary>Counts the sequential round trips to the regions, by delaying each one.</summary>
-    public static async Task<double> CountRoundTripsAsync(PhoneNode node, Func<PollingPhone, Task> task, CancellationToken cancellationToken)
+    public static async Task<double> CountRoundTripsAsync(
+        PhoneNode node, PollingPhone[] all, Func<PollingPhone, Task> task, CancellationToken cancellationToken)
     {
-        var phones = node.Phones[..RoundTripSamples];
+        var phones = all.Take(RoundTripSamples).ToArray();
         await EvictAsync(node, phones, cancellationToken);
         await node.DelayRegionsAsync(RoundTrip, cancellationToken);
         var trips = new List<double>();
@@ -53,7 +54,8 @@ internal sealed record ColdCost(double Reads, double Bytes, double FileBytes, do
         return trips.Order().ElementAt(trips.Count / 2);
     }
 
-    private static async Task EvictAsync(PhoneNode node, PollingPhone[] phones, CancellationToken cancellationToken)
+    /// <summary>Deactivates the subscribers, and gives their upkeep a moment.</summary>
+    public static async Task EvictAsync(PhoneNode node, PollingPhone[] phones, CancellationToken cancellationToken)
     {
         foreach (var phone in phones)
             await node.EvictAsync(phone);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Core.Internal;
 using OrleansPim.Benchmarks.Nodes;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Targets;
 using OrleansPim.Drills.Workload.Phones;
@@ -32,6 +33,12 @@ internal sealed class PhoneNode : IAsyncDisposable
 
     public MeasuredProcess Process => _node.Process;
 
+    public Uri Gateway => _node.Gateway;
+
+    public AdministrationClient Administration => _administration;
+
+    public PimClient Client => _client.Services.GetRequiredService<PimClient>();
+
     private IGrainFactory Grains => _client.Services.GetRequiredService<IGrainFactory>();
 
     /// <param name="program">The node's program; <see langword="null"/> for that of this build.</param>
@@ -43,6 +50,8 @@ internal sealed class PhoneNode : IAsyncDisposable
         return new PhoneNode(node, await BenchmarkNode.ConnectAsync(node.SiloGatewayPort, cancellationToken));
     }
 
+    public PollingPhone NewPhone(SubscriberAdded account) => new(_gateway, account, TimeProvider.System);
+
     /// <summary>Adds the subscribers, and leaves none of them in memory.</summary>
     public async Task FillAsync(int count, SubscriberShape shape, CancellationToken cancellationToken)
     {
@@ -50,7 +59,7 @@ internal sealed class PhoneNode : IAsyncDisposable
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = cancellationToken }, async (number, stop) =>
         {
             var account = await _administration.AddSubscriberAsync($"phone-{number:D6}", device: null, stop);
-            var phone = Phones[number] = new PollingPhone(_gateway, account, TimeProvider.System);
+            var phone = Phones[number] = NewPhone(account);
             await phone.FillAsync(shape, stop);
             await EvictAsync(phone);
         });
@@ -82,9 +91,12 @@ internal sealed class PhoneNode : IAsyncDisposable
     }
 
     /// <summary>Adds a delay to every request to a region; zero removes it.</summary>
-    public async Task DelayRegionsAsync(TimeSpan delay, CancellationToken cancellationToken)
+    public Task DelayRegionsAsync(TimeSpan delay, CancellationToken cancellationToken) => DelayRegionsAsync([delay, delay, delay], cancellationToken);
+
+    /// <summary>Gives each of the three regions its own delay.</summary>
+    public async Task DelayRegionsAsync(TimeSpan[] delays, CancellationToken cancellationToken)
     {
-        foreach (var region in Regions)
+        foreach (var (region, delay) in Regions.Zip(delays))
         {
             if (delay == TimeSpan.Zero)
                 await _administration.HealAsync(region, cancellationToken);
@@ -101,14 +113,8 @@ internal sealed class PhoneNode : IAsyncDisposable
         await _node.DisposeAsync();
     }
 
-    private async Task DisconnectAsync()
-    {
-        using var client = _client;
-        await client.StopAsync(CancellationToken.None);
-    }
-
-    // Otherwise the node verifies its regions in the background while it is measured.
-    private async Task FinishScrubAsync(CancellationToken cancellationToken)
+    /// <summary>Otherwise the node verifies its regions in the background while it is measured.</summary>
+    public async Task FinishScrubAsync(CancellationToken cancellationToken)
     {
         var scrub = await _administration.BeginScrubAsync(cancellationToken);
         while (scrub.Stage is not ("done" or "incomplete"))
@@ -116,5 +122,11 @@ internal sealed class PhoneNode : IAsyncDisposable
             await Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System, cancellationToken);
             scrub = await _administration.GetScrubAsync(cancellationToken);
         }
+    }
+
+    private async Task DisconnectAsync()
+    {
+        using var client = _client;
+        await client.StopAsync(CancellationToken.None);
     }
 }

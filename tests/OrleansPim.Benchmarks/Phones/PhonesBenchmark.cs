@@ -58,7 +58,7 @@ internal static class PhonesBenchmark
                 costs[node].Add(await ColdCost.MeasureAsync(node, node.Phones[..count], task, cancellationToken));
             foreach (var node in nodes)
             {
-                var roundTrips = await ColdCost.CountRoundTripsAsync(node, task, cancellationToken);
+                var roundTrips = await ColdCost.CountRoundTripsAsync(node, node.Phones, task, cancellationToken);
                 table.AddRow([name, node == own ? "this" : "other", .. Describe(costs[node], roundTrips)]);
             }
         }
