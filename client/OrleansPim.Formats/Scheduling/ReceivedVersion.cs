@@ -19,9 +19,17 @@ internal readonly record struct ReceivedVersion(int Sequence, DateTime? Stamp)
             : null;
 
     /// <summary>Whether a guest's upload lacks a message that the stored copy has. One whose client drops the property is never behind.</summary>
-    public static bool IsBehind(ScheduledEvent uploaded, ScheduledEvent stored) =>
-        stored.Parts.Any(part => uploaded.PartAt(part.Key) is { } seen && OfCopy(seen) is { } version
-            && OfCopy(part) is { } known && (version.Stamp < known.Stamp || (version.Stamp == known.Stamp && version.Sequence < known.Sequence)));
+    public static bool IsBehind(ScheduledEvent uploaded, ScheduledEvent stored)
+    {
+        var exceptions = ReceivedExceptions.Of(uploaded);
+        return stored.Parts.Any(part => uploaded.PartAt(part.Key) is { } seen && OfCopy(seen) is { } version && OfCopy(part) is { } known
+            && (seen.Key == part.Key
+                ? version.Stamp < known.Stamp || (version.Stamp == known.Stamp && version.Sequence < known.Sequence)
+                : version.Stamp < known.Stamp && Lacks(part.Key!.Value)));
+
+        // The guest may have removed an override. The master has a sequence of its own, and a cancelled instance leaves its stamp as it is.
+        bool Lacks(DateTime key) => exceptions?.IsRemoved(key) != true && uploaded.HasInstance(key);
+    }
 
     /// <summary>Whether this message is older than a component. Two messages may share a second; the later delivery then wins.</summary>
     public bool IsOlderThan(EventPart copy) =>

@@ -1,3 +1,6 @@
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Tests.Gateway.Sharing;
+
 namespace OrleansPim.Tests.Gateway.Rfc6638Scheduling;
 
 /// <summary>
@@ -35,6 +38,22 @@ public sealed class StaleCopyTests(SchedulingHost world)
         Assert.Equal(204, (await ann.Phone.SendAsync("DELETE", ann.HrefOf("m"), (string?)null, ("If-Match", put.ETag!))).Code);
 
         await ben.AwaitAsync("STATUS:CANCELLED");
+    }
+
+    [Theory, InlineData("read-write", "PUBLIC", 204), InlineData("read", "PUBLIC", 403), InlineData("read", "CONFIDENTIAL", 403)]
+    public async Task ETag_of_the_upload_gives_the_recipient_of_a_share_no_further_right(string access, string secrecy, int status)
+    {
+        var ((ann, ben), cem) = (await world.NewPairAsync(), await world.NewPersonAsync());
+        var href = (await new Family(world.Host, ann.Phone, cem.Phone, CollectionId.Calendar).ShareAsync(access)).Link + "m.ics";
+        var meeting = ann.Meeting("m", [ben.Address], $"CLASS:{secrecy}\r\n");
+        var first = await ann.PutAsync("m", meeting);
+        await AcceptAsync(ben, ann);
+
+        var put = await cem.Phone.PutEventAsync(href, Edited(meeting), ("If-Match", first.ETag!));
+
+        var stored = Assert.Single(await ann.ReadAsync());
+        Assert.Equal((status, status == 204, true), (put.Code, stored.Has("CATEGORIES"), stored.Has("PARTSTAT=ACCEPTED")));
+        Assert.Equal(status == 204 ? 412 : 403, (await cem.Phone.SendAsync("DELETE", href, (string?)null, ("If-Match", first.ETag!))).Code);
     }
 
     [Fact]
