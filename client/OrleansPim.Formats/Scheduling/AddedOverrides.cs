@@ -23,6 +23,9 @@ internal static class AddedOverrides
     /// <summary>The property that names the guest towards whose share an override counts.</summary>
     private const string GuestProperty = "X-PIM-ADDED-FOR";
 
+    /// <summary>Its value in an override that remains of one of the organizer's own.</summary>
+    private const string NoGuest = "-";
+
     /// <summary>Skips the keys that have an override, that the series does not have, or that exceed a limit.</summary>
     public static ScheduledEvent Add(ScheduledEvent series, IEnumerable<DateTime> keys) => Add(series, keys, MaximumOverrides, MaximumBytes);
 
@@ -46,9 +49,9 @@ internal static class AddedOverrides
     /// <summary>Whether a reply has added an override.</summary>
     public static bool IsForReply(EventPart part) => part.Component.Find(GuestProperty) is not null;
 
-    /// <summary>Makes an override count towards the same share as the one that it replaces.</summary>
+    /// <summary>Marks an override that only holds answers. It counts towards the same share as the one that it replaces, if that had one.</summary>
     public static void CopyMark(BodyEdit edit, EventPart old, EventPart part) =>
-        edit.Set(part.Component, GuestProperty, old.Component.Find(GuestProperty)?.Text ?? string.Empty);
+        edit.Set(part.Component, GuestProperty, old.Component.Find(GuestProperty)?.Text ?? NoGuest);
 
     private static ScheduledEvent Add(ScheduledEvent series, IEnumerable<DateTime> keys, int maximumCount, int maximumBytes) => series.Edit(edit =>
     {

@@ -8,9 +8,9 @@ internal static class ReplyOverrides
     /// <summary>Writes the overrides again from the new master, with their guests' answers, unless the organizer has given them content of their own.</summary>
     public static ScheduledEvent FollowMaster(ScheduledEvent before, ScheduledEvent after)
     {
-        var stale = FindStale(before, after);
-        var rest = after.Edit(edit => stale.ForEach(part => edit.Remove(part.Component)));
-        var complete = AddedOverrides.Add(rest, stale.Select(part => part.Key!.Value));
+        after = WithoutLostInstances(before, after);
+        var stale = FindFollowers(before, after, onlyStale: true);
+        var complete = AddedOverrides.Add(Without(after, stale), stale.Select(part => part.Key!.Value));
 
         // Only a new time, which resets the answers anyway, may cost an override.
         if (stale.Exists(part => complete.PartOf(part.Key) is null) && before.Master!.Meaning.Time == after.Master!.Meaning.Time)
@@ -28,7 +28,21 @@ internal static class ReplyOverrides
         });
     }
 
-    private static List<EventPart> FindStale(ScheduledEvent before, ScheduledEvent after)
+    /// <summary>An override would keep its instance in the calendars although the master has excluded it, or ends before it.</summary>
+    private static ScheduledEvent WithoutLostInstances(ScheduledEvent before, ScheduledEvent after)
+    {
+        if (after.Overrides.Count == 0 || (after.Rules.IsSameAs(before.Rules) && after.Excluded.SetEquals(before.Excluded)))
+            return after;
+        var followers = FindFollowers(before, after, onlyStale: false);
+        var rest = Without(after, followers);
+        return Without(after, followers.FindAll(part => rest.LacksInstance(part.Key!.Value)));
+    }
+
+    private static ScheduledEvent Without(ScheduledEvent series, List<EventPart> parts) =>
+        series.Edit(edit => parts.ForEach(part => edit.Remove(part.Component)));
+
+    /// <summary>The added overrides without content of their own. A stale one differs from the new master.</summary>
+    private static List<EventPart> FindFollowers(ScheduledEvent before, ScheduledEvent after, bool onlyStale)
     {
         var added = after.Overrides.Values.Where(part => AddedOverrides.IsForReply(part) && before.PartOf(part.Key) is not null)
             .Take(AddedOverrides.MaximumOverrides).ToList();
@@ -40,7 +54,7 @@ internal static class ReplyOverrides
             var content = ContentOf(part);
             var differing = content.Keys.Union(current.Keys).Where(name => content.GetValueOrDefault(name) != current.GetValueOrDefault(name)).ToList();
             return differing.TrueForAll(name => content.GetValueOrDefault(name) == old.GetValueOrDefault(name))
-                && (after.IsAtUsualTime(part) ? differing.Count > 0 : part.Meaning.Time == before.DerivedMeaning(part.Key!.Value).Time);
+                && (after.IsAtUsualTime(part) ? differing.Count > 0 || !onlyStale : part.Meaning.Time == before.DerivedMeaning(part.Key!.Value).Time);
         });
     }
 

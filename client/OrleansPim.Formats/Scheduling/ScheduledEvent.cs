@@ -200,6 +200,9 @@ internal sealed class ScheduledEvent
     /// <summary>Whether the series has an instance. The work of all calls together is bounded; beyond the bound the answer is no.</summary>
     public bool HasInstance(DateTime key) => _overrides.ContainsKey(key) || FindInstance(key) is not null;
 
+    /// <summary>The opposite, except that beyond the bound the answer is no too.</summary>
+    public bool LacksInstance(DateTime key) => !HasInstance(key) && _search is not { IsIncomplete: true };
+
     /// <summary>A new override that changes nothing; <see langword="null"/> if the series has no such instance.</summary>
     public byte[]? OverrideOf(DateTime key) =>
         FindInstance(key) is { } instance ? SeriesInstances.OverrideOf(Body, _series, instance, DateOf(key).Local) : null;

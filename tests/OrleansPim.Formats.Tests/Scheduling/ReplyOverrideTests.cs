@@ -78,6 +78,47 @@ public sealed class ReplyOverrideTests
         Assert.Null(EditMaster(Declined, (edit, master) => edit.Set(master, "DTSTAMP", "20310102T000000Z")).Rewritten);
     }
 
+    [Theory]
+    [InlineData("COUNT=2", "Hall", 2)]
+    [InlineData($"COUNT=4\r\n{WithoutThird}", "Hall", 3)]
+    [InlineData("COUNT=2", "Church", 2)]
+    [InlineData("COUNT=3", "Hall", 3)]
+    public void Instance_that_the_series_loses_goes_although_a_guest_declined_it(string rule, string place, int instances)
+    {
+        var upload = Replace(Declined, "COUNT=4\r\nLOCATION:Hall", $"{rule}\r\nLOCATION:{place}");
+
+        var plan = SchedulePlanner.Plan(new(Declined, upload, Ann, Now));
+
+        Assert.Equal((instances, rule == "COUNT=3"), (Agenda(plan.Rewritten ?? upload, Cat).Count, Answers(plan.Rewritten ?? upload, Bob) == "AD"));
+        Assert.EndsWith(":bob,cat", Sent(plan), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("undo")]
+    [InlineData("put")]
+    [InlineData("put under the schedule tag")]
+    public void Override_that_stays_only_for_its_reply_follows_the_series(string removal)
+    {
+        var own = Applied(Event($"{Series}|{Third} DESCRIPTION:Notes {BobAccepts} {CatAccepts}"), Event($"{Third} {BobDeclines}", "REPLY"), Bob, Ann);
+        var stored = removal == "undo"
+            ? LaterReplies.CopyInto(Event(Series), own)!
+            : SchedulePlanner.Plan(new(own, Event(Series), Ann, Now) { KeepsOtherAnswers = removal != "put" }).Rewritten!;
+
+        var plan = EditMaster(stored, (edit, master) => edit.Remove(master.Lines.Single(line => line.Value == "mailto:cat@x.org")));
+
+        Assert.Equal(("Cancel:cat", "AD"), (Sent(plan), Answers(plan.Rewritten ?? stored, Bob)));
+    }
+
+    [Fact]
+    public void Upload_of_the_merged_event_is_stored_as_it_is()
+    {
+        var merged = SchedulePlanner.Plan(new(Declined, Replace(Event(Series), "Hall", "Church"), Ann, Now)).Rewritten;
+
+        var again = SchedulePlanner.Plan(new(merged, [.. merged!], Ann, Now));
+
+        Assert.Equal(("AD", null, string.Empty), (Answers(merged, Bob), again.Rewritten, Sent(again)));
+    }
+
     private static SchedulePlan EditMaster(byte[] stored, Action<BodyEdit, OrleansPim.Formats.Component> change)
     {
         var edit = new BodyEdit(stored);
