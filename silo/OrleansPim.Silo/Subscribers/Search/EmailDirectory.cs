@@ -48,7 +48,10 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
         var since = Before(age ?? TimeSpan.Zero);
         var round = await FollowAsync(since, cancellationToken);
         var mustBeNew = age is not null && round.Pause <= LongestAwaitedPause;
-        return round.Table.HasOwner(address) || IsCurrent(round, mustBeNew ? since : null, age > LongestWaitForUnread ? MaximumUnread : 0)
+
+        // The message may have waited for another reason, such as an outage, after which a round briefly fails to read healthy subscribers.
+        var hasWaited = age > LongestWaitForUnread && round.UnreadSince is { } first && time.GetElapsedTime(first, round.BeganAt) > LongestWaitForUnread;
+        return round.Table.HasOwner(address) || IsCurrent(round, mustBeNew ? since : null, hasWaited ? MaximumUnread : 0)
             ? round.Table.Find(address)
             : throw Outdated();
     }
@@ -121,12 +124,18 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
         finally
         {
             // A failed round starts a pause too.
-            _last = new Round(table, unread, began, time.GetTimestamp(), index.View.Count * PausePerSubscriber);
+            _last = new Round(table, unread, began, time.GetTimestamp(), index.View.Count * PausePerSubscriber)
+            {
+                UnreadSince = unread > 0 ? _last.UnreadSince ?? began : null,
+            };
         }
     }
 
     private sealed record Round(EmailTable Table, int? Unread, long BeganAt, long EndedAt, TimeSpan Pause)
     {
+        /// <summary>When the first of the consecutive rounds began that listed everybody, but could not read some.</summary>
+        public long? UnreadSince { get; init; }
+
         public TimeSpan Interval => Pause > MinimumInterval ? Pause : MinimumInterval;
     }
 }

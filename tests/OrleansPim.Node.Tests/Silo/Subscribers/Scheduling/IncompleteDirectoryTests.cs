@@ -59,17 +59,31 @@ public sealed class IncompleteDirectoryTests : IAsyncLifetime
         // As a full restore leaves a subscriber on hold: the record has no copy of the profile, and the ledger cannot supply one.
         await new LedgerExistence(_node.Service<LedgerSettings>(), new LedgerId("max")).ReachAsync(ExistenceStage.Active, Stop);
 
-        var directory = await AwaitRoundAsync(_node.Service<SubscriberIndex>());
+        var clock = new ClockAhead();
+        var directory = await AwaitRoundAsync(ActivatorUtilities.CreateInstance<SubscriberIndex>(_node.Running.Node.Services, clock), clock);
 
+        // An old message must not take a brief failure for a lasting one.
+        await Assert.ThrowsAsync<UnavailableException>(() => directory.FindRecipientAsync(Max, Old, Stop));
+
+        clock.Lead = TimeSpan.FromMinutes(16);
+        await Eventually.HoldsAsync(
+            "the mail may leave", async () => await Record.ExceptionAsync(() => directory.FindRecipientAsync("bob@example.net", Old, Stop)) is null);
         await Assert.ThrowsAsync<UnavailableException>(() => directory.FindRecipientAsync(Max, TimeSpan.FromMinutes(5), Stop));
         await Assert.ThrowsAsync<UnavailableException>(() => directory.FindByTokenAsync(Token, Old, Stop));
         Assert.Empty(await directory.FindRecipientAsync("bob@example.net", Old, Stop));
     }
 
-    private static async Task<EmailDirectory> AwaitRoundAsync(SubscriberIndex index)
+    private static async Task<EmailDirectory> AwaitRoundAsync(SubscriberIndex index, TimeProvider? time = null)
     {
-        var directory = new EmailDirectory(index, TimeProvider.System);
+        var directory = new EmailDirectory(index, time ?? TimeProvider.System);
         await Eventually.HoldsAsync("a round ends", async () => await Record.ExceptionAsync(() => directory.FindAsync("ann@example.org", Stop)) is null);
         return directory;
+    }
+
+    private sealed class ClockAhead : TimeProvider
+    {
+        public TimeSpan Lead { get; set; }
+
+        public override long GetTimestamp() => base.GetTimestamp() + (long)(Lead.TotalSeconds * TimestampFrequency);
     }
 }
