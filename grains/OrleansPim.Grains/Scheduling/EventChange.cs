@@ -25,7 +25,7 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
         for (var index = 0; index < request.Changes.Count; index++)
         {
             if (request.Changes[index] is PutItem { Scheduling.IfScheduleTagMatch: { } tag } put
-                && CalendarEvent.At(state, put.Collection, put.Name.Value) is { } stored && stored.Tag.ToETag() != tag)
+                && CalendarEvent.At(state, put.Collection, put.Name.Value) is { Item.HasOrganizer: true } stored && stored.Tag.ToETag() != tag)
             {
                 yield return new EventChange(stored.Item.Uid, stored, index, Returns: false) { OnlyMerges = true };
             }

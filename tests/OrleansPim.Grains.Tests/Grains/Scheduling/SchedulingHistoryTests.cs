@@ -143,6 +143,22 @@ public sealed class SchedulingHistoryTests
         Assert.Equal((before, mails), ((await _world.StateAsync("ann")).Scheduling, _world.Mails.Count));
     });
 
+    /// <summary>A deployment without scheduling may return to a release whose snapshots would drop the flag.</summary>
+    [Fact]
+    public Task Restored_event_gets_no_schedule_tag_while_scheduling_is_disabled() => RunAsync(async () =>
+    {
+        _world.IsEnabled = false;
+        var put = await _world.NewPutAsync("ann", Event("ann", [Gus], "trip"));
+        var first = await _world.ChangeAsync("ann", put);
+        await _world.PutAsync("ann", Event("ann", [Gus], "trip", more: "SEQUENCE:1\r\n"));
+        await _world["ann"].RestoreAsync(new RestoreRequest { Sequence = first.Sequence }, Stop);
+
+        var result = await _world.ChangeAsync("ann", put with { Scheduling = new SchedulingIntent { IfScheduleTagMatch = first.Outcomes[0].ETag } });
+
+        Assert.Null(result.Refusal);
+        Assert.Null((await _world["ann"].GetItemsAsync(put.Collection, [put.Name], Stop))[0]!.Info.ScheduleTag);
+    });
+
     [Fact]
     public Task Revert_takes_back_what_a_bad_version_wrote_with_a_reply() => RunAsync(async () =>
     {
