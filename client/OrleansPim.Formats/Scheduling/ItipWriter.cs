@@ -30,6 +30,11 @@ internal static class ItipWriter
         }
     }
 
+    /// <summary>Whether a request goes to a guest who has answered, or to whom an earlier message was sent or is on its way.</summary>
+    public static bool IsUpdateFor(PlannedMessage message, string recipient) =>
+        message.Method == ItipMethod.Request && ScheduledEvent.TryRead(message.Source, own: null) is { } source
+        && source.Parts.Any(part => part.Find(recipient) is { Status: ['1' or '2', ..] } or { Answer: not Guest.NeedsAction });
+
     private static byte[] Write(PlannedMessage message, string recipient, CalendarUser sender, DateTimeOffset stamp, string? organizerAddress)
     {
         var (guest, time) = (CalendarAddress.Normalize(recipient) ?? string.Empty, MessageWriter.TextOf(stamp.UtcDateTime));

@@ -17,7 +17,7 @@ internal static class LaterReplies
         {
             var own = new CalendarUser(organizer.Key, string.Empty, null);
             var restored = ScheduledEvent.Read(earlier, own);
-            return CopyInto(restored, ScheduledEvent.Read(present, own)) is var result && result != restored ? result.Body : null;
+            return Copy(restored, ScheduledEvent.Read(present, own), keepsStatusOfMoved: false) is var result && result != restored ? result.Body : null;
         }
         catch (Exception exception) when (ScheduledEvent.IsBadInput(exception))
         {
@@ -25,25 +25,27 @@ internal static class LaterReplies
         }
     }
 
-    /// <summary>Returns the next version with those replies, and with the delivery statuses of the guests who have none in it.</summary>
-    public static ScheduledEvent CopyInto(ScheduledEvent next, ScheduledEvent present)
+    /// <summary>Returns an upload with those replies, and with the present statuses. For a new time, they stay until its invitation has its own.</summary>
+    public static ScheduledEvent CopyInto(ScheduledEvent uploaded, ScheduledEvent present) => Copy(uploaded, present, keepsStatusOfMoved: true);
+
+    private static ScheduledEvent Copy(ScheduledEvent next, ScheduledEvent present, bool keepsStatusOfMoved)
     {
         if (!next.IsOrganizedByOwn || !present.IsOrganizedByOwn || !present.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null)))
             return next;
         var complete = KeptAnswers.WithAnsweredInstances(present, next, HasReplied);
         var result = complete.Edit(edit =>
         {
-            foreach (var part in complete.Parts.Where(part => !complete.IsRescheduled(part.Key, present)))
+            foreach (var part in complete.Parts.Where(part => present.PartAt(part.Key) is not null))
             {
-                var (old, isAdded) = (present.PartAt(part.Key)!, next.PartOf(part.Key) is null);
+                var (old, isAdded, isMoved) = (present.PartAt(part.Key)!, next.PartOf(part.Key) is null, complete.IsRescheduled(part.Key, present));
                 if (isAdded)
                     AddedOverrides.CopyMark(edit, old, part);
                 foreach (var guest in part.Guests.Where(guest => guest.IsServerScheduled && old.Find(guest.Key) is not null))
                 {
                     var known = old.Find(guest.Key)!;
-                    if (HasReplied(known) && (isAdded || IsNewer(known, guest)))
+                    if (!isMoved && HasReplied(known) && (isAdded || IsNewer(known, guest)))
                         KeptAnswers.Copy(edit, guest, known);
-                    else if (guest.Status is null)
+                    else if ((keepsStatusOfMoved || !isMoved) && known.Status is not null && (guest.Status is null || !HasReplied(guest)))
                         guest.Set(edit, known.Copy("SCHEDULE-STATUS"));
                 }
             }

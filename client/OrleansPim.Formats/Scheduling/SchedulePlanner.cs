@@ -49,7 +49,7 @@ internal static class SchedulePlanner
         if ((after ?? before)!.HasDifferentOrganizers)
             return Nothing;
         var merged = before is null || after is null ? after
-            : change.KeepsOtherAnswers ? KeptAnswers.OfOthers(before, after)
+            : change.KeepsOtherAnswers || IsDelivered(before) ? KeptAnswers.OfOthers(before, after)
             : LaterReplies.CopyInto(after, before);
         if (before is null && after is { IsOrganizedByOwn: true } && StatusMark.IsOfAnotherEvent(after) && !after.IsPast(change.Now))
             merged = StatusMark.Reset(after);
@@ -60,6 +60,9 @@ internal static class SchedulePlanner
             : new AttendeePlanner(before, merged, change).Plan();
         return ReferenceEquals(plan.Rewritten, change.After) ? plan with { Rewritten = null } : plan;
     }
+
+    // In a copy that the service has delivered, the answers of the other guests come only from the organizer.
+    private static bool IsDelivered(ScheduledEvent copy) => !copy.IsOrganizedByOwn && copy.Parts.Any(part => ReceivedVersion.OfCopy(part) is not null);
 
     private static bool HasPart(ScheduledEvent? version) => version?.Organizer is not null
         && (version.HasOwnAsGuest || version.Parts.Any(part => part.Organizers.Any(organizer => organizer.Key == version.OwnAddress)));

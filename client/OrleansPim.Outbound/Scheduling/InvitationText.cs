@@ -33,14 +33,11 @@ internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, stri
 
     private string Description => Cut(string.Join('\n', itip.Description.ReplaceLineEndings("\n").Split('\n').Select(Clean)).Trim(), MaximumDescriptionLength);
 
-    // A message does not say whether the guest knows the event. A raised SEQUENCE or an earlier answer suggests it.
     private string Kind => itip.Method switch
     {
         "CANCEL" => itip.IsAboutInstances ? "cancelled-dates" : "cancelled",
         "REPLY" => AnswerOf(mail.Sender) switch { "ACCEPTED" => "accepted", "TENTATIVE" => "tentative", "DECLINED" => "declined", _ => "replied" },
-        _ => itip.Exceptions.Append(itip).Any(part => part.Sequence > 0) || AnswerOf(mail.Recipient) is "ACCEPTED" or "TENTATIVE" or "DECLINED"
-            ? "updated"
-            : "invited",
+        _ => mail.IsUpdate ? "updated" : "invited",
     };
 
     /// <summary>The display name in <c>From</c>.</summary>

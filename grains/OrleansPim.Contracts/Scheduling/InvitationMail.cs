@@ -24,6 +24,9 @@ public sealed record InvitationMail
     /// <summary>Gets the iCalendar text, with its <c>METHOD</c>.</summary>
     public required byte[] Body { get; init; }
 
+    /// <summary>Gets a value indicating whether a request changes an invitation that the recipient already has.</summary>
+    public bool IsUpdate { get; init; }
+
     /// <summary>Gets the guest's token, or <see langword="null"/> if the message is a reply.</summary>
     public GuestToken? Token { get; init; }
 }

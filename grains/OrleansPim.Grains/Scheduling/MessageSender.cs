@@ -133,6 +133,7 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
             Sender = own.Address,
             Profile = StoredProfiles.Of(state),
             Body = ItipWriter.Render(message.Planned, message.Recipient, own, message.Time, token is null ? null : outlet.GetReplyAddress(token)),
+            IsUpdate = ItipWriter.IsUpdateFor(message.Planned, message.Recipient),
             Token = token,
         };
     }

@@ -37,6 +37,12 @@ public sealed class LaterRepliesTests
         Assert.Equal("D", Answers(LaterReplies.CopyInto(older, newer), Bob));
     }
 
+    [Theory, InlineData($"{Start} {End}"), InlineData(Later)]
+    public void Stale_upload_does_not_take_a_delivery_status_back(string start) => Assert.Contains(
+        "SCHEDULE-STATUS=1.1:mailto:bob",
+        Text(Plan($"{Once} ATTENDEE;SCHEDULE-STATUS=1.1:mailto:bob@x.org", $"{start} {Organizer} ATTENDEE;SCHEDULE-STATUS=1.0:mailto:bob@x.org").Rewritten),
+        StringComparison.Ordinal);
+
     [Fact]
     public void Damaged_version_gets_nothing() => Assert.Null(LaterReplies.CopyInto([1], Applied(Event(Series), Event(BobAccepts, "REPLY"), Bob, Ann)));
 }

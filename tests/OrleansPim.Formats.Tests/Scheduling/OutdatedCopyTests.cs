@@ -11,6 +11,17 @@ public sealed class OutdatedCopyTests
 
     private static readonly byte[] First = Applied(null, Event($"{Series} DTSTAMP:20310101T000000Z", "REQUEST"), Ann, Bob);
 
+    /// <summary>Of an invitation that came by mail, only the client learns the other guests' answers.</summary>
+    [Theory, InlineData("X-PIM-RECEIVED:0/20310101T000000Z", "A"), InlineData("", "N")]
+    public void Guests_upload_keeps_the_answers_of_others_that_the_service_has_delivered(string received, string answer)
+    {
+        var change = Meetings.Change($"{Once} {received} {ToBob} {CatAccepts}", $"{Once} {received} {BobAccepts} {ToCat}", Bob);
+
+        var stored = SchedulePlanner.Plan(change).Rewritten ?? change.After;
+
+        Assert.Equal(("A", answer), (Answers(stored, Bob), Answers(stored, Cat)));
+    }
+
     [Theory]
     [InlineData("REQUEST", true)]
     [InlineData("REQUEST", false)]

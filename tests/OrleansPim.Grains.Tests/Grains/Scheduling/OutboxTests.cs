@@ -102,6 +102,16 @@ public sealed class OutboxTests
     });
 
     [Fact]
+    public Task Mail_is_an_update_only_for_a_guest_who_was_invited_before() => RunAsync(async () =>
+    {
+        await _world.PutAsync("ann", Event("ann", [Gus]));
+
+        await _world.PutAsync("ann", Event("ann", [Gus, "new@mail.example"], hour: 20));
+
+        Assert.Equal([(Gus, false), (Gus, true), ("new@mail.example", false)], _world.Mails.Select(mail => (mail.Recipient, mail.IsUpdate)));
+    });
+
+    [Fact]
     public Task Wiped_phone_stops_cancelling_when_it_becomes_a_mass_deletion() => RunAsync(async () =>
     {
         for (var index = 0; index < 30; index++)

@@ -45,7 +45,8 @@ internal static class InvitationSamples
     public static InvitationMail Plan(string? before, string? after, string sender = "ann@example.org", string name = "Ann Example")
     {
         var (own, now) = (new CalendarUser(sender, name, "ann"), new DateTimeOffset(2027, 1, 1, 8, 0, 0, TimeSpan.Zero));
-        var message = SchedulePlanner.Plan(new ScheduleChange(BytesOf(before), BytesOf(after), own, now)).Messages.Single();
+        var sent = before is null ? null : ScheduleEdit.SetStatus(BytesOf(before)!, own, new Dictionary<string, string> { ["bob@example.net"] = "1.1" });
+        var message = SchedulePlanner.Plan(new ScheduleChange(sent ?? BytesOf(before), BytesOf(after), own, now)).Messages.Single();
         var (recipient, token) = (message.Recipients.Single(), message.Method == ItipMethod.Reply ? null : Token);
         return new InvitationMail
         {
@@ -55,6 +56,7 @@ internal static class InvitationSamples
             Sender = sender,
             Profile = new SubscriberProfile { Name = name },
             Body = ItipWriter.Render(message, recipient, own, now, token is null ? null : WithMailbox.GetReplyAddress(token)),
+            IsUpdate = ItipWriter.IsUpdateFor(message, recipient),
             Token = token,
         };
     }
