@@ -10,6 +10,10 @@ namespace OrleansPim.Benchmarks.Invitations;
 internal static class InvitationsBenchmark
 {
     private const int Turns = 3;
+
+    // The answer page allows one client 60 requests a minute, and each page is also opened once to warm up.
+    private const int MaximumPages = 12;
+
     private static readonly (string Name, string Value) HeapLimit = ("DOTNET_GCHeapHardLimit", "0x20000000");
 
     public static async Task<int> RunAsync(string[] arguments, CancellationToken cancellationToken)
@@ -51,14 +55,15 @@ internal static class InvitationsBenchmark
         await AddRowsAsync(table, "GET", sides, one => one.Polling.GetAsync(cancellationToken), cancellationToken);
 
         var pages = new Dictionary<Colleague, string>();
-        foreach (var one in sides[0].People)
+        var hosts = sides[0] with { People = [.. sides[0].People.Take(MaximumPages)] };
+        foreach (var one in hosts.People)
         {
             await one.InviteAsync(["guest@elsewhere.example"]);
             pages[one] = await links.ReadAsync(cancellationToken);
         }
 
         var browser = new Phone(on.Gateway, SubscriberId.Parse("guest"), password: null);
-        await AddRowsAsync(table, "a guest's answer page", sides[..1], async one => (await browser.GetAsync(pages[one])).EnsureSuccess(), cancellationToken);
+        await AddRowsAsync(table, "a guest's answer page", [hosts], async one => (await browser.GetAsync(pages[one])).EnsureSuccess(), cancellationToken);
         AnsiConsole.Write(table);
         AnsiConsole.WriteLine($"Medians of {Turns} turns. Round trips are derived from a time, so a busy machine adds to them.");
         AnsiConsole.WriteLine("With few subscribers, reads are blurred by the node's background work, and CPU time is mostly JIT compilation.");
