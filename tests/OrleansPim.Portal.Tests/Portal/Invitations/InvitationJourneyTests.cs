@@ -43,6 +43,21 @@ public sealed class InvitationJourneyTests(InvitationHost host, SharedChromium c
         await SplitAndUndoAsync(organizer);
     }
 
+    [Fact]
+    [Trait("Category", "Integration")]
+    public async Task Organizer_sees_that_a_reply_is_recorded_only_in_part()
+    {
+        using var ann = await host.NewAsync("Ann Berg");
+        await ann.Owner.PutEventAsync(
+            "choir", "DTSTART:20900310T180000Z", "DURATION:PT1H", "RRULE:FREQ=WEEKLY", "SUMMARY:Choir rehearsal", $"ORGANIZER:mailto:{ann.Address}",
+            "ATTENDEE;CN=Dana Ek;PARTSTAT=ACCEPTED;SCHEDULE-STATUS=2.6:mailto:dana@work.example");
+        var organizer = await OpenAsync(Week, ann);
+
+        await FollowAsync(organizer, "Choir");
+
+        await ExpectAsync(organizer, "some answers for single dates could not be recorded", "event-partial-reply");
+    }
+
     private static Task FollowAsync(PointerUser user, string link) =>
         user.Page.NavigateByAsync(() => user.PointAsync(user.Page.Locator("main").GetByRole(AriaRole.Link, new() { Name = link }).First));
 
