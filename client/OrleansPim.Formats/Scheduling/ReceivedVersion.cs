@@ -25,7 +25,7 @@ internal readonly record struct ReceivedVersion(int Sequence, DateTime? Stamp)
         return stored.Parts.Any(part => uploaded.PartAt(part.Key) is { } seen && OfCopy(seen) is { } version && OfCopy(part) is { } known
             && (seen.Key == part.Key
                 ? version.Stamp < known.Stamp || (version.Stamp == known.Stamp && version.Sequence < known.Sequence)
-                : version.Stamp < known.Stamp && Lacks(part.Key!.Value)));
+                : (version.Stamp < known.Stamp || (version.Stamp == known.Stamp && part.IsCancelled && exceptions is not null)) && Lacks(part.Key!.Value)));
 
         // The guest may have removed an override. The master has a sequence of its own, and a cancelled instance leaves its stamp as it is.
         bool Lacks(DateTime key) => exceptions?.IsRemoved(key) != true && uploaded.HasInstance(key);

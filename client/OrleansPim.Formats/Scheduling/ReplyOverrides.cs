@@ -28,14 +28,28 @@ internal static class ReplyOverrides
         });
     }
 
-    /// <summary>An override would keep its instance in the calendars although the master has excluded it, or ends before it.</summary>
+    /// <summary>An override would keep its instance in the calendars although the master has excluded it, or no longer spans it.</summary>
     private static ScheduledEvent WithoutLostInstances(ScheduledEvent before, ScheduledEvent after)
     {
-        if (after.Overrides.Count == 0 || (after.Rules.IsSameAs(before.Rules) && after.Excluded.SetEquals(before.Excluded)))
+        if (after.Overrides.Count == 0
+            || (after.Rules.IsSameAs(before.Rules) && after.Excluded.SetEquals(before.Excluded) && after.Master?.Meaning.Time == before.Master?.Meaning.Time))
+        {
             return after;
+        }
+
         var followers = FindFollowers(before, after, onlyStale: false);
         var rest = Without(after, followers);
-        return Without(after, followers.FindAll(part => rest.LacksInstance(part.Key!.Value)));
+        var lost = followers.FindAll(part => rest.LacksInstance(part.Key!.Value));
+        return after.Edit(edit =>
+        {
+            lost.ForEach(part => edit.Remove(part.Component));
+
+            // A series that becomes a single event is its former first instance.
+            if (after.Master is not { Timing.IsRecurring: false } single || lost.Find(part => part.Meaning.Time == single.Meaning.Time) is not { } first)
+                return;
+            foreach (var guest in single.Guests.Where(guest => first.Find(guest.Key) is { HasReplied: true }))
+                KeptAnswers.Copy(edit, guest, first.Find(guest.Key)!);
+        });
     }
 
     private static ScheduledEvent Without(ScheduledEvent series, List<EventPart> parts) =>

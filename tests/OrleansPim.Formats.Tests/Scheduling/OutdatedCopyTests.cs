@@ -11,6 +11,16 @@ public sealed class OutdatedCopyTests
 
     private static readonly byte[] First = Applied(null, Event($"{Series} DTSTAMP:20310101T000000Z", "REQUEST"), Ann, Bob);
 
+    [Fact]
+    public void Copy_that_lacks_a_cancellation_of_the_same_second_is_refused()
+    {
+        var stored = Applied(First, Event($"{Third} SEQUENCE:1 DTSTAMP:20310101T000000Z {ToBob}", "CANCEL"), Ann, Bob);
+
+        var plan = SchedulePlanner.Plan(new(stored, ScheduleEdit.Answer(First, Bob, "ACCEPTED", null), Bob, Now));
+
+        Assert.Equal(ScheduleViolation.OutdatedCopy, plan.Violation);
+    }
+
     /// <summary>Of an invitation that came by mail, only the client learns the other guests' answers.</summary>
     [Theory, InlineData("X-PIM-RECEIVED:0/20310101T000000Z", "A"), InlineData("", "N")]
     public void Guests_upload_keeps_the_answers_of_others_that_the_service_has_delivered(string received, string answer)

@@ -119,6 +119,28 @@ public sealed class ReplyOverrideTests
         Assert.Equal(("AD", null, string.Empty), (Answers(merged, Bob), again.Rewritten, Sent(again)));
     }
 
+    [Fact]
+    public void Declined_instance_goes_when_the_series_starts_after_it()
+    {
+        const string floating = $"DTSTART:20310317T190000 {Organizer}";
+        var stored = Applied(
+            Event($"{floating} RRULE:FREQ=DAILY {BobAccepts}"), Event($"RECURRENCE-ID:20310317T190000 {floating} {BobDeclines}", "REPLY"), Bob, Ann);
+
+        var plan = EditMaster(stored, (edit, master) => edit.Set(master, "DTSTART", "20310324T190000"));
+
+        Assert.Equal("20310324T190000", Values(plan.Rewritten, "DTSTART"));
+    }
+
+    [Fact]
+    public void Series_that_becomes_a_single_event_keeps_the_answers_for_its_first_instance()
+    {
+        var stored = Applied(Event(Series), Event($"RECURRENCE-ID{Zone}:20310317T190000 {Once} {BobDeclines}", "REPLY"), Bob, Ann);
+
+        var plan = EditMaster(stored, (edit, master) => edit.Remove(master.Find("RRULE")!));
+
+        Assert.Equal(("D", "A"), (Answers(plan.Rewritten, Bob), Answers(plan.Rewritten, Cat)));
+    }
+
     private static SchedulePlan EditMaster(byte[] stored, Action<BodyEdit, OrleansPim.Formats.Component> change)
     {
         var edit = new BodyEdit(stored);
