@@ -27,6 +27,9 @@ public sealed class ClusterProcesses : IAsyncDisposable
     /// <summary>What runs the program; the one that was built if <see langword="null"/>.</summary>
     internal IReadOnlyList<string>? Command { get; init; }
 
+    /// <summary>Settings of every process.</summary>
+    internal IReadOnlyList<(string Name, string Value)> Settings { get; init; } = [];
+
     /// <inheritdoc cref="NodeProcess.IsPatient"/>
     internal bool IsPatient { get; init; } = !FaultTestSettings.IsFull;
 
@@ -106,7 +109,7 @@ public sealed class ClusterProcesses : IAsyncDisposable
     private NodeProcess New(IReadOnlyList<string>? command, string role, string cluster, IEnumerable<(string Name, string Value)> settings) => new(
     [
         ("Pim__Role", role), ("Pim__Cluster__Id", cluster), ("Pim__DataPath", _folder.Path),
-        .. _accounts.SelectMany(SettingsOf), .. settings,
+        .. _accounts.SelectMany(SettingsOf), .. Settings, .. settings,
     ])
     {
         Command = command,

@@ -1,12 +1,9 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
-using OrleansPim.Replication.Seals.Encryption;
-using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 
@@ -23,13 +20,16 @@ public abstract class ReleaseUpgradeTests(string version)
     private readonly Queue<SampleItem> _unused = new(new ContactSource(seed: 52).Take(10 * ContactsPerStep));
     private readonly List<SampleItem> _acknowledged = [];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private protected static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    /// <summary>The command that runs the release.</summary>
+    private protected string[] Release => ["dotnet", Checkout.RequireRelease(version)];
 
     [Fact]
     public async Task Cluster_keeps_every_contact_through_a_rolling_upgrade_and_a_rollback()
     {
         var previous = Checkout.RequireRelease(version);
-        await using var cluster = new ClusterProcesses();
+        await using var cluster = new ClusterProcesses { Settings = [("Pim__Replication__RecordKeys__0", new string('7', 64))] };
         var init = cluster.NewOfProgram(previous, "init");
         init.Launch();
         Assert.Equal(0, await init.WaitForExitAsync());
@@ -56,14 +56,14 @@ public abstract class ReleaseUpgradeTests(string version)
         Assert.Equal(0, await newSilo.StopAsync());
         await WriteAndReadAllAsync(newGateway, account);
         Assert.Equal(restored, await http.GetStringAsync(Event, Stop));
-        await ShareThroughOldSiloAsync(http);
+        await CheckRollbackAsync(oldSilo, http);
         await oldSilo.AllRegionsVoteAsync();
     }
 
     [Fact]
     public async Task Upgraded_node_continues_the_old_vault_and_restores_the_backups_of_both_versions()
     {
-        await using var node = new NodeProcess { Command = ["dotnet", Checkout.RequireRelease(version)] };
+        await using var node = new NodeProcess { Command = Release };
         await node.StartAsync();
         var untouched = await node.Administration.AddSubscriberAsync("bob", "phone", Stop);
         var bobsContact = _unused.Dequeue();
@@ -88,49 +88,17 @@ public abstract class ReleaseUpgradeTests(string version)
         Assert.Equal(bobsContact.Text, await bobsPhone.ReadAsync("contacts", bobsContact.Uid + ".vcf"));
     }
 
-    [Fact]
-    public async Task Old_data_keeps_its_etags_and_sync_tokens_through_the_encryption_which_keeps_the_old_version_out()
+    /// <summary>Checks what is particular to the release, while its silo serves a gateway of this version.</summary>
+    private protected abstract Task CheckRollbackAsync(NodeProcess oldSilo, HttpClient http);
+
+    /// <summary>Reads what a phone compares to find out whether anything has changed.</summary>
+    private protected static async Task<(string Token, string Etags)> ReadSyncStateAsync(Phone phone, string collection)
     {
-        string[] previous = ["dotnet", Checkout.RequireRelease(version)];
-        await using var node = new NodeProcess { Command = previous };
-        await node.StartAsync();
-        var account = await node.Administration.AddSubscriberAsync("ann", "phone", Stop);
-        await WriteAndReadAllAsync(node, account);
-        var phone = PhoneSteps.NewPhone(node.Gateway, account);
-        Assert.True((await phone.SendAsync("PUT", phone.Photos + "a.jpg", new string('p', 1_500_000))).IsSuccess);
-        var before = await ReadAllAsync();
-        Assert.All([before.Token, before.Etags, before.Photo], part => Assert.NotEmpty(part));
-        Assert.Equal(0, await node.StopAsync());
-        node.Command = null;
-        await node.StartAsync();
-
-        Assert.True((await node.Administration.FinalizeUpgradeAsync(Stop)).Finalized);
-
-        await Eventually.HoldsAsync("the regions are encrypted", async () =>
-        {
-            var isEncrypted = (await node.Administration.GetRegionsAsync(Stop)).Encryption is { Stage: EncryptionReport.Encrypted };
-            Assert.Equal(before, await ReadAllAsync());
-            return isEncrypted;
-        }, node.Log.ToString);
-        Assert.Equal(0, await node.StopAsync());
-        var stored = node.ReadRegions().SelectMany(copy => copy.Blobs).ToList();
-        Assert.DoesNotContain(stored, blob => !StoreBlobs.Contains(new BlobKey(blob.Key)) && BlobEnvelope.KeyOf(blob.Value) is null);
-        node.Command = previous;
-        node.Launch();
-        await Eventually.HoldsAsync(
-            "the old version gives up", () => Task.FromResult(node.HasExited || node.Log.Contains("marker is damaged")), node.Log.ToString);
-        await node.KillAsync();
-        Assert.Equal(stored, node.ReadRegions().SelectMany(copy => copy.Blobs));
-        node.Command = null;
-        await node.StartAsync();
-        Assert.Equal(before, await ReadAllAsync());
-
-        async Task<(string Token, string Etags, string Photo)> ReadAllAsync()
-        {
-            var sync = (await phone.SyncAsync(phone.Contacts, string.Empty)).Text;
-            var etags = string.Join(' ', Regex.Matches(sync, "getetag>([^<]+)<").Select(match => match.Groups[1].Value));
-            return (Regex.Match(sync, "sync-token>([^<]+)<").Groups[1].Value, etags, (await phone.GetAsync(phone.Photos + "a.jpg")).Text);
-        }
+        var sync = (await phone.SyncAsync(collection, string.Empty)).Text;
+        var etags = string.Join(' ', Regex.Matches(sync, "getetag>([^<]+)<").Select(match => match.Groups[1].Value));
+        var token = Regex.Match(sync, "sync-token>([^<]+)<").Groups[1].Value;
+        Assert.All([token, etags], part => Assert.NotEmpty(part));
+        return (token, etags);
     }
 
     /// <returns>The body of an event whose <c>SEQUENCE</c> a restore has raised.</returns>
@@ -153,23 +121,6 @@ public abstract class ReleaseUpgradeTests(string version)
         }
     }
 
-    // The old silo does not know the default level. No other level may take its place in a calendar.
-    private static async Task ShareThroughOldSiloAsync(HttpClient http)
-    {
-        var (calendar, book) = (await GiveAsync("calendar", "calendar"), await GiveAsync("addressBook", "contacts"));
-        Assert.True(calendar.Status == HttpStatusCode.ServiceUnavailable, calendar.Text);
-        Assert.Contains("until the service is upgraded", calendar.Text, StringComparison.Ordinal);
-        Assert.True(book.Status == HttpStatusCode.OK, book.Text);
-        Assert.DoesNotContain("calendar", book.Text, StringComparison.Ordinal);
-
-        async Task<(HttpStatusCode Status, string Text)> GiveAsync(string kind, string collection)
-        {
-            var share = new { kind, collection, with = "bob", access = "read-write-except-private" };
-            using var answer = await http.PutAsJsonAsync("/api/v1/subscribers/ann/shares/given", share, Stop);
-            return (answer.StatusCode, await answer.Content.ReadAsStringAsync(Stop));
-        }
-    }
-
     private static async Task BackUpAndStopAsync(NodeProcess node)
     {
         var vault = await node.Administration.RunVaultAsync(Stop);
@@ -177,7 +128,7 @@ public abstract class ReleaseUpgradeTests(string version)
         Assert.Equal(0, await node.StopAsync());
     }
 
-    private async Task WriteAndReadAllAsync(NodeProcess gateway, SubscriberAdded account)
+    private protected async Task WriteAndReadAllAsync(NodeProcess gateway, SubscriberAdded account)
     {
         var phone = PhoneSteps.NewPhone(gateway.Gateway, account);
         for (var index = 0; index < ContactsPerStep; index++)

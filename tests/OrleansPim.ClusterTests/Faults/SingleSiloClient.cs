@@ -31,14 +31,16 @@ internal sealed class SingleSiloClient : IAsyncDisposable
         return new SingleSiloClient(host);
     }
 
+    /// <summary>Returns the library's client of one subscriber.</summary>
+    public SubscriberClient Subscriber(string id) => _host.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(id));
+
     /// <summary>Reads one contact.</summary>
     /// <returns>Whether there was an answer with a body, and that; <see langword="null"/> if the answer is that there is no such contact.</returns>
     public async Task<(bool Answered, string? Text)> ReadAsync(string subscriber, string name, CancellationToken cancellationToken)
     {
         try
         {
-            var item = await _host.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(subscriber))
-                .GetItemAsync(CollectionId.Contacts, new ItemName(name), cancellationToken);
+            var item = await Subscriber(subscriber).GetItemAsync(CollectionId.Contacts, new ItemName(name), cancellationToken);
 
             // Long bodies lie apart and are named by their hash, so they cannot be old.
             return (item?.Info.Content is null, item?.Body is { } body ? Encoding.UTF8.GetString(body) : null);
