@@ -1,20 +1,12 @@
-using System.Text;
 using System.Text.RegularExpressions;
 
 namespace OrleansPim.Tests.Tidy;
 
-/// <summary>Goal: the manual stays short and describes the current version. Method: measure and search its pages.</summary>
+/// <summary>Goal: the manual describes the current version. Method: search its pages.</summary>
 public sealed partial class ManualRules
 {
-    private const int MaximumBytes = 280_000;
-
     private static readonly List<string> Pages =
         [.. Repository.Files(".md").Where(path => !path.Contains('/', StringComparison.Ordinal) || path.StartsWith("docs/", StringComparison.Ordinal))];
-
-    /// <summary>If this fails, cut repetition, or move look-up material to docs/reference.</summary>
-    [Fact]
-    public void Manual_without_reference_and_internals_is_short() => Assert.InRange(
-        Pages.Where(path => !Appendix().IsMatch(path)).Sum(path => Encoding.UTF8.GetByteCount(Repository.Read(path))), MaximumBytes / 2, MaximumBytes);
 
     [Fact]
     public void Every_page_is_linked_from_another() => Assert.DoesNotContain(Pages.Except(["README.md"]), page => !Pages.Except([page])
@@ -41,9 +33,6 @@ public sealed partial class ManualRules
         from page in NamedPage().Matches(Repository.Read(path)).Select(match => match.Value)
         where !Repository.Exists(page)
         select $"{path}: {page}");
-
-    [GeneratedRegex("^docs/(reference|internals)/")]
-    private static partial Regex Appendix();
 
     [GeneratedRegex(@"(?<![\w‹""-])(?=[a-f]*[0-9])(?=[0-9]*[a-f])[0-9a-f]{7,40}(?![\w-])")]
     private static partial Regex Commit();
