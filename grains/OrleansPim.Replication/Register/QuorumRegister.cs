@@ -89,6 +89,7 @@ public sealed class QuorumRegister : IAsyncDisposable
     internal bool HasHole { get; private set; }
 
     /// <summary>Performs a linearizable read of the register. Nothing is written if the replicas agree.</summary>
+    /// <remarks>If any replica has promised a higher ballot, this instance is no longer the leader, and must acquire the register before it writes.</remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The chosen value, or <see langword="null"/> if healthy stores prove that no value was ever chosen.</returns>
     /// <exception cref="QuorumUnavailableException">Too few replicas responded. The value is unknown, and must not be treated as absent.</exception>
@@ -146,7 +147,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         var answers = await WithVotersAsync(() =>
         {
             var quorum = _context.Regions.Quorum;
-            var reads = RegisterReads.Start(_context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, cancellationToken);
+            var reads = RegisterReads.Start(_context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, _leadership, cancellationToken);
             return RegisterReads.WaitForAllAsync(_context, reads, static region => region.Figures.Reads, cancellationToken);
         });
         return new Votes(answers, _context.Regions.Quorum).AcquireAfterLoss switch
@@ -291,7 +292,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         {
             var began = _context.Clock.Timestamp;
             LastRead = null;
-            var read = await WithVotersAsync(() => AgreedRead.RunAsync(_context, maySettle, cancellationToken));
+            var read = await WithVotersAsync(() => AgreedRead.RunAsync(_context, _leadership, maySettle, cancellationToken));
             var answers = read.Answers;
             HasHole = Array.Exists(answers, static answer => answer.IsUnreadable || answer.Kind is AnswerKind.Damaged or AnswerKind.Absent or AnswerKind.Blank);
             return read.Decision switch
@@ -312,8 +313,6 @@ public sealed class QuorumRegister : IAsyncDisposable
     private RegisterValue Chosen(AgreedRead read, long began)
     {
         var chosen = read.RecordOf(_context.Regions.Quorum);
-        if (_leadership is { } leadership && chosen.Accepted.Ballot > leadership.Ballot)
-            leadership.End();
         LastRead = Uncontested?.Add(new RecentRead(_context.Clock, began, read.Requests, chosen.Value!) { Voters = _context.Regions });
         return chosen.Value!;
     }
@@ -334,14 +333,14 @@ public sealed class QuorumRegister : IAsyncDisposable
     private async Task<AcquiredLeadership> AcquireLeadershipAsync(bool mustAccept, bool acceptsLoss, CancellationToken cancellationToken)
     {
         _leadership?.End();
-        _leadership = null;
         var acquisition = new Acquisition(_context, BeforePromises)
         {
             AcceptsLoss = acceptsLoss,
+            KnownPromise = _leadership?.HigherPromise ?? Ballot.Zero,
             IsUncontested = Uncontested is not null,
             EarlierReads = LastRead?.Voters == _context.Regions ? LastRead.Result?.Answers : null,
         };
-        (Uncontested, LastRead) = (null, null);
+        (_leadership, Uncontested, LastRead) = (null, null, null);
         var start = _failedWriteBegan ?? _context.Clock.Timestamp;
         _failedWriteBegan = null;
         for (var attempt = 1; attempt <= _context.Options.MaximumAcquireAttempts; attempt++)

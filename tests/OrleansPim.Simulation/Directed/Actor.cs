@@ -58,6 +58,15 @@ internal sealed class Actor(RegisterWorld world, SimulatedProcess process)
         await Register.FlushAsync(TimeSpan.FromSeconds(1));
     }
 
+    /// <summary>Writes one value to all stores that it can reach. Like a ledger in memory, it acquires the register only if its leadership has ended.</summary>
+    public async Task ContinueAsync()
+    {
+        if (!Register.IsLeader)
+            await AcquireAsync();
+        await WriteAsync();
+        await Register.FlushAsync(TimeSpan.FromSeconds(1));
+    }
+
     /// <summary>Prepares for the register to begin anew, although a store is silent.</summary>
     public Task BeginAnewAsync() => VersionAfterLoss.ChooseAsync(Process.NewLedgerSettings(new LedgerOptions()), CancellationToken.None);
 

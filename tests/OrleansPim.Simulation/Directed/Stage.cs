@@ -171,6 +171,14 @@ internal sealed class Stage
         Happened(FaultKind.RecordReplayed, $"r{copy.Region} holds an old {Head}");
     }
 
+    /// <summary>Like <see cref="Replay"/>, and returns a copy with the record that the owner has hidden.</summary>
+    public StoreCopy Swap(StoreCopy copy)
+    {
+        var hidden = Copy(copy.Region);
+        Replay(copy);
+        return hidden;
+    }
+
     /// <summary>The store that was put back has to be judged as all others from now on.</summary>
     public void EndReplay()
     {

@@ -4,6 +4,7 @@ namespace OrleansPim.Simulation.Mutants;
 internal static class SealMutants
 {
     private const string Seals = "Seals/RecordSeals.cs";
+    private const string Leadership = "Register/Leading/Leadership.cs";
 
     /// <summary>All of them.</summary>
     public static IReadOnlyList<Mutant> All { get; } =
@@ -20,5 +21,12 @@ internal static class SealMutants
         new("first quorum suffices", new MutantEdit("Register/Acquiring/RegisterReads.cs",
             "        if (late.Count == 0)",
             "        if (late.Count == 0 || MUTANT)")) { Scenario = "a store holds an old record while another lags" },
+        new("higher promise ignored by a leader's read", new MutantEdit(Leadership,
+            "record || record.Promised <= Ballot)",
+            "record || (MUTANT ? record.Accepted.Ballot : record.Promised) <= Ballot)"))
+            { Scenario = "a store hides a failed write from a leader that confirms" },
+        new("higher promise forgotten by the next acquisition", new MutantEdit("Register/Acquiring/Acquisition.cs",
+            ".Append(KnownPromise)",
+            ".Append(MUTANT ? Ballot.Zero : KnownPromise)")) { Scenario = "a store hides a failed write, and the other promise arrives late" },
     ];
 }

@@ -12,7 +12,7 @@ namespace OrleansPim.Replication.Register.Acquiring;
 /// 1. Read all replicas, and wait for every one that responds in time (rule V2d): the first quorum may consist of a rolled-back store and lagging ones.
 /// <see cref="Votes"/> then decides whether to continue the register, create it, or finish its creation.
 /// </para>
-/// <para>2. Choose a ballot above all promises that were read, and above the floor (rule B6).</para>
+/// <para>2. Choose a ballot above all promises that were read, above <see cref="KnownPromise"/>, and above the floor (rule B6).</para>
 /// <para>
 /// 3. Write the promise to each eligible replica, conditional on the version that was read. Wait for every one that responds in time, in case another leader
 /// has committed since step 1 in a store that was then rolled back. Without any sign of another leader, a distant region is not awaited (model <c>replay</c>).
@@ -27,6 +27,9 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
 {
     /// <summary>Whether the caller accepts that an undecided register may lose its last value (rule V2e).</summary>
     public bool AcceptsLoss { get; init; }
+
+    /// <summary>The promise that ended the previous leadership, or zero. Its replica may respond too late for step 1, and would end this one too.</summary>
+    public Ballot KnownPromise { get; init; }
 
     /// <summary>Whether nothing indicates another proposer. Only true for the first attempt.</summary>
     public bool IsUncontested { get; set; }
@@ -45,7 +48,8 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
     public async Task<AcquiredLeadership?> TryAsync(CancellationToken cancellationToken)
     {
         var quorum = context.Regions.Quorum;
-        var reads = EarlierReads ?? RegisterReads.Start(context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, cancellationToken);
+        var reads = EarlierReads
+            ?? RegisterReads.Start(context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, leadership: null, cancellationToken);
         var isUncontested = IsUncontested;
         (IsUncontested, EarlierReads) = (false, null);
         var answers = await RegisterReads.WaitForAllAsync(context, reads, static region => region.Figures.Reads, cancellationToken);
@@ -58,7 +62,7 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         if (decision is AcquireDecision.Corrupt)
             throw new CorruptReplicasException(RegisterReads.Describe(context, answers));
 
-        var highest = Ballot.Max(context.Floor, answers.Max(answer => answer.Record?.Promised ?? Ballot.Zero));
+        var highest = Ballot.Max(context.Floor, answers.Select(answer => answer.Record?.Promised ?? Ballot.Zero).Append(KnownPromise).Max());
         var proposer = new ProposerId(context.Ids.NextId());
         var ballot = isLossAccepted ? highest.NextAfterLoss(proposer) : highest.Next(proposer);
         if (beforePromises is not null)

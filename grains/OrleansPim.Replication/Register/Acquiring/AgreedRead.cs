@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Register.Leading;
 using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Register.Acquiring;
@@ -24,13 +25,13 @@ internal readonly record struct AgreedRead(AnswerCollector Requests, ReplicaAnsw
     /// <para>4. The caller may not write, and so cannot settle: it gets any agreed value, and otherwise waits for another proposer to settle.</para>
     /// </remarks>
     /// <exception cref="QuorumUnavailableException">In case 4, the replicas kept disagreeing.</exception>
-    public static async Task<AgreedRead> RunAsync(RegisterContext context, bool maySettle, CancellationToken cancellationToken)
+    public static async Task<AgreedRead> RunAsync(RegisterContext context, Leadership? leadership, bool maySettle, CancellationToken cancellationToken)
     {
         var quorum = context.Regions.Quorum;
         AcceptedAt? newest = null;
         for (var attempt = 1; ; attempt++)
         {
-            var reads = RegisterReads.Start(context, answers => new Votes(answers, quorum).Read != ReadDecision.Wait, cancellationToken);
+            var reads = RegisterReads.Start(context, answers => new Votes(answers, quorum).Read != ReadDecision.Wait, leadership, cancellationToken);
             var answers = await RegisterReads.WaitForAllAsync(context, reads, static region => region.Figures.Reads, cancellationToken);
             var read = new AgreedRead(reads, answers, new Votes(answers, quorum).Read);
             var mayWrite = maySettle && context.Regions.Seals.MayWrite;

@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register.Leading;
 
 namespace OrleansPim.Replication.Register.Acquiring;
 
@@ -9,8 +10,10 @@ internal static class RegisterReads
     /// <summary>Starts the reads.</summary>
     /// <param name="context">The register.</param>
     /// <param name="decides">A pure function that returns whether the responses so far suffice.</param>
+    /// <param name="leadership">The reader's leadership, which gets every response, however late (rule B5); <see langword="null"/> if it has none.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    public static AnswerCollector Start(RegisterContext context, Func<ReplicaAnswer[], bool> decides, CancellationToken cancellationToken)
+    public static AnswerCollector Start(
+        RegisterContext context, Func<ReplicaAnswer[], bool> decides, Leadership? leadership, CancellationToken cancellationToken)
     {
         var regions = context.Regions;
         return new AnswerCollector(regions.Regions.Count, ReadAsync, decides);
@@ -18,6 +21,7 @@ internal static class RegisterReads
         async Task<ReplicaAnswer> ReadAsync(int index)
         {
             var answer = await ReplicaReader.ReadAsync(regions.Regions[index], context.Name, regions.ConfigurationId, context.Clock, cancellationToken);
+            leadership?.Heed(answer);
             return context.IsSupersededBy(answer) ? throw new VotersChangedException() : answer;
         }
     }

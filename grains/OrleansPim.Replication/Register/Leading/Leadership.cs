@@ -21,6 +21,7 @@ internal sealed class Leadership : IDisposable
     private PendingWrite? _pending;
     private int _startedIndex;
     private int _chosenIndex;
+    private Ballot _higherPromise;
     private bool _isFenced;
     private bool _hasEnded;
 
@@ -62,6 +63,16 @@ internal sealed class Leadership : IDisposable
 
     /// <summary>Whether a higher ballot was seen.</summary>
     public bool IsFenced => _isFenced;
+
+    /// <summary>The highest promise that <see cref="Heed"/> has found above <see cref="Ballot"/>; zero if there was none.</summary>
+    public Ballot HigherPromise
+    {
+        get
+        {
+            lock (_gate)
+                return _higherPromise;
+        }
+    }
 
     /// <summary>The number of writes started. A hole that is observed now may be filled once a write with a higher index is chosen (rule B4).</summary>
     public int StartedIndex
@@ -201,17 +212,27 @@ internal sealed class Leadership : IDisposable
     /// <summary>Registers that the replica has promised a higher ballot (rule B5).</summary>
     public void Fence(int replica, LaneTarget target, string failure)
     {
-        bool isIdle;
         lock (_gate)
         {
             _isFenced = true;
             PendingOf(target)?.Fail(replica, failure, fenced: true);
-            isIdle = _pending is null;
         }
 
-        // The other replicas may still choose a value that is in flight, so WriteAsync ends the leadership after its outcome. Otherwise it ends now.
-        if (isIdle)
-            End();
+        EndIfIdle();
+    }
+
+    /// <summary>Fences this leader if a replica's response to a read shows a higher promise (rule B5). The response may arrive at any time.</summary>
+    /// <remarks>
+    /// A quorum would still accept this leader's writes. But the promise may be the only sign of a value under the higher ballot, which a store hides by a
+    /// replay and can show again. That value would outrank every later write of this leader (model <c>wrong-value-only</c>).
+    /// </remarks>
+    public void Heed(ReplicaAnswer answer)
+    {
+        if (answer.Record is not { } record || record.Promised <= Ballot)
+            return;
+        lock (_gate)
+            (_isFenced, _higherPromise) = (true, Ballot.Max(_higherPromise, record.Promised));
+        EndIfIdle();
     }
 
     /// <summary>Handles an unexpected exception in a lane: ends the leadership, and passes the exception to the waiting writer.</summary>
@@ -220,6 +241,18 @@ internal sealed class Leadership : IDisposable
         RegisterLog.LaneBroke(_context.Logger, exception, _context.Name);
         lock (_gate)
             _pending?.Break(exception);
+        End();
+    }
+
+    // The other replicas may still choose a value that is in flight, so WriteAsync ends a fenced leadership after its outcome.
+    private void EndIfIdle()
+    {
+        lock (_gate)
+        {
+            if (_pending is not null)
+                return;
+        }
+
         End();
     }
 
