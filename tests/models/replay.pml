@@ -8,7 +8,11 @@
  * DISTANT: the acquirer decides on the first quorum of promises. The rival commits until the acquirer's first read; with RIVAL_LATE until its
  * first promise; with RIVAL_ACTIVE at any time.
  *
- * Asserted: the acquirer's acknowledged value contains every value that was acknowledged to the rival, before or afterwards.
+ * CONFIRMS (rule B5): the rival stays in memory. The acquirer stops at any step, and what it has sent may still land. The rival then reads all stores, and
+ * continues under ballot 1 unless a response ends its leadership. After that it would be an acquirer itself. With UNCONFIRMED it continues without the read.
+ *
+ * Asserted: the acquirer's acknowledged value contains every value that was acknowledged to the rival, before or afterwards. With CONFIRMS, so does a value
+ * of the acquirer that only one store ever had: store 0 can show it again, and the highest record wins a read.
  */
 #define STORES 3
 #define QUORUM 2
@@ -25,6 +29,9 @@ byte sent, acknowledged;        /* the rival's versions */
 byte accepted[STORES];          /* the newest version that each store confirmed to the rival */
 byte adopted;
 bool is_reading, is_promising, is_committed, was_replayed;
+bool is_stopped, is_confirmed;  /* CONFIRMS: the acquirer has stopped; the rival continues */
+bool is_stored;                 /* CONFIRMS: a store has had the acquirer's value */
+byte promise_at_0, value_at_0;  /* CONFIRMS: the records that the acquirer wrote to store 0 */
 
 #ifdef REACH
 c_decl { static int busy_runs; }
@@ -34,8 +41,22 @@ c_decl { static int busy_runs; }
 #define RIVAL_MAY true
 #elif defined(RIVAL_LATE)
 #define RIVAL_MAY (!is_promising)
+#elif defined(CONFIRMS)
+#define RIVAL_MAY (!is_reading && !is_stopped || is_confirmed)
 #else
 #define RIVAL_MAY (!is_reading)
+#endif
+
+#ifdef CONFIRMS
+#define REMEMBER(variable, value) variable = value
+#else
+#define REMEMBER(variable, value) skip
+#endif
+
+#ifdef WRONG_PROMISE_IGNORED
+#define DEPOSES(record) (VERSION(record) == COMMITTED)
+#else
+#define DEPOSES(record) (PROMISED(record) > 1)
 #endif
 
 /* The rival's lanes read a store again after a lost race (B2), so a write lands wherever no higher ballot is promised. It may land after the rival stopped. */
@@ -52,10 +73,37 @@ end:
     :: atomic {
         RIVAL_MAY && sent > acknowledged && (accepted[0] == sent) + (accepted[1] == sent) + (accepted[2] == sent) >= QUORUM ->
         acknowledged = sent;
-        assert(!is_committed || adopted >= acknowledged)
+        assert(!is_committed && !is_stored || adopted >= acknowledged);
+#if defined(REACH) && defined(CONFIRMS)
+        if
+        :: is_confirmed && promise_at_0 && was_replayed && acknowledged == WRITES -> c_code { if (!busy_runs++) printf("busy run reached\n"); }
+        :: else
+        fi
+#endif
     }
     od
 }
+
+#ifdef CONFIRMS
+#define CONFIRM(at) atomic { !(heard & 1 << at) && !DEPOSES(record[at]) -> heard = heard | 1 << at }
+
+/* The rival's read. A response that ends the leadership blocks it for good, or until store 0 shows another record. */
+active proctype confirmation() {
+    byte heard;
+end_idle:
+    atomic { sent == acknowledged -> is_stopped = true };
+#ifndef UNCONFIRMED
+end:
+    do
+    :: CONFIRM(0)
+    :: CONFIRM(1)
+    :: CONFIRM(2)
+    :: heard == 7 -> break
+    od;
+#endif
+    is_confirmed = true
+}
+#endif
 
 #ifndef HONEST
 active proctype owner() {
@@ -71,6 +119,8 @@ end:
         version = 0;
         was_replayed = true
     }
+    :: atomic { promise_at_0 -> record[0] = promise_at_0 }
+    :: atomic { value_at_0 -> record[0] = value_at_0 }
     od
 }
 #endif
@@ -83,9 +133,11 @@ inline see(at) {
 
 /* A promise that loses its race is followed by a read of that store (step 4). */
 #define PROMISE(at) atomic { token[at] && !answered[at] -> is_promising = true; answered[at] = true; count++; \
-    if :: record[at] == token[at] -> record[at] = RECORD(2, VERSION(record[at])); granted++ :: else -> see(at) fi }
+    if :: record[at] == token[at] -> record[at] = RECORD(2, VERSION(record[at])); granted++; \
+    REMEMBER(promise_at_0, (at == 0 -> record[0] : promise_at_0)) :: else -> see(at) fi }
 
-#define ACCEPT(at) atomic { VERSION(record[at]) != COMMITTED && !stored[at] -> record[at] = RECORD(2, COMMITTED); stored[at] = true; count++ }
+#define ACCEPT(at) atomic { VERSION(record[at]) != COMMITTED && !stored[at] -> record[at] = RECORD(2, COMMITTED); stored[at] = true; count++; \
+    REMEMBER(is_stored, true); REMEMBER(value_at_0, (at == 0 -> record[0] : value_at_0)); assert(!is_stored || adopted >= acknowledged) }
 
 active proctype acquirer() {
     byte token[STORES];
@@ -107,9 +159,9 @@ end:
     :: PROMISE(1)
     :: PROMISE(2)
 #ifdef DISTANT
-    :: granted >= QUORUM -> break
+    :: granted >= QUORUM && !is_stopped -> break
 #else
-    :: granted >= QUORUM && count == asked -> break
+    :: granted >= QUORUM && count == asked && !is_stopped -> break
 #endif
     od;
     count = 0;
@@ -122,7 +174,7 @@ end:
     atomic {
         is_committed = true;
         assert(adopted >= acknowledged);
-#ifdef REACH
+#if defined(REACH) && !defined(CONFIRMS)
         if
 #ifdef HONEST
         :: acknowledged == WRITES -> c_code { if (!busy_runs++) printf("busy run reached\n"); }
