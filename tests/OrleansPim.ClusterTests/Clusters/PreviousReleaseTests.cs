@@ -13,8 +13,10 @@ namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>The upgrade from the latest release, which the gate runs.</summary>
 [Trait("Category", "Slow")]
-public sealed class PreviousReleaseTests() : ReleaseUpgradeTests("0.5.0")
+public sealed class PreviousReleaseTests() : ReleaseUpgradeTests(Version)
 {
+    internal const string Version = "0.5.0";
+
     private const string Outsider = "bob@example.net";
 
     private const string Lunch = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:test\r\nBEGIN:VEVENT\r\nUID:lunch\r\nDTSTAMP:20260101T000000Z\r\n"
@@ -74,7 +76,7 @@ public sealed class PreviousReleaseTests() : ReleaseUpgradeTests("0.5.0")
         var (address, device) = ($"{name}@example.org", new DeviceId("phone"));
         var list = new NewSubscribers(new string(name[0], NewSubscribers.MinimumKeyLength), Run: 1, [new(name, new() { Email = address })]);
         var added = Assert.Single(await node.Administration.AddSubscribersAsync(name, list, Stop));
-        await using var client = await SingleSiloClient.ConnectAsync(node, "pim");
+        await using var client = await SingleSiloClient.ConnectAsync(node, "default");
         var made = await client.Subscriber(name).Access.MakeLinkAsync(new LinkRequest(LinkPurpose.ConfirmEmail, device) { Email = address }, Stop);
         Assert.True(await client.Subscriber(name).Access.ConfirmEmailAsync(made.Link!.Secret, device, Stop));
         return new Phone(node.Gateway, SubscriberId.Parse(name), added.Report!.Password!);
