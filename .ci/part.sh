@@ -64,11 +64,11 @@ project_tests() {
 }
 
 # filter PART PROJECT: prints the filter for the part's tests in a project, or nothing if no row of .ci/parts gives it any.
-# Each row excludes the names of the earlier rows of its tier, so the filters of all parts are complementary.
+# Each row excludes the names of the earlier rows of its tier, so the filters of all parts are complementary. The part failover has the timed tests.
 filter() {
     awk -v part="$1" -v project="$2" '
         /^(#|$)/ || ($2 != "*" && $2 != project) { next }
-        $1 == part { filter = filter (filter ? "|" : "") "(Category=" $3 ($4 == "*" ? "" : "&FullyQualifiedName~" $4) earlier[$3] ")" }
+        $1 == part { filter = filter (filter ? "|" : "") "(Category=" $3 "&Category!=Timed" ($4 == "*" ? "" : "&FullyQualifiedName~" $4) earlier[$3] ")" }
         { earlier[$3] = earlier[$3] "&FullyQualifiedName!~" $4 }
         END { print filter }' .ci/parts
 }

@@ -12,7 +12,7 @@ internal sealed partial class CiCheckout : IDisposable
     public const string Passed = """<Counters total="2" executed="2" passed="2" failed="0" />""";
 
     private static readonly string[] RealFiles =
-        [".ci/run", ".ci/install.sh", ".ci/part.sh", ".ci/records.sh", ".ci/parts", ".gitignore", "tests/.runsettings"];
+        [".ci/run", ".ci/inputs.sh", ".ci/install.sh", ".ci/part.sh", ".ci/records.sh", ".ci/parts", ".gitignore", "tests/.runsettings"];
 
     private static readonly string[] IdlePrograms = ["bin/npm", "bin/apt-get", ".ci/release", "tests/models/run", "tests/kubernetes/install"];
     private static readonly string[] Folders = ["azurite", "identity", "typescript", "OrleansPim.Node.Tests", "OrleansPim.ClusterTests"];
@@ -75,6 +75,11 @@ internal sealed partial class CiCheckout : IDisposable
         File.WriteAllText(path, text + "\n");
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
+
+    public void Delete(string name) => File.Delete(Path.Combine(_root, name));
+
+    /// <summary>Leaves only what a new clone would have.</summary>
+    public void DeleteRecords() => Directory.Delete(Path.Combine(_root, "TestResults"), recursive: true);
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 

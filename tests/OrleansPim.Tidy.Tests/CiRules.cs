@@ -31,7 +31,8 @@ public sealed partial class CiRules
 
         Assert.Equal("VSTestNoBuild=true tests dotnet test;", functions["tests"]);
         Assert.Contains("tests", PartsOf("gate"));
-        Assert.Equal(assigned.Union(functions.Keys).Order(StringComparer.Ordinal), PartsOf("gate").Concat(PartsOf("rest")).Order(StringComparer.Ordinal));
+        string[] listed = [.. PartsOf("gate"), .. PartsOf("rest"), .. PartsOf("extra")];
+        Assert.Equal(assigned.Union(functions.Keys).Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
         Assert.All(assigned.Where(functions.ContainsKey), part => Assert.EndsWith($"assigned_tests {part};", functions[part], StringComparison.Ordinal));
     }
 
@@ -39,6 +40,16 @@ public sealed partial class CiRules
     [Fact]
     public void Every_test_is_in_a_project_that_the_script_finds() => Assert.Empty(Repository.Sources
         .Where(file => !TestProject().IsMatch(file.Path) && TestsIn(file).Any()).Select(file => file.Path));
+
+    /// <summary>No row matches a timed test, and the part failover looks for them in one project only.</summary>
+    [Fact]
+    public void Every_timed_test_is_in_the_project_that_the_part_failover_runs()
+    {
+        var timed = Repository.Sources.Where(file => TestsIn(file).Any(test => test.Attributes.Contains("Trait(\"Category\", \"Timed\")")));
+
+        Assert.Equal(["OrleansPim.ClusterTests"], timed.Select(file => file.Path.Split('/')[1]).Distinct());
+        Assert.Contains("project_tests tests/OrleansPim.ClusterTests Category=Timed;", Script, StringComparison.Ordinal);
+    }
 
     /// <summary>Otherwise, renaming a test would silently move it out of the gate.</summary>
     [Fact]

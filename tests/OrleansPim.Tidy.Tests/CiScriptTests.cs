@@ -11,8 +11,19 @@ namespace OrleansPim.Tests.Tidy;
 public sealed partial class CiScriptTests : IDisposable
 {
     private const string Gate = "simulation fuzz format tests drill upgrade";
-    private const string Rest = "vault silo-kill integration slow drills long game-days packages kubernetes failover determinism mutants models seeds";
+    private const string Rest = "vault integration slow drills long packages failover determinism mutants models seeds";
+    private const string Extra = "kubernetes large-models";
     private const string Mutants = "*--mutants*";
+
+    private static readonly (string File, string Parts)[] Readers =
+    [
+        ("docs/limits.md", "tests"), ("README.md", "tests"), ("tests/models/README.md", "tests"),
+        ("docs/tools.md", "tests packages"), ("docs/kubernetes.md", "tests kubernetes"),
+        ("silo/New.cs", "format tests drill upgrade vault integration slow drills long packages failover"),
+        ("grains/New.cs", $"{Gate} vault integration slow drills long packages failover determinism mutants seeds"),
+        ("k8s/monitoring/runbooks/New.md", $"{Gate} vault integration slow drills long packages failover determinism mutants seeds"),
+        ("tests/models/new.pml", $"{Gate} {Rest} large-models"),
+    ];
 
     private readonly CiCheckout _checkout = new();
 
@@ -34,18 +45,51 @@ public sealed partial class CiScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task Full_run_is_complete_only_when_every_part_has_passed_on_the_commit()
+    public async Task Full_run_is_complete_only_when_every_part_has_passed()
     {
-        (await _checkout.RunAsync("")).Expect(0, Gate, "--check-mutants", "--seeds 2000 --regressions", "14 of 20 parts have no pass");
+        (await _checkout.RunAsync("")).Expect(0, Gate, "--check-mutants", "--seeds 2000 --regressions", "13 of 19 parts have no pass");
         (await _checkout.RunAsync("status")).Expect(3, "", "seeds        never run");
-        (await _checkout.RunAsync("full")).Expect(0, Rest, "--filter Category=Timed", "All 20 parts have passed");
-        (await _checkout.RunAsync("full --for 60")).Expect(0, "", "All 20 parts have passed");
+        (await _checkout.RunAsync("full")).Expect(0, $"{Rest} {Extra}", "--filter Category=Timed", "&Category!=Timed", "All 19 parts have passed");
+        (await _checkout.RunAsync("full --for 60")).Expect(0, "", "All 19 parts have passed");
         (await _checkout.RunAsync("status")).Expect(0, "");
         (await _checkout.RunAsync("format tests")).Expect(0, "format tests");
 
         _checkout.Commit();
 
-        (await _checkout.RunAsync("status")).Expect(3, "", "20 of 20 parts have no pass");
+        (await _checkout.RunAsync("status")).Expect(0, "");
+    }
+
+    [Fact]
+    public async Task Changed_file_repeats_only_the_parts_that_read_it()
+    {
+        await _checkout.RunAsync("full");
+
+        foreach (var (file, parts) in Readers)
+        {
+            _checkout.Write(file, "changed");
+            var status = await _checkout.RunAsync("status");
+            _checkout.Delete(file);
+
+            var lacking = status.Output.Split('\n').Where(line => line.StartsWith("  ", StringComparison.Ordinal)).Select(line => line.Split(' ')[2]);
+            Assert.Equal($"{file}: {Sorted(parts.Split(' '))}", $"{file}: {Sorted(lacking)}");
+        }
+
+        static string Sorted(IEnumerable<string> parts) => string.Join(' ', parts.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task New_clone_repeats_an_extra_part_only_after_its_inputs_changed_or_it_failed()
+    {
+        (await _checkout.RunAsync($"full {Extra}")).Expect(0, Extra, "Commit .ci/passed");
+        _checkout.Commit();
+        _checkout.DeleteRecords();
+
+        (await _checkout.RunAsync("full")).Expect(0, $"{Gate} {Rest}", "All 19 parts have passed");
+
+        _checkout.OnDotnet("test*", "exit 1");
+        await _checkout.RunAsync("full kubernetes");
+        _checkout.Write("tests/models/run", "#!/bin/sh\n:");
+        (await _checkout.RunAsync("status")).Expect(3, "", "kubernetes   failed", "large-models never run");
     }
 
     [Fact]
@@ -58,7 +102,7 @@ public sealed partial class CiScriptTests : IDisposable
         (await _checkout.RunAsync("full mutants")).Expect(1, "mutants", "mutants      failed");
         Assert.Contains("a mutant survived", _checkout.Read("TestResults/ci/mutants.log"), StringComparison.Ordinal);
         _checkout.OnDotnet("*", ":");
-        _checkout.Commit();
+        _checkout.Write("New.cs", "");
 
         (await _checkout.RunAsync("full --for 60 determinism seeds models mutants")).Expect(0, "mutants models seeds determinism");
     }
@@ -69,22 +113,22 @@ public sealed partial class CiScriptTests : IDisposable
         _checkout.OnDotnet("build | *Simulation.dll*", "spend 20");
 
         (await _checkout.RunAsync("full --for 60 mutants determinism seeds models"))
-            .Expect(3, "mutants determinism", "Not started within 60 minutes: seeds models.", "18 of 20 parts have no pass");
-        (await _checkout.RunAsync("full mutants determinism seeds --for 21")).Expect(3, "seeds", "17 of 20 parts have no pass");
+            .Expect(3, "mutants determinism", "Not started within 60 minutes: seeds models.", "17 of 19 parts have no pass");
+        (await _checkout.RunAsync("full mutants determinism seeds --for 21")).Expect(3, "seeds", "16 of 19 parts have no pass");
     }
 
     [Theory]
-    [InlineData(""), InlineData("passed"), InlineData("\0\0\0"), InlineData("passed COMMIT 18"), InlineData("passed COMMIT 1800000000\0")]
-    [InlineData("passed COMMIT 1800000000\nfailed"), InlineData("pased COMMIT 1800000000")]
+    [InlineData(""), InlineData("passed"), InlineData("\0\0\0"), InlineData("passed HASH 18"), InlineData("passed HASH 1800000000\0")]
+    [InlineData("passed HASH 1800000000\nfailed"), InlineData("pased HASH 1800000000")]
     public async Task Damaged_record_repeats_its_part_first(string damage)
     {
         await _checkout.RunAsync("full mutants determinism");
-        var commit = _checkout.Read("TestResults/ci/mutants.outcome").Split(' ')[1];
-        _checkout.Write("TestResults/ci/mutants.outcome", damage.Replace("COMMIT", commit, StringComparison.Ordinal));
+        var hash = _checkout.Read("TestResults/ci/mutants.outcome").Split(' ')[1];
+        _checkout.Write("TestResults/ci/mutants.outcome", damage.Replace("HASH", hash, StringComparison.Ordinal));
         _checkout.OnDotnet(Mutants, "spend 60");
 
-        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      damaged record", "19 of 20");
-        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "18 of 20");
+        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      damaged record", "18 of 19");
+        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "17 of 19");
     }
 
     [Fact]
@@ -97,9 +141,9 @@ public sealed partial class CiScriptTests : IDisposable
 
         var process = $"/proc/{_checkout.Read("bin/process").Trim()}";
         await Eventually.HoldsAsync("the part's program has ended", () => !Directory.Exists(process));
-        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      interrupted", "19 of 20");
+        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      interrupted", "18 of 19");
         _checkout.OnDotnet(Mutants, "spend 60");
-        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "18 of 20");
+        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "17 of 19");
     }
 
     [Theory]
@@ -108,15 +152,18 @@ public sealed partial class CiScriptTests : IDisposable
     {
         _checkout.OnDotnet(pattern, "touch New.cs");
 
-        (await _checkout.RunAsync("full mutants")).Expect(0, "mutants", "mutants      passed with changed files", "20 of 20");
+        (await _checkout.RunAsync("full mutants")).Expect(0, "mutants", "mutants      passed while its inputs changed", "19 of 19");
     }
 
     [Fact]
-    public async Task Full_run_with_uncommitted_changes_is_never_complete()
+    public async Task Pass_with_uncommitted_changes_counts_only_for_those_changes()
     {
         _checkout.Write("New.cs", "");
 
-        (await _checkout.RunAsync("full")).Expect(3, $"{Gate} {Rest}", "20 of 20", "without uncommitted changes");
+        (await _checkout.RunAsync("full")).Expect(0, $"{Gate} {Rest} {Extra}", "Commit them before a release");
+
+        _checkout.Write("New.cs", "changed");
+        (await _checkout.RunAsync("status")).Expect(3, "", "slow         passed with other inputs");
     }
 
     [Fact]
@@ -143,18 +190,18 @@ public sealed partial class CiScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task Seeds_depend_on_the_commit_and_avoid_the_special_ranges()
+    public async Task Seeds_depend_on_the_inputs_and_avoid_the_special_ranges()
     {
         var seeds = new List<long> { await FirstSeedAsync() };
         Assert.Equal(seeds[0], await FirstSeedAsync());
-        for (var commits = 0; commits < 2; commits++)
+        for (var changes = 0; changes < 2; changes++)
         {
-            _checkout.Commit();
+            _checkout.Write("New.cs", $"{changes}");
             seeds.Add(await FirstSeedAsync());
         }
 
         Assert.Contains(seeds, seed => seed != seeds[0]);
-        Assert.All(seeds, seed => Assert.InRange(seed, 1_000_001, 100_000_001 - 10_000));
+        Assert.All(seeds, seed => Assert.InRange(seed, 1_000_001, 100_000_001 - 4_000));
     }
 
     [Theory]
@@ -168,6 +215,6 @@ public sealed partial class CiScriptTests : IDisposable
     private async Task<long> FirstSeedAsync() =>
         long.Parse(FirstSeed().Match((await _checkout.RunAsync("full seeds")).Output).Groups[1].Value, CultureInfo.InvariantCulture);
 
-    [GeneratedRegex(@"first seed: (\d+)\n.* --first-seed \1 --seeds 10000\n")]
+    [GeneratedRegex(@"first seed: (\d+)\n.* --first-seed \1 --seeds 4000\n")]
     private static partial Regex FirstSeed();
 }

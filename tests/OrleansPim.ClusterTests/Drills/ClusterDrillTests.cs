@@ -9,7 +9,6 @@ using OrleansPim.TestKit.Programs;
 namespace OrleansPim.ClusterTests.Drills;
 
 /// <summary>Goal: drills that need processes find them, and leave none behind. Method: <c>pim cluster up</c>, and <c>pim drill run --cluster</c> beside it.</summary>
-/// <remarks>The other drills of processes run with the command for a game day in docs/chaos-drills.md: they take minutes.</remarks>
 [Trait("Category", "Slow")]
 public sealed class ClusterDrillTests
 {

@@ -13,9 +13,10 @@ internal sealed class TestsHaveTheirTier : ISourceRule
 
     private static readonly HashSet<string> Expensive =
     [
-        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "CiCheckout", "DeskNode", "DovecotProcess", "ExternalProgram", "GuardedHousehold",
-        "Household", "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "ReleaseUpgradeTests", "RunningNode",
-        "S3Process", "SchedulingNode", "ShortProgram", "SparseDisk", "StoreProcess", "ThreeAccounts",
+        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "CiCheckout", "DeskNode", "DovecotProcess", "DrillCommand", "ExternalProgram",
+        "GuardedHousehold", "Household", "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture",
+        "ReleaseUpgradeTests", "RunningNode", "S3Process", "SchedulingNode", "ShortProgram", "SparseDisk", "StoreProcess", "ThreeAccounts",
+        "UnencryptedReleaseTests",
     ];
 
     public IReadOnlyList<SourceFile> Offenders { get; } =
