@@ -64,5 +64,5 @@ internal readonly struct TracedCalls(CallPolicy policy, string method)
         ClientTrace.RunAsync(method, (policy, state, call, wait, cancellationToken), static one => one.policy.ExecuteWaitingAsync(one.state, one.call, one.wait, one.cancellationToken));
 
     private static Func<TState, CancellationToken, Task<TResult>> Count<TState, TResult>(Func<TState, CancellationToken, Task<TResult>> call, bool isChange) =>
-        isChange && CallerCredential.IsAnnounced ? new AuthorizedAttempts<TState, TResult>(call).AttemptAsync : call;
+        isChange ? new AuthorizedAttempts<TState, TResult>(call).AttemptAsync : call;
 }

@@ -70,8 +70,8 @@ public sealed partial class SubscriberClient : ISubscriberClient
     /// <summary>Gets the subscriber's profile.</summary>
     /// <exception cref="UnavailableException">Also thrown if the silo's version does not support profiles. The subscriber may still have one.</exception>
     public async Task<SubscriberProfile> GetProfileAsync(CancellationToken cancellationToken) =>
-        (await GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false)).Profile
-        ?? throw new UnavailableException("The silo's version does not support profiles.");
+        await GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false) is not { DeletedAt: null } info ? throw AccountDeletion.Refusal()
+        : info.Profile ?? throw new UnavailableException("The silo's version does not support profiles.");
 
     /// <inheritdoc cref="ISubscriberGrain.SetProfileAsync"/>
     public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken) => NameAsync(requestId, Calls().ExecuteAloneAsync(

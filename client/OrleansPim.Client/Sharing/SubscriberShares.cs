@@ -21,7 +21,10 @@ public sealed class SubscriberShares
 
     /// <summary>Returns the grants and mounts contained in a subscriber's information.</summary>
     /// <exception cref="UnavailableException">The silo's version does not support shares. The subscriber may still have some.</exception>
-    public static SharingInfo Of(SubscriberInfo info) => info.Shares ?? throw new UnavailableException("The silo's version does not support shares.");
+    /// <exception cref="InvalidException"><see cref="InvalidReason.AccountDeleted"/>.</exception>
+    public static SharingInfo Of(SubscriberInfo info) => info.DeletedAt is not null
+        ? throw AccountDeletion.Refusal()
+        : info.Shares ?? throw new UnavailableException("The silo's version does not support shares.");
 
     /// <summary>
     /// Grants a recipient access to a collection and invites them, or changes their access. The result does not reveal whether the recipient exists.

@@ -5,6 +5,8 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>Decides whether an import continues after a failure.</summary>
 internal static class ImportFailure
 {
-    /// <summary>Whether only one item or collection was refused, which the import reports and skips. A revoked credential ends the whole import.</summary>
-    public static bool IsOfItem(Exception failure) => failure is HttpRefusal or InvalidException { Reason: not InvalidReason.CredentialRevoked };
+    /// <summary>Whether only one item or collection was refused, which the import reports and skips.</summary>
+    /// <remarks>A revoked credential or a deleted account ends the whole import.</remarks>
+    public static bool IsOfItem(Exception failure) =>
+        failure is HttpRefusal or InvalidException { Reason: not (InvalidReason.CredentialRevoked or InvalidReason.AccountDeleted) };
 }

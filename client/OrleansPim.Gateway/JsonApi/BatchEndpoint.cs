@@ -97,7 +97,8 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
         }
         catch (InvalidException invalid)
             when (request.Changes.Count == 1
-                && invalid.Reason is not (InvalidReason.RequestId or InvalidReason.ContentMissing or InvalidReason.CredentialRevoked))
+                && invalid.Reason is not (InvalidReason.RequestId or InvalidReason.ContentMissing or InvalidReason.CredentialRevoked
+                or InvalidReason.AccountDeleted))
         {
             throw RefusedException.At(0, FailureAnswer.Translate(invalid));
         }

@@ -161,6 +161,10 @@ internal sealed class EventStreams
                 await Task.Delay(exception.RetryAfter ?? RetryInterval, streams._time, cancellationToken);
                 return known;
             }
+            catch (InvalidException exception) when (exception.Reason is InvalidReason.AccountDeleted or InvalidReason.CredentialRevoked)
+            {
+                return known with { Stamp = null };
+            }
         }
     }
 }

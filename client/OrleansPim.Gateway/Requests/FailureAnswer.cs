@@ -35,7 +35,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     /// <summary>What a refusal by the grain means to an HTTP client.</summary>
     public static HttpRefusal Translate(InvalidException invalid) => invalid.Reason switch
     {
-        InvalidReason.UnknownSubscriber => HttpRefusal.Forbidden("You do not have access to this URL."),
+        InvalidReason.UnknownSubscriber or InvalidReason.AccountDeleted => HttpRefusal.Forbidden("You do not have access to this URL."),
         InvalidReason.CredentialRevoked => new HttpRefusal(StatusCodes.Status401Unauthorized, invalid.Message),
         InvalidReason.NotAuthorized => HttpRefusal.Forbidden(invalid.Message),
         InvalidReason.TooLarge => new HttpRefusal(StatusCodes.Status413PayloadTooLarge, invalid.Message),

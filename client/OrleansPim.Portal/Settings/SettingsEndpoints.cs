@@ -96,9 +96,10 @@ internal sealed class SettingsEndpoints(
         if (!visit.Field("user-name").Trim().Equals(visit.Subscriber.Id.Value, StringComparison.OrdinalIgnoreCase))
             return await ShowAsync(
                 visit, ProfileForm.Of(visit.Info.Profile), new() { ["user-name"] = visit.Words["settings.delete.wrong", visit.Subscriber.Id] });
-        var newest = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation);
         try
         {
+            var newest = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation);
+
             // A second click ends the first one's request, and must not leave half of it undone. A silo before 0.5.0 relies on this check of the owner.
             if (newest.Devices.Any(device => visit.Session.IsOf(device) && device.OwnsAccount))
                 await visit.Subscriber.DeleteAccountAsync(CancellationToken.None);

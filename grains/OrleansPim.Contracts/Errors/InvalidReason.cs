@@ -104,6 +104,12 @@ public enum InvalidReason
     /// <summary>The call's <see cref="CallerCredential"/> is valid, but lacks the right to make this change.</summary>
     NotAuthorized = 81,
 
+    /// <summary>
+    /// The account is deleted. Keep any local copy: an operator can restore the account. A call with a <see cref="CallerCredential"/> of that account gets
+    /// <see cref="CredentialRevoked"/> instead.
+    /// </summary>
+    AccountDeleted = 82,
+
     /// <summary>Too many calls are waiting to read the subscriber's history. This reason is transient: retry later.</summary>
     HistoryReadLimit = 90,
 }

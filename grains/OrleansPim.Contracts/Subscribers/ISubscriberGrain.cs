@@ -13,8 +13,8 @@ namespace OrleansPim.Contracts.Subscribers;
 /// <see cref="RedeemAsync"/> and <see cref="GetStandingAsync"/> throws <see cref="InvalidException"/> with <see cref="InvalidReason.UnknownSubscriber"/>.
 /// Methods that write may also throw <see cref="UnknownOutcomeException"/> (retry with the same request id) and <see cref="ConflictException"/> (nothing
 /// changed, because another activation took over). With a <see cref="CallerCredential"/>, they may throw <see cref="InvalidException"/> with
-/// <see cref="InvalidReason.CredentialRevoked"/> or <see cref="InvalidReason.NotAuthorized"/>. .NET gateways use the client library, which adds request ids
-/// and retries.
+/// <see cref="InvalidReason.CredentialRevoked"/> or <see cref="InvalidReason.NotAuthorized"/>. Reads and changes of a deleted account throw
+/// <see cref="InvalidReason.AccountDeleted"/>, or return their own refusal. .NET gateways use the client library, which adds request ids and retries.
 /// </remarks>
 [Alias("pim.ISubscriberGrain")]
 public interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain
@@ -28,7 +28,7 @@ public interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain
     [Alias("Authenticate"), ReadOnly]
     Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken);
 
-    /// <summary>Returns metadata and statistics of the subscriber.</summary>
+    /// <summary>Returns metadata and statistics. A caller without a credential also gets them for a deleted account, whose collections look empty.</summary>
     [Alias("GetInfo"), ReadOnly]
     Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken);
 

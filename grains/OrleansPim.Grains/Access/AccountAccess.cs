@@ -20,7 +20,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="ISubscriberGrain.GetAccessAsync"/>
     public async Task<AccessInfo> GetAsync(CancellationToken cancellationToken)
     {
-        var state = await subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
+        var state = await subscriber.ReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: false, cancellationToken);
         return new AccessInfo
         {
             Devices = logins.Complete([.. state.Devices.Values.Select(state.Describe)]),

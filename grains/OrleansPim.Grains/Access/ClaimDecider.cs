@@ -13,8 +13,6 @@ internal static class ClaimDecider
     /// <returns>Those that this request has, now or from an earlier attempt.</returns>
     public static Decision<IReadOnlyList<long>> Decide(SubscriberState state, RequestId requestId, IReadOnlyList<long> deletions, DateTimeOffset time)
     {
-        if (state.Stored.Deletion is not null)
-            return Decision<IReadOnlyList<long>>.Nothing([]);
         var id = ByteString.CopyFrom(requestId.Value.ToByteArray(bigEndian: true));
         var news = state.Deletions.Marked.Where(window => time - StateViews.ToTime(window.FirstUnixMs) < MaximumAge).Select(window => window.BeforeSequence).ToHashSet();
         var claims = state.Access().Claims.Where(claim => news.Contains(claim.BeforeSequence)).ToList();

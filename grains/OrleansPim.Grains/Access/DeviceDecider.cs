@@ -41,7 +41,6 @@ internal static class DeviceDecider
     // Wrong passwords and invitations make entries too, and anybody can send those.
     private static bool IsInUse(SubscriberState state, ProvisionRequest request, long made) =>
         state.Requests.Since(made).Any(result => result.Kind is not (RequestKind.Access or RequestKind.Share))
-        || state.Stored.Deletion is not null
         || state.Access() is { HasOwnPassword: true } or { SignedOut.Count: > 0 }
         || (state.Devices.Count, state.Access().Links.Count) != (request.LinkLifetime is null ? (1, 0) : (0, 1))
         || state.Devices.Values.Any(device => device.LastChangedUnixMs > device.CreatedUnixMs);
@@ -60,8 +59,8 @@ internal static class DeviceDecider
     public static Decision<AddDeviceResult> Decide(SubscriberState state, RequestId requestId, DeviceId device, AppPassword password, bool isByStaff = false)
     {
         var isRetry = state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.AddDevice) is not null;
-        if (state.Stored.Deletion is not null)
-            return Decision<AddDeviceResult>.Nothing(new AddDeviceResult(null, RefusalReason.NotAllowed));
+        if (state.IsDeleted)
+            return Decision<AddDeviceResult>.Nothing(new AddDeviceResult(null, RefusalReason.NotAllowed)).EvenIfDeleted();
         if (!isRetry && state.Devices.ContainsKey(device.Value))
             return Decision<AddDeviceResult>.Nothing(new AddDeviceResult(null, RefusalReason.PreconditionFailed));
         if (!state.Devices.ContainsKey(device.Value) && state.Devices.Count >= SubscriberLimits.Devices)
@@ -82,8 +81,8 @@ internal static class DeviceDecider
     {
         if (state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.AddDevice) is not null)
             return Decision<RefusalReason?>.Nothing(null);
-        if (state.Stored.Deletion is not null)
-            return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
+        if (state.IsDeleted)
+            return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed).EvenIfDeleted();
         if (state.Devices.ContainsKey(device.Value))
             return Decision<RefusalReason?>.Nothing(RefusalReason.PreconditionFailed);
         if (revoked is null)

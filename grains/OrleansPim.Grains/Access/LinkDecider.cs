@@ -37,6 +37,8 @@ internal static class LinkDecider
     /// <summary>Makes a link, which inherits the <see cref="CallerCredential.MailStamp"/> of the caller.</summary>
     public static Decision<LinkResult> Decide(SubscriberState state, LinkRequest request, OneTimeLink link, DateTimeOffset time, long mailStamp = 0)
     {
+        if (state.IsDeleted)
+            return Decision<LinkResult>.Nothing(new LinkResult(null, RefusalReason.NotAllowed)).EvenIfDeleted();
         if (request.Purpose.IsMailed())
             return MailedLinks.Decide(state, request, link, time);
         if (request.Email is not null)
@@ -65,7 +67,7 @@ internal static class LinkDecider
     public static Decision<ProvisionResult> Decide(SubscriberState state, ProvisionRequest request, OneTimeLink link, Guid epoch, ClusterRecovery? recovery)
     {
         var isRetry = state.Requests.Find(request.RequestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Provision) is not null;
-        if (state.Sequence > 0 && (!isRetry || state.Access().HasOwnPassword || state.Stored.Deletion is not null))
+        if (state.Sequence > 0 && (!isRetry || state.Access().HasOwnPassword))
             return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false });
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Provision, Run = request.Run ?? 0 } };
         content.Mutations.AddRange(isRetry ? [AccessEntry.Change(state, access => access.Links.Clear())] : DeviceDecider.Found(epoch, recovery, request.Profile));
@@ -79,13 +81,13 @@ internal static class LinkDecider
     public static Decision<LinkResult> DecideReissue(SubscriberState state, OneTimeLink link, DateTimeOffset time) =>
         state.Devices.Count == 0 && state.Stored.Access is { HasOwnPassword: false, SignedOut.Count: 0 }
             ? Decide(state, new LinkRequest(LinkPurpose.Account, DeviceId.Administration), link, time)
-            : Decision<LinkResult>.Nothing(new LinkResult(null, RefusalReason.NotAllowed));
+            : Decision<LinkResult>.Nothing(new LinkResult(null, RefusalReason.NotAllowed)).EvenIfDeleted();
 
     /// <summary>Ends all links, and maybe the recovery codes. Remembered browsers stay.</summary>
     public static Decision<bool> DecideWithdrawal(SubscriberState state, bool withRecoveryCodes)
     {
         var hasCodes = withRecoveryCodes && state.Access().RecoveryCodes.Count > 0;
-        if (state.Stored.Deletion is not null || (state.Access().Links.All(link => link.Purpose == PortalLinks.Browser) && !hasCodes))
+        if (state.Access().Links.All(link => link.Purpose == PortalLinks.Browser) && !hasCodes)
             return Decision<bool>.Nothing(true);
         return AccessEntry.Commit(state, true, access =>
         {
@@ -130,7 +132,7 @@ internal static class LinkDecider
 
     private static RefusalReason? Refuse(SubscriberState state, LinkRequest request)
     {
-        if (state.Stored.Deletion is not null || (request.By != DeviceId.Administration && !(state.FindDevice(request.By) is { } by && MayAsk(by, request.Purpose))))
+        if (request.By != DeviceId.Administration && !(state.FindDevice(request.By) is { } by && MayAsk(by, request.Purpose)))
             return RefusalReason.NotAllowed;
 
         // With a phone's password in its place, the account might be left without an owner.

@@ -42,7 +42,7 @@ internal static class PortalLinks
     public static Decision<bool> DecideRemember(
         SubscriberState state, RequestId browser, DeviceId device, long stamp, string name, DateTimeOffset time, long mailStamp = 0)
     {
-        if (state.Stored.Deletion is not null || state.FindDevice(device)?.Stamp != stamp)
+        if (state.FindDevice(device)?.Stamp != stamp)
             return Decision<bool>.Nothing(false);
         if (Find(state, browser, time) is { } known)
             return Decision<bool>.Nothing(known.ByStamp == stamp);
@@ -58,7 +58,7 @@ internal static class PortalLinks
         : Decision<bool>.Nothing(false);
 
     public static Decision<bool> DecideWelcome(SubscriberState state, bool isDismissed) =>
-        state.Stored.Deletion is not null || state.Access().IsWelcomeDismissed == isDismissed
+        state.Access().IsWelcomeDismissed == isDismissed
             ? Decision<bool>.Nothing(false)
             : AccessEntry.Commit(state, true, access => access.IsWelcomeDismissed = isDismissed);
 

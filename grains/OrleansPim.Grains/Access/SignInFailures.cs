@@ -30,8 +30,6 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
     /// <summary>Somebody has shown what opens nothing.</summary>
     public void Note(SubscriberState state, string? password)
     {
-        if (state.Stored.Deletion is not null)
-            return;
         var now = subscriber.Settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
         var latest = new StoredFailures { AtUnixMs = now, Device = AppPassword.Find(state.Access().SignedOut.Select(one => one.Device), password)?.Id ?? string.Empty };
         latest.Count = 1 + (Merge(state).Find(count => Key(count) == Key(latest))?.Count ?? 0);
@@ -65,7 +63,7 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
             .Select(same => same.MaxBy(count => count.Count)!).OrderByDescending(count => count.AtUnixMs).Take(Remembered)];
     }
 
-    private Decision<bool> Decide(SubscriberState state) => state.Stored.Deletion is not null ? Decision<bool>.Nothing(false) : AccessEntry.Commit(state, true, access =>
+    private Decision<bool> Decide(SubscriberState state) => AccessEntry.Commit(state, true, access =>
     {
         access.Failures.Clear();
         access.Failures.AddRange(Merge(state));

@@ -50,7 +50,7 @@ internal static class SignOutDecider
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null } };
         if (found is not null)
             content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time).SignOut());
-        return Decision<bool>.Commit(content, _ => found is not null);
+        return Decision<bool>.Commit(content, _ => found is not null).EvenIfDeleted();
     }
 
     /// <summary>Those that are remembered and have not come back, newest first.</summary>

@@ -18,7 +18,7 @@ internal static class AccountDecider
     public static Decision<DateTimeOffset> DecideDeletion(SubscriberState state, DateTimeOffset time)
     {
         if (state.Stored.Deletion is { } done)
-            return Decision<DateTimeOffset>.Nothing(StateViews.ToTime(done.AtUnixMs));
+            return Decision<DateTimeOffset>.Nothing(StateViews.ToTime(done.AtUnixMs)).EvenIfDeleted();
         var subscriber = AccountRecord.Copy(state);
         subscriber.Profile = null;
         subscriber.Grants.Clear();
@@ -41,7 +41,7 @@ internal static class AccountDecider
     {
         var content = new EntryContent();
         content.Mutations.AddRange(past.Devices.Values.Where(device => !state.Devices.ContainsKey(device.Id)).Select(DeviceDecider.Return));
-        return state.Stored.Deletion is null || content.Mutations.Count == 0 ? Decision<bool>.Nothing(true) : Decision<bool>.Commit(content, _ => true);
+        return (!state.IsDeleted || content.Mutations.Count == 0 ? Decision<bool>.Nothing(true) : Decision<bool>.Commit(content, _ => true)).EvenIfDeleted();
     }
 
     /// <summary>A step of a return: brings back the choices for invitations, but no message and no secret.</summary>
@@ -57,8 +57,8 @@ internal static class AccountDecider
             BlockedSenders = { then.BlockedSenders.Except(now.BlockedSenders).Take(SendersPerEntry) },
         };
         return state.Stored.Deletion is null || change.CalculateSize() == 0
-            ? Decision<bool>.Nothing(false)
-            : Decision<bool>.Commit(new EntryContent { Mutations = { change.ToMutation() } }, _ => true);
+            ? Decision<bool>.Nothing(false).EvenIfDeleted()
+            : Decision<bool>.Commit(new EntryContent { Mutations = { change.ToMutation() } }, _ => true).EvenIfDeleted();
     }
 
     /// <summary>Brings it back, with the profile, the shares and the feeds that it had, and without secret or one-time links.</summary>
@@ -76,6 +76,6 @@ internal static class AccountDecider
         subscriber.CalendarLinks.Clear();
         subscriber.Access?.Links.Clear();
         subscriber.Deletion = null;
-        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true);
+        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true).EvenIfDeleted();
     }
 }

@@ -19,7 +19,7 @@ internal sealed class AccountDevices(
     {
         if (await subscriber.TryReadOutlineAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return AuthenticationResult.Denied;
-        var device = state.Stored.Deletion is null ? AppPassword.Find(state.Devices.Values, password) : null;
+        var device = AppPassword.Find(state.Devices.Values, password);
         if (device is null)
         {
             failures.Note(state, password);
@@ -69,7 +69,7 @@ internal sealed class AccountDevices(
     public async Task<RefusalReason?> ReturnAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
     {
         ChangeRules.Check(requestId, device);
-        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
         using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
         var revoked = await RevokedDevice.FindAsync(ledger, device, cancellationToken);
         return await changes.RunAsync(

@@ -15,7 +15,8 @@ internal static class AccountOverview
         SubscriberLedger subscriber, DeviceLogins logins, RestoreQueue restores, LinkReaders links, SchedulingContext scheduling, ReadConsistency consistency,
         CancellationToken cancellationToken)
     {
-        var (state, head) = await subscriber.TryReadSummaryAsync(consistency, cancellationToken) ?? throw SubscriberLedger.Unknown();
+        var (state, head) = await subscriber.TryReadEvenIfDeletedAsync(consistency, needsProperties: true, cancellationToken)
+            ?? throw SubscriberLedger.Unknown();
         var info = StateReads.Describe(state, subscriber.Id, head?.Segments.Count ?? 0);
         return info with
         {

@@ -84,7 +84,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         // That entry has revoked the caller's own credential, and the service completes the deletion.
         CallerCredential.Withdraw();
         await _profile.FollowAsync(cancellationToken);
-        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
         var scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true) { NeedsDeletedAccount = true };
         await historyRestore.BringBackAsync(
             ledger, AccountDecider.Bare, scope, ledger.Condemnations, RestoreIdentity.New(subscriber.Settings.Ids), cancellationToken);
@@ -93,7 +93,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
 
     private async Task RestoreAsync(CancellationToken cancellationToken)
     {
-        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
         if (ledger.Committed.Stored.Deletion is not { } deletion)
             throw new InvalidException(InvalidReason.NotDeleted, "The account is not deleted.");
         if (StateViews.ToTime(deletion.AtUnixMs) + Grace <= subscriber.Settings.Time.GetUtcNow())
@@ -117,7 +117,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
             NewRequest(),
             DeviceId.Administration,
             (state, _) => state.Stored.Deletion is { } latest && latest.BeforeSequence != deletion.BeforeSequence
-                ? new(null, _ => throw new UnavailableException("The account was restored and deleted again meanwhile, and it stays deleted."))
+                ? Refuse("The account was restored and deleted again meanwhile, and it stays deleted.")
                 : decide(state, past),
             cancellationToken);
     }
@@ -129,7 +129,9 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     private static Decision<bool> DecideCompleteReturn(SubscriberState state, SubscriberState past) =>
         state.Stored.Deletion is null || past.Collections.Values.All(then => state.FindCollection(then.Id)?.Items.Items.Count >= then.Items.Items.Count)
             ? AccountDecider.DecideReturn(state, past)
-            : new(null, _ => throw new UnavailableException("A deletion has removed some of the restored items, so the account stays deleted. Try again."));
+            : Refuse("A deletion has removed some of the restored items, so the account stays deleted. Try again.");
+
+    private static Decision<bool> Refuse(string reason) => new Decision<bool>(null, _ => throw new UnavailableException(reason)).EvenIfDeleted();
 
     private RequestId NewRequest() => new(subscriber.Settings.Ids.NextId());
 }

@@ -63,7 +63,7 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
     }
 
     private async Task<SubscriberState> ReadAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        await subscriber.ReadAsync(consistency, cancellationToken) is { Sequence: > 0 } state
+        (await subscriber.OpenFreshEvenIfDeletedAsync(consistency, cancellationToken)).Committed is { Sequence: > 0 } state
             ? state
             : throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
 }

@@ -44,7 +44,7 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
     // The subscribers of a bulk run are nearly all new, so their first read is skipped. That equals a read followed by a long pause, which every creation
     // must tolerate anyway. The read is not skipped if there is a mark, a hold or a recovery, because only an opening checks these.
     private async ValueTask<bool> MayBeNewAsync(ProvisionRequest request, CancellationToken cancellationToken) =>
-        (request.Run is not null && subscriber.IsUnknownLocally) || await subscriber.TryOpenAsync(cancellationToken) is null;
+        (request.Run is not null && subscriber.IsUnknownLocally) || await subscriber.TryOpenEvenIfDeletedAsync(cancellationToken) is null;
 
     private async Task<ProvisionResult> CreateAsync(ProvisionRequest request, LedgerExistence.Creation creation, CancellationToken cancellationToken)
     {
@@ -78,8 +78,8 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
     private Func<SubscriberState, DateTimeOffset, Decision<ProvisionResult>> Decide(ProvisionRequest request) => (state, _) =>
     {
         var (ids, recovery) = (subscriber.Settings.Ids, subscriber.Settings.Regions.Recovery);
-        if (DeviceDecider.IsOvertaken(state, request))
-            return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false });
+        if (state.IsDeleted || DeviceDecider.IsOvertaken(state, request))
+            return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false }).EvenIfDeleted();
         return request.LinkLifetime is { } lifetime
             ? LinkDecider.Decide(state, request, AccountAccess.NewLink(subscriber, lifetime), ids.NextId(), recovery)
             : DeviceDecider.Decide(state, request, AppPassword.Generate(ids), ids.NextId(), recovery);

@@ -38,8 +38,8 @@ internal static class FeedDecider
     {
         if (state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Feed) is not null)
             return Decision<RefusalReason?>.Nothing(null);
-        if (state.Sequence == 0 || state.Stored.Deletion is not null)
-            return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
+        if (state.Sequence == 0 || state.IsDeleted)
+            return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed).EvenIfDeleted();
         var subscriber = AccountRecord.Copy(state);
         var refusal = change switch
         {

@@ -29,7 +29,9 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     /// <summary>Restores, with or without <see cref="RestoreScope.NeedsDeletedAccount"/>.</summary>
     public async Task<RestoreResult> RunAsync(RestoreRequest request, bool needsDeletedAccount, CancellationToken cancellationToken)
     {
-        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var ledger = needsDeletedAccount
+            ? await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken)
+            : await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var condemnationsSeen = ledger.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
         using var replay = await subscriber.StartRestoreAsync(ledger);
@@ -47,7 +49,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
         var condemnationsSeen = ledger.Condemnations;
-        var state = ledger.Committed;
+        var state = subscriber.StateOf(ledger);
         if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
             return new RestoreResult(state.Sequence, state.Sequence, 0, 0);
         var differences = await new RestoreWork(past, scope).CompareAsync(state, cancellationToken);
@@ -210,7 +212,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var work = _work = new RestoreWork(past, scope);
         try
         {
-            await work.RunAsync(async () => (await subscriber.OpenAsync(cancellationToken)).Committed, CommitAsync, cancellationToken);
+            await work.RunAsync(ReadAsync, CommitAsync, cancellationToken);
         }
         finally
         {
@@ -218,6 +220,10 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
 
         return new RestoreResult(before, last, restored, removed) { IsRepeated = earlier?.Sequence == last };
+
+        // If the account is deleted meanwhile, the next decision reports it, and knows whether a part was committed.
+        async Task<SubscriberState> ReadAsync() =>
+            (await subscriber.TryOpenEvenIfDeletedAsync(cancellationToken) ?? throw SubscriberLedger.Unknown()).Committed;
 
         async Task<RestoreStep> CommitAsync(RestoreWork.Decider decide)
         {
@@ -235,7 +241,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
                     Complete = step.IsLast,
                     Collection = identity.Collection?.ToKey(),
                     By = identity.By?.Value ?? string.Empty,
-                }),
+                }) with { AppliesToDeletedAccount = scope.NeedsDeletedAccount },
                 subscriber.Settings.Time.GetTimestamp(),
                 condemnationsSeen,
                 cancellationToken);
@@ -279,7 +285,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         : null;
 
     // Earlier entries of the same restore may have committed.
-    private static Decision<long> Refuse(string reason) => new(null, _ => throw new UnknownOutcomeException(reason));
+    private static Decision<long> Refuse(string reason) => new Decision<long>(null, _ => throw new UnknownOutcomeException(reason)).EvenIfDeleted();
 
     // The entries of a restore are in the operator's name, but every device may order one.
     private static Decision<long> Decide(RestoreStep step, StoredRestore sofar)

@@ -117,9 +117,8 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
 
     private async Task<UndoPlan> PlanAsync(Ledger<SubscriberState> ledger, UndoRequest request, ShareScope? share, CancellationToken cancellationToken)
     {
-        var (now, first, start) = (ledger.Committed, Math.Max(request.Spans.Min(span => span.First), (share?.View ?? 0) + 1), EntryWalk.StartOf(ledger));
-        if (now.Stored.Deletion is not null)
-            throw new InvalidException(InvalidReason.Argument, "The account is deleted. It can only be restored as a whole.");
+        var now = subscriber.StateOf(ledger);
+        var (first, start) = (Math.Max(request.Spans.Min(span => span.First), (share?.View ?? 0) + 1), EntryWalk.StartOf(ledger));
 
         // An order that was begun before is planned as it was then, so that it has the same effect and the same answer.
         var seen = new RestoreIdentity(request.Order, IsNamed: true).FindEarlier(now, subscriber.Settings.Time.GetUtcNow())?.Restore.SeenSequence;

@@ -35,6 +35,9 @@ internal readonly struct ChangeAuthorization
         if (credential is null || credential.Subscriber == own)
             return new ChangeAuthorization(credential, null);
         var other = findSubscriber?.Invoke(credential.Subscriber) ?? throw new UnavailableException("The credential of another subscriber cannot be checked.");
+
+        // The service asks. With the credential, a deleted account would refuse the read, and a retry would not get its first result.
+        CallerCredential.Withdraw();
         return new ChangeAuthorization(credential, credential.IsValidIn(await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)));
     }
 

@@ -87,7 +87,9 @@ internal sealed class HeldRevocations(
         Decision<bool> Decide(SubscriberState state, DateTimeOffset time)
         {
             decidedOn = state;
-            return state.Sequence == 0 || IsBehind(state, revocation) ? Decision<bool>.Nothing(false) : decideRevocation(state, id, device, time);
+            return state.Sequence == 0 || IsBehind(state, revocation)
+                ? Decision<bool>.Nothing(false).EvenIfDeleted()
+                : decideRevocation(state, id, device, time);
         }
     }
 }

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Decides a request against the ledger and commits the resulting entry (rules L4 to L6). No other class appends entries.</summary>
+/// <summary>Decides a request against the ledger and commits the resulting entry (rules L4 to L7). No other class appends entries.</summary>
 /// <remarks>Not thread-safe: all calls and continuations on the grain's scheduler.</remarks>
 internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 {
@@ -152,6 +152,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         var now = time.GetUtcNow();
         var before = ledger.Decided;
         var decision = authorization.Decide(before, now, requestId, device, decide);
+        decision = DeletedAccount.Check(before, subscriber.Id, requestId, decision);
         if (decision.Content is not { } content)
         {
             if (ledger.Committed.Requests.Find(requestId) is null)

@@ -25,7 +25,8 @@ namespace OrleansPim.Grains.Ledger;
 /// OpenForChangeAsync  the ledger             any         may lack them
 /// </code>
 /// <para>
-/// For an unknown subscriber these methods throw, and their <c>Try</c> variants return <see langword="null"/>.
+/// For an unknown subscriber or a deleted account (rule L7), these methods throw and their <c>Try</c> variants return <see langword="null"/>. A deleted
+/// account passes only the methods named <c>EvenIfDeleted</c>, and <see cref="OpenForChangeAsync"/>, because the decision that follows it is checked.
 /// Not thread-safe: all calls and continuations on the grain's scheduler.
 /// </para>
 /// </remarks>
@@ -109,17 +110,25 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         Residency is null ? null : await Residency.BorrowAsync(ReplayQueue.MemoryOf(ledger.Head), OpenPriority.Write);
 
     /// <summary>Returns the ledger with all bodies. Its state may be stale.</summary>
-    /// <returns><see langword="null"/> if the subscriber was never provisioned.</returns>
+    /// <returns><see langword="null"/> if the subscriber was never provisioned, or the account is deleted.</returns>
     /// <exception cref="UnavailableException">The subscriber is on hold, or the silo is overloaded.</exception>
     /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
-    public ValueTask<Ledger<SubscriberState>?> TryOpenAsync(CancellationToken cancellationToken) =>
-        Loader.TryGetCompleteAsync(OpenPriority.Read, cancellationToken);
+    public async ValueTask<Ledger<SubscriberState>?> TryOpenAsync(CancellationToken cancellationToken) =>
+        await TryOpenEvenIfDeletedAsync(cancellationToken) is { Committed.IsDeleted: false } ledger ? ledger : null;
+
+    /// <summary>Like <see cref="TryOpenAsync"/>, but it returns a deleted account. That state is as fresh as a bounded read, so a return is seen.</summary>
+    public async ValueTask<Ledger<SubscriberState>?> TryOpenEvenIfDeletedAsync(CancellationToken cancellationToken)
+    {
+        var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Read, cancellationToken);
+        return ledger is { Committed.IsDeleted: true } ? await TryOpenFreshAsync(ReadConsistency.Bounded, needsBodies: true, cancellationToken) : ledger;
+    }
 
     /// <summary>Returns the ledger with all bodies. Its state may be stale.</summary>
-    /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
+    /// <exception cref="InvalidException">The subscriber was never provisioned, or the account is deleted.</exception>
     /// <exception cref="UnavailableException">The subscriber is on hold, or the silo is overloaded.</exception>
     /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
-    public async ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) => await TryOpenAsync(cancellationToken) ?? throw Unknown();
+    public async ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) =>
+        Serve(await TryOpenEvenIfDeletedAsync(cancellationToken));
 
     /// <summary>Returns the ledger for deciding a change. Its state may be stale, and may lack the bodies, which are most of its size.</summary>
     /// <inheritdoc cref="OpenAsync"/>
@@ -129,37 +138,60 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>Returns the ledger with all bodies, as fresh as <paramref name="consistency"/> requires.</summary>
     /// <inheritdoc cref="OpenAsync"/>
     public async ValueTask<Ledger<SubscriberState>> OpenFreshAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        Serve(await TryOpenFreshAsync(consistency, needsBodies: true, cancellationToken));
+
+    /// <summary>Like <see cref="OpenFreshAsync"/>, but it returns a deleted account. Its items must reach no caller.</summary>
+    public async ValueTask<Ledger<SubscriberState>> OpenFreshEvenIfDeletedAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
         await TryOpenFreshAsync(consistency, needsBodies: true, cancellationToken) ?? throw Unknown();
+
+    /// <summary>Returns the committed state of an opened ledger. Use it after a wait, during which the account may have been deleted.</summary>
+    /// <exception cref="InvalidException">The account is deleted.</exception>
+    public SubscriberState StateOf(Ledger<SubscriberState> ledger) => Serve(ledger.Committed);
 
     /// <summary>Returns the committed state with all bodies, as fresh as <paramref name="consistency"/> requires.</summary>
     /// <inheritdoc cref="OpenAsync"/>
     public async ValueTask<SubscriberState> ReadAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        (await OpenFreshAsync(consistency, cancellationToken)).Committed;
+        Serve((await TryOpenFreshAsync(consistency, needsBodies: true, cancellationToken))?.Committed);
 
     /// <summary>Like <see cref="ReadAsync"/>, for a read that needs no bodies.</summary>
     /// <inheritdoc cref="OpenAsync"/>
     public async ValueTask<SubscriberState> ReadIndexAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        (await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken))?.Committed ?? throw Unknown();
+        Serve((await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken))?.Committed);
 
     /// <summary>Returns a state for a read that needs no items: the head's summary if possible, and otherwise the ledger's state.</summary>
     /// <inheritdoc cref="TryOpenAsync"/>
-    public ValueTask<SummaryRead?> TryReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        TryReadWithoutItemsAsync(consistency, needsProperties: true, cancellationToken);
+    public async ValueTask<SummaryRead?> TryReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        await TryReadWithoutItemsAsync(consistency, needsProperties: true, cancellationToken) is { State.IsDeleted: false } read ? read : null;
 
     /// <summary>Like <see cref="TryReadSummaryAsync"/>, for a read that does not need the properties of collections either.</summary>
     /// <inheritdoc cref="TryOpenAsync"/>
-    public ValueTask<SummaryRead?> TryReadOutlineAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        TryReadWithoutItemsAsync(consistency, needsProperties: false, cancellationToken);
+    public async ValueTask<SummaryRead?> TryReadOutlineAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        await TryReadWithoutItemsAsync(consistency, needsProperties: false, cancellationToken) is { State.IsDeleted: false } read ? read : null;
 
     /// <summary>Like <see cref="TryReadOutlineAsync"/>, for a subscriber that must exist.</summary>
     /// <inheritdoc cref="OpenAsync"/>
     public async ValueTask<SubscriberState> ReadOutlineAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        (await TryReadOutlineAsync(consistency, cancellationToken))?.State ?? throw Unknown();
+        Serve((await TryReadWithoutItemsAsync(consistency, needsProperties: false, cancellationToken))?.State);
 
     /// <summary>Like <see cref="TryReadSummaryAsync"/>, for a subscriber that must exist.</summary>
     /// <inheritdoc cref="OpenAsync"/>
     public async ValueTask<SubscriberState> ReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        (await TryReadSummaryAsync(consistency, cancellationToken))?.State ?? throw Unknown();
+        Serve((await TryReadWithoutItemsAsync(consistency, needsProperties: true, cancellationToken))?.State);
+
+    /// <summary>Like <see cref="TryReadSummaryAsync"/>, but it returns a deleted account, so that the service and other people can learn its status.</summary>
+    /// <param name="consistency">How fresh the state must be.</param>
+    /// <param name="needsProperties">Whether the properties of collections are read.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="InvalidException">The account is deleted, and the call is from one of its devices, which would list its collections.</exception>
+    public async ValueTask<SummaryRead?> TryReadEvenIfDeletedAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)
+    {
+        var read = await TryReadWithoutItemsAsync(consistency, needsProperties, cancellationToken);
+        return read is { State.IsDeleted: true } && DeletedAccount.IsOwnCall(Id) ? throw CallerCredential.Revoked() : read;
+    }
+
+    /// <summary>Like <see cref="TryReadEvenIfDeletedAsync"/>, for a subscriber that must exist.</summary>
+    public async ValueTask<SubscriberState> ReadEvenIfDeletedAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken) =>
+        (await TryReadEvenIfDeletedAsync(consistency, needsProperties, cancellationToken))?.State ?? throw Unknown();
 
     /// <summary>Checks a device's mark against a linearizable read, so that stale memory is not mistaken for data loss.</summary>
     /// <param name="mark">The epoch and sequence of the device's sync token.</param>
@@ -212,6 +244,14 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         await Loader.DropAsync();
     }
 
+    private SubscriberState Serve(SubscriberState? state) => DeletedAccount.Check(state ?? throw Unknown(), Id);
+
+    private Ledger<SubscriberState> Serve(Ledger<SubscriberState>? ledger)
+    {
+        Serve(ledger?.Committed);
+        return ledger!;
+    }
+
     private async ValueTask<SummaryRead?> TryReadWithoutItemsAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)
     {
         if (Revocations is not null)
@@ -235,7 +275,9 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         var arrivedAt = Settings.Time.GetTimestamp();
         while (true)
         {
-            var opening = needsBodies ? TryOpenAsync(cancellationToken) : Loader.TryGetAsync(OpenPriority.Read, loadsBodies: false, cancellationToken);
+            var opening = needsBodies
+                ? Loader.TryGetCompleteAsync(OpenPriority.Read, cancellationToken)
+                : Loader.TryGetAsync(OpenPriority.Read, loadsBodies: false, cancellationToken);
             if (await opening is not { } ledger)
                 return null;
             if (consistency == ReadConsistency.Bounded && !_silos.IsSettling && ledger.Age < MaximumStaleness)

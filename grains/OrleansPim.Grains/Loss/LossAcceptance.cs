@@ -131,7 +131,8 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         {
             await changes.RunAsync(
                 ledger, new RequestId(ids.NextId()), DeviceId.Administration,
-                (state, time) => LossDecider.Decide(state, expectedSequence, markEpoch, ids.NextId(), subscriber.Settings.Regions.Recovery, time, lastCommon),
+                (state, time) => LossDecider.Decide(state, expectedSequence, markEpoch, ids.NextId(), subscriber.Settings.Regions.Recovery, time, lastCommon)
+                    .EvenIfDeleted(),
                 cancellationToken);
         }
         catch

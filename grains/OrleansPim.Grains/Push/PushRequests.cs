@@ -32,8 +32,8 @@ internal sealed class PushRequests(SubscriberLedger subscriber, SubscriberChange
     /// <inheritdoc cref="ISubscriberGrain.HintAsync"/>
     public async Task<bool> HintAsync(LinkHint hint, CancellationToken cancellationToken)
     {
-        var state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
-        if (!StoredPush.Links(state).Contains(hint.Address))
+        var state = await subscriber.ReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: true, cancellationToken);
+        if (state.IsDeleted || !StoredPush.Links(state).Contains(hint.Address))
             return false;
         _marks?.Note(hint);
         pushHints?.Give(state, hint, subscriber.Settings.Time.GetUtcNow());

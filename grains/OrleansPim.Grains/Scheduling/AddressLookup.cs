@@ -8,7 +8,7 @@ internal sealed class AddressLookup(SchedulingContext context)
 {
     /// <inheritdoc cref="ISchedulingGrain.GetSchedulingAsync"/>
     public async Task<SchedulingInfo> DescribeAsync(CancellationToken cancellationToken) =>
-        Describe(context, await context.Subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken));
+        Describe(context, await context.Subscriber.ReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: false, cancellationToken));
 
     /// <summary>Describes a state, which may be a summary.</summary>
     public static SchedulingInfo Describe(SchedulingContext context, SubscriberState state)

@@ -17,8 +17,8 @@ internal static class InboxDecider
         }
 
         // While scheduling is disabled, a version may run that cannot read the mutation.
-        if (!isEnabled || state.Stored.Deletion is not null)
-            return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
+        if (!isEnabled || state.IsDeleted)
+            return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed).EvenIfDeleted();
         var change = new SchedulingChanged();
         var refusal = request switch
         {

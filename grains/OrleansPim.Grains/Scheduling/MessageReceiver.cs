@@ -33,7 +33,8 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
         }
     }
 
-    private static Decider Answer(DeliveryStatus status) => (_, _) => Decision<DeliveryStatus>.Nothing(status);
+    // A deleted account has no address, so it is an unknown recipient.
+    private static Decider Answer(DeliveryStatus status) => (_, _) => Decision<DeliveryStatus>.Nothing(status).EvenIfDeleted();
 
     private static bool IsDeclined(byte[]? body, CalendarUser own) => ScheduledEvent.TryRead(body, own) is { IsOrganizedByOwn: false } copy
         && copy.Parts.All(part => part.Find(own.Address) is null or { Answer: Guest.Declined });

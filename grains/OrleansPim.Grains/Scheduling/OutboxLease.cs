@@ -139,7 +139,9 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
         {
             var change = results.ToChange(state.Scheduling, now);
             edit(state.Scheduling, now, change);
-            return ToDecision(change, null, change.Delivery?.Lease == Id);
+
+            // A deleted account has no jobs, but its last round must end.
+            return ToDecision(change, null, change.Delivery?.Lease == Id).EvenIfDeleted();
         }
     }
 }

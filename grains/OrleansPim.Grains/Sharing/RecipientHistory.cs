@@ -30,5 +30,5 @@ internal sealed class RecipientHistory(SubscriberLedger owner, HistoryReader his
         SharedChanges.Sign(pass, request), await FindScopeAsync(pass, ReadConsistency.Linearizable, cancellationToken), cancellationToken);
 
     private async Task<ShareScope> FindScopeAsync(SharePass pass, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        ShareScope.Of(await owner.ReadSummaryAsync(consistency, cancellationToken), pass);
+        ShareScope.Of(await owner.ReadEvenIfDeletedAsync(consistency, needsProperties: true, cancellationToken), pass);
 }

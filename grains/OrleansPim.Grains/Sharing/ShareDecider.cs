@@ -43,8 +43,8 @@ internal static class ShareDecider
     {
         if (state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Share) is not null)
             return Decision<ShareResult>.Nothing(Answer(state, subscriber, change, done.Sequence));
-        if (state.Sequence == 0 || state.Stored.Deletion is not null)
-            return Decision<ShareResult>.Nothing(new ShareResult(RefusalReason.CollectionMissing));
+        if (state.Sequence == 0 || state.IsDeleted)
+            return Decision<ShareResult>.Nothing(new ShareResult(RefusalReason.CollectionMissing)).EvenIfDeleted();
         var stored = AccountRecord.Copy(state);
         var stamp = new EntryStamp(state.Sequence + 1, time.ToUnixTimeMilliseconds());
         if (Edit(new GrantEdits(state, stored, stamp), new LinkEdits(stored, stamp), change, fresh) is { } refusal)

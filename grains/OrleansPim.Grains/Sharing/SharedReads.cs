@@ -18,7 +18,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
     /// <exception cref="UnavailableException">The owner is not known, although a link says so: nobody is told that the share has ended.</exception>
     public async ValueTask CatchUpAsync(SharePass pass, CancellationToken cancellationToken)
     {
-        var summary = await owner.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken)
+        var summary = await owner.TryReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: true, cancellationToken)
             ?? throw new UnavailableException("The owner of the share was not found.");
         if (StoredShares.Judge(summary.State, pass) == ShareStanding.Paused)
             await owner.ReadSummaryAsync(ReadConsistency.Linearizable, cancellationToken);
@@ -28,7 +28,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
     public async Task<SharedAnswer> GiveAsync(SharedRead read, CancellationToken cancellationToken)
     {
         await CatchUpAsync(read.Pass, cancellationToken);
-        var state = await owner.ReadSummaryAsync(read.Consistency, cancellationToken);
+        var state = await owner.ReadEvenIfDeletedAsync(read.Consistency, needsProperties: true, cancellationToken);
         if ((state.IsSummary || state.IsPartial) && NeedsItems(read) && StoredShares.Judge(state, read.Pass) == ShareStanding.Open)
             state = await owner.ReadAsync(read.Consistency, cancellationToken);
         var answer = Describe(state, read.Pass);

@@ -23,6 +23,9 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
     /// </summary>
     public bool? NeedsOwner { get; init; }
 
+    /// <summary>Whether the decision stands although the account is deleted (rule L7).</summary>
+    public bool AppliesToDeletedAccount { get; init; }
+
     /// <summary>Creates a decision without an entry, such as a refusal or the result of a repeated request.</summary>
     public static Decision<TResult> Nothing(TResult answer) => new(null, _ => answer);
 
@@ -41,4 +44,7 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
                 InvalidReason.TooLarge,
                 $"The request needs a ledger entry of {bytes.Length} bytes; the limit is {Replication.Ledger.Entry.MaximumContentLength}.");
     }
+
+    /// <summary>Marks the decision as a step of a deletion, a return or a repair, or as the feature's own refusal of a deleted account.</summary>
+    public Decision<TResult> EvenIfDeleted() => this with { AppliesToDeletedAccount = true };
 }

@@ -37,6 +37,9 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>How much there is in all collections.</summary>
     public StateSize Size { get; init; }
 
+    /// <summary>Whether the account is deleted. Its collections may then be empty or incomplete.</summary>
+    public bool IsDeleted => Stored.Deletion is not null;
+
     /// <summary>Items in all collections.</summary>
     public int ItemCount => Size.Items;
 

@@ -156,17 +156,13 @@ internal sealed partial class SubscriberGrain
 
     public Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken) => _historyRestore.FindAsync(time, cancellationToken);
 
-    public async Task<IReadOnlyList<ReleaseActivity>> GetReleasesAsync(DateTimeOffset? since, CancellationToken cancellationToken)
-    {
-        var wasInUse = _ledger.IsOpen || _ledger.Hold is not null;
-
-        // During an upgrade, a silo of the other version may have just written. The operator must see those entries too.
-        var ledger = await _ledger.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-        var releases = await ReleaseHistory.ListAsync(ledger, since ?? DateTimeOffset.MinValue, cancellationToken);
-        if (!wasInUse)
-            DeactivateOnIdle();
-        return releases;
-    }
+    public Task<IReadOnlyList<ReleaseActivity>> GetReleasesAsync(DateTimeOffset? since, CancellationToken cancellationToken) =>
+        RunAndDeactivateAsync(async () =>
+        {
+            // During an upgrade, a silo of the other version may have just written. The operator must see those entries too.
+            var ledger = await _ledger.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
+            return await ReleaseHistory.ListAsync(ledger, since ?? DateTimeOffset.MinValue, cancellationToken);
+        });
 
     public Task<RestoreResult> RevertReleaseAsync(RevertRequest request, CancellationToken cancellationToken) =>
         _restores.RunAsync(RestoreIdentity.Of(request), request.Patience, stop => _historyRestore.RevertAsync(request, stop), cancellationToken);

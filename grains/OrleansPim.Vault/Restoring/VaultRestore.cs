@@ -65,8 +65,10 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         var past = await FindAsync(history, moment, cancellationToken);
         if (!isDryRun)
             await RepairAsync(history, cancellationToken);
-        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-        var state = ledger.Committed;
+        var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
+
+        // The ledger of a deleted account can be repaired, but only a return brings back its items.
+        var state = past.IsDeleted ? ledger.Committed : subscriber.StateOf(ledger);
         var scope = new RestoreScope(null, Overwrites: !onlyMissing, Removes: !onlyMissing) { LastSeen = onlyMissing ? long.MaxValue : state.Sequence };
         if (isDryRun)
             return (past.Sequence, await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken));

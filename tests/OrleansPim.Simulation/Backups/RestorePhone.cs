@@ -37,6 +37,10 @@ internal sealed class RestorePhone(BackupWorld world, VaultProcess silo, Restore
             {
                 world.Reach("a phone waits");
             }
+            catch (InvalidException exception) when (exception.Reason == InvalidReason.AccountDeleted && _state.IsDeleted)
+            {
+                world.Say($"{_id} is refused as deleted");
+            }
             catch (Exception exception) when (exception is InvalidException or CorruptReplicasException or CorruptException)
             {
                 Complain($"was told during the restore: {exception.Message}");
@@ -80,7 +84,7 @@ internal sealed class RestorePhone(BackupWorld world, VaultProcess silo, Restore
     private async Task<string> ReadHistoryAsync()
     {
         await using var subscriber = SubscriberBook.NewLedger(silo.Host, _id);
-        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, CancellationToken.None);
+        var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, CancellationToken.None);
         var sequence = Math.Max(1, account.Beginning);
         if (ledger.Head.Sequence < sequence || (await ledger.ReplayAsync(sequence, CancellationToken.None)).Sequence != sequence)
             Complain($"got another state than that of entry {sequence}.");

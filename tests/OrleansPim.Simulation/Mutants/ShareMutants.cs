@@ -27,12 +27,12 @@ internal static class ShareMutants
             "RequestKind.Share) is not null && !MUTANT)")) { IsOfShares = true },
         new("shared collection read from memory of any age",
             new MutantEdit(Grains + "Sharing/SharedReads.cs",
-                "var summary = await owner.TryReadSummaryAsync(",
+                "var summary = await owner.TryReadEvenIfDeletedAsync(",
                 "var summary = MUTANT && await owner.TryOpenAsync(cancellationToken) is { } open ? new SummaryRead(open.Committed, null)\n"
-                + "            : await owner.TryReadSummaryAsync("),
+                + "            : await owner.TryReadEvenIfDeletedAsync("),
             new MutantEdit(Grains + "Sharing/SharedReads.cs",
-                "var state = await owner.ReadSummaryAsync(read.Consistency,",
-                "var state = MUTANT ? (await owner.OpenAsync(cancellationToken)).Committed : await owner.ReadSummaryAsync(read.Consistency,"))
+                "var state = await owner.ReadEvenIfDeletedAsync(read.Consistency,",
+                "var state = MUTANT ? (await owner.OpenAsync(cancellationToken)).Committed : await owner.ReadEvenIfDeletedAsync(read.Consistency,"))
         { IsOfShares = true },
     ];
 }

@@ -30,6 +30,7 @@ public sealed class AccountEndingTests : IDisposable
     {
         _ann = new VaultedSubscriber(new SimulatedCluster(3, seed: 91), _vault.Store);
         _removal = new AccountRemoval(_ann.World.Ledger, _ann.World.Changes, _ann.World.HistoryRestore);
+        _ann.World.WritesIfDeleted = true;
     }
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -238,7 +239,7 @@ public sealed class AccountEndingTests : IDisposable
         var cluster = _ann.World.Cluster;
         await _ann.ChangeManyTimesAsync(100);
         await cluster.DriveAsync(_ann.World.Ledger.FinishAsync(TimeSpan.FromMinutes(1)));
-        foreach (var blob in (await _ann.World.Ledger.OpenAsync(Stop)).Head.DirectNames())
+        foreach (var blob in (await _ann.World.Ledger.TryOpenEvenIfDeletedAsync(Stop))!.Head.DirectNames())
         {
             for (var region = 0; region < cluster.Stores.Count; region++)
                 cluster.Delete(region, blob.Value);

@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Errors;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
-/// <summary>Shows that a subscriber is on hold, where that is why a page or an action has failed.</summary>
+/// <summary>Shows that a subscriber is on hold or deleted, where that is why a page or an action has failed.</summary>
 internal sealed class HoldFilter : IEndpointFilter
 {
     /// <inheritdoc/>
@@ -12,6 +12,10 @@ internal sealed class HoldFilter : IEndpointFilter
         try
         {
             return await next(context);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.AccountDeleted)
+        {
+            return visit.Show(Trouble.Conflict("deleted"));
         }
         catch (PimException exception) when (exception is UnavailableException or CorruptException && visit.Id is not null)
         {

@@ -50,6 +50,8 @@ internal static class GoingBack
         var customer = await visit.ReadCustomerAsync();
         var words = visit.WordsFor(customer);
         var (typed, isSince) = (visit.Query("day"), visit.Query("reach") != "only");
+        if (customer.Info.DeletedAt is not null)
+            return Show(visit, customer, new Preview(isSince) { Day = typed });
         var read = LocalDatePattern.Iso.Parse(typed);
         if (typed.Length > 0 && (!read.Success || read.Value > words.Today))
             return Show(visit, customer, new Preview(isSince) { Day = typed, Error = words["desk.back.no-day"] });
@@ -79,7 +81,7 @@ internal static class GoingBack
     private static async Task<PageResult> ShowAsync(DeskVisit visit, Customer customer, Preview preview, ChangeSpan span)
     {
         var reversal = new Reversal(span, Reversal.ReadCollection(visit.Http.Request), visit.Query("what") != "all");
-        var result = span.First <= span.Last && customer.Info.DeletedAt is null ? await visit.PreviewAsync(reversal) : null;
+        var result = span.First <= span.Last ? await visit.PreviewAsync(reversal) : null;
         preview = preview with { Reversal = reversal, Counts = result?.Counts ?? [], Kept = result?.Kept ?? 0, Paused = result?.Paused ?? [] };
         return Show(visit, customer, preview);
     }

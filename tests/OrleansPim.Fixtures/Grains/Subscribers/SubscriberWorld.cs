@@ -9,6 +9,7 @@ using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
+using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
@@ -46,6 +47,9 @@ internal sealed class SubscriberWorld
 
     public HistoryRestore HistoryRestore { get; }
 
+    /// <summary>Whether <see cref="ChangeAsync"/> commits to a deleted account, as a silo of version 0.5.0 does.</summary>
+    public bool WritesIfDeleted { get; set; }
+
     public Task<ProvisionResult> ProvisionAsync(Guid requestId, int? run = null) => Provisioning.RunAsync(
         new ProvisionRequest { RequestId = new RequestId(requestId), Device = Device, Run = run }, CancellationToken.None);
 
@@ -54,19 +58,27 @@ internal sealed class SubscriberWorld
     public async Task<ChangeResult> ChangeAsync(params Change[] changes)
     {
         var request = new ChangeRequest { RequestId = new RequestId(Cluster.Ids.NextId()), Device = Device, Changes = changes };
-        long? condemnationsSeen = ContentChunks.IsNamedBy(request) ? (await Ledger.OpenAsync(CancellationToken.None)).Head.Condemnations : null;
-        return await Changes.RunAsync(request.RequestId, Device, (state, time) => ChangeDecider.Decide(state, request, time), Cluster.Time.GetTimestamp(), condemnationsSeen, CancellationToken.None);
+        long? condemnationsSeen = ContentChunks.IsNamedBy(request)
+            ? (await Ledger.TryOpenEvenIfDeletedAsync(CancellationToken.None) ?? throw SubscriberLedger.Unknown()).Head.Condemnations
+            : null;
+        return await Changes.RunAsync(
+            request.RequestId, Device, (state, time) => ChangeDecider.Decide(state, request, time) with { AppliesToDeletedAccount = WritesIfDeleted },
+            Cluster.Time.GetTimestamp(), condemnationsSeen, CancellationToken.None);
     }
 
     /// <summary>A sighting of the ledger as it is, at another sequence.</summary>
     public async Task<LedgerSighting> SightingAsync(long sequence) =>
         new((await Ledger.ReadAsync(ReadConsistency.Bounded, CancellationToken.None)).Epoch, sequence);
 
+    /// <summary>The committed state, also of a deleted account.</summary>
+    public async Task<SubscriberState> InspectAsync(ReadConsistency consistency = ReadConsistency.Linearizable) =>
+        (await Ledger.OpenFreshEvenIfDeletedAsync(consistency, CancellationToken.None)).Committed;
+
     public async Task<int> CountItemsAsync(ReadConsistency consistency = ReadConsistency.Bounded) =>
-        (await Ledger.ReadAsync(consistency, CancellationToken.None)).ItemCount;
+        (await InspectAsync(consistency)).ItemCount;
 
     public async Task<bool> OpensAsync(string password) => AppPassword.Find(
-        (await Ledger.ReadAsync(ReadConsistency.Bounded, CancellationToken.None)).Devices.Values, password) is not null;
+        (await InspectAsync(ReadConsistency.Bounded)).Devices.Values, password) is not null;
 
     public void DeleteEverywhere(string prefix)
     {

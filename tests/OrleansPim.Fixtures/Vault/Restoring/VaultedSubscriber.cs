@@ -97,7 +97,7 @@ internal sealed class VaultedSubscriber(SimulatedCluster cluster, IVaultStore va
 
     /// <summary>What another activation reads.</summary>
     public Task<SubscriberState> ReadAsync() => World.Cluster.DriveAsync(
-        new SubscriberWorld(World.Cluster, World.Cluster.NewProcess(), id: id).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop).AsTask());
+        new SubscriberWorld(World.Cluster, World.Cluster.NewProcess(), id: id).InspectAsync());
 
     /// <summary>Collections with their items and tombstones, and devices: what a restore must not change.</summary>
     public async Task<IReadOnlyList<string>> ReadContentsAsync() => ContentsOf(await ReadAsync());

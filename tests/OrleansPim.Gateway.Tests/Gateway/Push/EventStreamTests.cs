@@ -43,6 +43,19 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
     }
 
     [Fact]
+    public async Task Stream_of_a_deleted_account_names_no_change_and_is_signed_out()
+    {
+        var phone = await host.Gateway.NewPhoneAsync();
+        await phone.PutCardAsync("a.vcf", Samples.Card("a"));
+        var events = await OpenAsync(phone);
+        Assert.Equal(Ready, await NextAsync(events));
+
+        await host.Gateway.Client.Subscriber(phone.Subscriber).DeleteAccountAsync(Stop);
+
+        Assert.Equal("signed-out {}", await NextAsync(events));
+    }
+
+    [Fact]
     public async Task Program_that_comes_again_is_told_what_it_has_missed()
     {
         var phone = await host.Gateway.NewPhoneAsync();

@@ -32,7 +32,7 @@ internal sealed class AccessWorld
 
     public RequestId NewRequest() => new(Subscriber.Cluster.Ids.NextId());
 
-    public async Task<SubscriberState> StateAsync() => await Subscriber.Ledger.ReadAsync(ReadConsistency.Linearizable, CancellationToken.None);
+    public Task<SubscriberState> StateAsync() => Subscriber.InspectAsync();
 
     public Task<AccessInfo> InfoAsync() => Access.GetAsync(CancellationToken.None);
 

@@ -125,7 +125,7 @@ public sealed class ChangingCallsTests
 
     private static ChangeRequest Put(RequestId id) => new() { RequestId = id, Device = First, Changes = [StateWorld.NewContact("eve")] };
 
-    private static PushRegistration NewRegistration() => new()
+    internal static PushRegistration NewRegistration() => new()
     {
         Device = First,
         Collection = CollectionId.Calendar,

@@ -34,8 +34,8 @@ internal static class Receiving
         (await world[name].GetInfoAsync(ReadConsistency.Linearizable, Stop)).Sequence;
 
     /// <summary>The state in the regions, as another process reads it.</summary>
-    public static async Task<SubscriberState> StateAsync(this SchedulingWorld world, string name) =>
-        await new SubscriberWorld(world.Cluster, id: name).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop);
+    public static Task<SubscriberState> StateAsync(this SchedulingWorld world, string name) =>
+        new SubscriberWorld(world.Cluster, id: name).InspectAsync();
 
     public static Task<RefusalReason?> SetAsync(this SchedulingWorld world, string name, SchedulingChange change) =>
         world[name].ChangeSchedulingAsync(world.NewId(), Phone, change, Stop);

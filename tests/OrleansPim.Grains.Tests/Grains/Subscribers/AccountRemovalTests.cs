@@ -161,7 +161,7 @@ public sealed class AccountRemovalTests
         await _removal.DeleteAsync(Stop);
         var stores = _world.Cluster.Stores.Select(store => new FaultyRegionStore(store, _world.Cluster.Time)).ToList();
         var slow = new SubscriberWorld(_world.Cluster, _world.Cluster.Regions.With(_world.Cluster.Regions.Regions.Zip(stores, NewView)));
-        await slow.Ledger.OpenAsync(Stop);
+        await slow.Ledger.TryOpenEvenIfDeletedAsync(Stop);
 
         // The return's first read finds the account deleted. Its next read, with which the restore begins, waits for the clock.
         var hasRead = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -247,7 +247,7 @@ public sealed class AccountRemovalTests
 
     private async Task<(bool IsOpen, int Items)> ReadAccountAsync()
     {
-        var state = await new SubscriberWorld(_world.Cluster).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop);
+        var state = await new SubscriberWorld(_world.Cluster).InspectAsync();
         return (state.Stored.Deletion is null, state.ItemCount);
     }
 

@@ -136,7 +136,7 @@ public sealed class ProfileChangesTests
     private Task<ProvisionResult> ProvisionAsync() =>
         _world.Provisioning.RunAsync(new ProvisionRequest { RequestId = NewRequest(), Device = SubscriberWorld.Device, Profile = Ann }, Stop);
 
-    private async Task<SubscriberState> ReadAsync() => await new SubscriberWorld(_world.Cluster, _world.Cluster.NewProcess()).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop);
+    private Task<SubscriberState> ReadAsync() => new SubscriberWorld(_world.Cluster, _world.Cluster.NewProcess()).InspectAsync();
 
     private async Task ExpectAsync(SubscriberProfile expected)
     {

@@ -1,0 +1,37 @@
+using OrleansPim.Grains.State;
+
+namespace OrleansPim.Grains.Ledger;
+
+/// <summary>Refuses the reads and changes of a deleted account (rule L7).</summary>
+/// <remarks>
+/// A deletion first marks the account and then removes its items, and a return restores them before it removes the mark. So a state without the mark is
+/// complete. <see cref="SubscriberLedger"/> checks each state that it gives to a reader, and <see cref="SubscriberChanges"/> the state that each change is
+/// decided against, which includes the pending entries. A change thus either precedes the mark and returns with the account, or is refused.
+/// </remarks>
+internal static class DeletedAccount
+{
+    /// <summary>Returns the state, unless the account is deleted in it.</summary>
+    /// <exception cref="InvalidException">The account is deleted.</exception>
+    public static SubscriberState Check(SubscriberState state, SubscriberId id) => state.IsDeleted ? throw Refusal(id) : state;
+
+    /// <summary>Returns the decision, or one whose answer throws if the account is deleted.</summary>
+    /// <remarks>A decision without an entry is replaced too, because an answer such as "no such item" would describe the emptied account.</remarks>
+    public static Decision<TResult> Check<TResult>(SubscriberState state, SubscriberId id, RequestId requestId, Decision<TResult> decision)
+    {
+        if (!state.IsDeleted || decision.AppliesToDeletedAccount)
+            return decision;
+        if (state.Requests.Find(requestId) is null)
+            return new(null, _ => throw Refusal(id));
+
+        // Rule L4: a retry gets its first result. A further entry, such as the next step of a restore, must not be reported as "nothing changed".
+        return decision.Content is null
+            ? decision
+            : new(null, _ => throw new UnknownOutcomeException("The request was committed in part or in whole, and then the account was deleted."));
+    }
+
+    /// <summary>Whether the current call has a credential of this subscriber.</summary>
+    public static bool IsOwnCall(SubscriberId id) => CallerCredential.Announced?.Subscriber == id;
+
+    // Gateways answer a revoked credential with 401, at which a phone keeps its data. Version 0.5.0 answers the other reason with 400.
+    private static InvalidException Refusal(SubscriberId id) => IsOwnCall(id) ? CallerCredential.Revoked() : AccountDeletion.Refusal();
+}
