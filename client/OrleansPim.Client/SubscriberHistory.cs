@@ -53,6 +53,7 @@ public sealed class SubscriberHistory : IUndoableHistory
         (_grain, request), static (call, token) => call._grain.PreviewUndoAsync(call.request, token), isChange: false, cancellationToken);
 
     /// <summary>Restores the items that mass deletions removed. Other deletions are kept, including those by the same device in other collections.</summary>
+    /// <remarks>An item that came back and that a device deleted again is not restored. One that a restore or an undo removed again is.</remarks>
     /// <param name="deletions">From <see cref="SubscriberInfo.MassDeletions"/>; at least one.</param>
     /// <param name="order">The id of the undo. Retries with the same id take effect only once.</param>
     /// <param name="by">The author that the history shows.</param>

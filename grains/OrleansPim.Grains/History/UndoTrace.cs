@@ -29,13 +29,17 @@ internal sealed class UndoTrace(UndoRequest request)
     // Where the noted items were, by UID: a phone may upload a deleted item again under another name.
     private readonly Dictionary<(CollectionId Collection, string Uid), RestoreDifference> _placesByUid = [];
 
+    // The notes of a mass deletion's items that have come back, and the noted place of each that was moved since.
+    private readonly Dictionary<RestoreDifference, (StoredVersion? Before, StoredVersion? After, DateTimeOffset At)> _returned = [];
+    private readonly Dictionary<RestoreDifference, RestoreDifference> _movedReturns = [];
+
     private IEnumerable<KeyValuePair<RestoreDifference, StoredVersion>> Moved => _origins.Where(origin => origin.Key != origin.Value.Place);
 
     /// <exception cref="InvalidException">The chosen entries exceed the <see cref="ReplayBudget"/>.</exception>
     public void Follow(EntryChanges entry)
     {
-        if (request.Deletions is not null && _notes.Count > 0 && _returnsBudget.TrySpend(entry))
-            ForgetReturned(entry);
+        if (request.Deletions is not null && _notes.Count + _returned.Count > 0 && _returnsBudget.TrySpend(entry))
+            FollowReturns(entry);
         if (entry.Entry.Time > request.Until || !request.Spans.Any(span => span.Contains(entry.Entry.Sequence, entry.Author)))
             return;
         if (request.Deletions?.Any(deletion => IsDuring(deletion, entry)) == false || (request.SkipsMerges && entry.Batch is { IsMerge: true }))
@@ -191,21 +195,48 @@ internal sealed class UndoTrace(UndoRequest request)
             version?.Item is not { } item ? [] : item.Uid.Length > 0 ? [ItemTag.Of(item), item.Uid] : [ItemTag.Of(item)];
     }
 
-    /// <summary>An item that came back after a mass deletion is no longer part of it. If it is missing now, a later deletion removed it.</summary>
-    private void ForgetReturned(EntryChanges entry)
+    /// <summary>
+    /// An item that came back after a mass deletion is no longer part of it, even if a device deletes it later. If a restore or an undo removes it, the
+    /// repair is undone, and the item counts again.
+    /// </summary>
+    private void FollowReturns(EntryChanges entry)
     {
-        foreach (var after in entry.List().Select(change => change.After).OfType<StoredVersion>())
+        // Removals come first: the same entry may store an item under another name.
+        foreach (var change in entry.List().OrderBy(change => change.After is not null))
         {
-            Forget(after.Place);
-            if (after.Item is { } item && _placesByUid.Remove((after.Place.Collection, item.Uid), out var former))
-                Forget(former);
+            var left = change.Before is { } before ? NotedPlacesOf(before).Where(_returned.ContainsKey).ToList() : [];
+            if (change.Kind is ChangeKind.Removed or ChangeKind.Moved)
+                _movedReturns.Remove(change.Before!.Place);
+            if (change.After is not { } after)
+            {
+                foreach (var place in entry.IsRestore ? left : [])
+                    Transfer(place, _returned, _notes);
+                continue;
+            }
+
+            if (change.Kind == ChangeKind.Moved && left is [var origin, ..])
+                _movedReturns[after.Place] = origin;
+            foreach (var place in NotedPlacesOf(after))
+            {
+                Transfer(place, _notes, _returned);
+                _origins.Remove(place);
+            }
         }
 
-        void Forget(RestoreDifference place)
+        static void Transfer<TNote>(RestoreDifference place, Dictionary<RestoreDifference, TNote> from, Dictionary<RestoreDifference, TNote> to)
         {
-            _notes.Remove(place);
-            _origins.Remove(place);
+            if (from.Remove(place, out var note))
+                to[place] = note;
         }
+    }
+
+    private IEnumerable<RestoreDifference> NotedPlacesOf(StoredVersion version)
+    {
+        yield return version.Place;
+        if (version.Item is { } item && _placesByUid.TryGetValue((version.Place.Collection, item.Uid), out var former))
+            yield return former;
+        if (_movedReturns.TryGetValue(version.Place, out var origin))
+            yield return origin;
     }
 
     private static bool IsDuring(MassDeletion deletion, EntryChanges entry) =>
@@ -231,6 +262,7 @@ internal sealed class UndoTrace(UndoRequest request)
     {
         var goesOn = _notes.TryGetValue(place, out var noted) && (request.Overwrites || AreSameFor(noted.Before, noted.After, noted.After, before));
         _notes[place] = (goesOn ? noted.Before : before, after, at);
+        _returned.Remove(place);
         if (before?.Item is { Uid.Length: > 0 } item)
             _placesByUid[(place.Collection, item.Uid)] = place;
         if (goesOn)

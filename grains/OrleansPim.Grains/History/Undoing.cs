@@ -2,6 +2,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
@@ -12,7 +13,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
 {
     private const int MaximumCachedOffers = 8;
 
-    // Pages preview open mass deletions on every view, and each preview replays history. Valid until the next entry, unless it is closed.
+    // Pages preview open mass deletions on every view, and each preview replays history. Valid until the next entry; if closed, the next restore.
     private readonly List<(UndoRequest Request, UndoResult Result, bool IsClosed)> _offers = [];
     private (Guid Epoch, long Sequence) _offersAt;
 
@@ -41,19 +42,17 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
     {
         Check(request);
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-        var at = (ledger.Committed.Epoch, ledger.Committed.Sequence);
-        var (isCurrent, time) = (_offersAt == at, subscriber.Settings.Time.GetUtcNow());
-        if (_offersAt.Epoch == at.Epoch && _offers.Find(offer => (isCurrent || offer.IsClosed) && AreSame(offer.Request, request)).Result is { } cached)
+        DropOutdatedOffers(ledger.Committed);
+        var (at, time) = (_offersAt, subscriber.Settings.Time.GetUtcNow());
+        if (_offers.Find(offer => AreSame(offer.Request, request)).Result is { } cached)
             return cached;
         var result = await DescribeAsync(ledger, request, share, request.WithContents, cancellationToken);
-        if (request is { Deletions: not null, WithContents: false })
+        if (request is { Deletions: not null, WithContents: false } && _offersAt == at)
         {
-            _offers.RemoveAll(offer => _offersAt != at && (_offersAt.Epoch != at.Epoch || !offer.IsClosed));
             if (_offers.Count == MaximumCachedOffers)
                 _offers.RemoveAt(0);
-            _offersAt = at;
 
-            // An item that has come back never counts again. The extra window covers entries that were not committed yet, and other silos' clocks.
+            // The extra window covers entries that were not committed yet, and other silos' clocks.
             _offers.Add((request, result, result is { Counts: [], Kept: 0 } && time > request.Until + MassDeletion.Window));
         }
 
@@ -94,6 +93,19 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
                 InvalidReason.Argument,
                 $"An undo must specify 1 to {UndoRequest.MaximumChoices} entry ranges (first and last entry), and at most as many individual changes.");
         }
+    }
+
+    // An item that has come back counts again only after a restore or an undo. Beyond the remembered requests, there may have been one.
+    private void DropOutdatedOffers(SubscriberState state)
+    {
+        if (_offers.Count > 0 && _offersAt != (state.Epoch, state.Sequence))
+        {
+            var mayReopen = _offersAt.Epoch != state.Epoch || state.Sequence - _offersAt.Sequence is < 0 or >= RequestId.Remembered
+                || state.Requests.Since(_offersAt.Sequence).Any(request => request.Kind == RequestKind.Restore);
+            _offers.RemoveAll(offer => mayReopen || !offer.IsClosed);
+        }
+
+        _offersAt = (state.Epoch, state.Sequence);
     }
 
     private async Task<RestoreResult> BringBackAsync(UndoRequest request, RestoreIdentity identity, CancellationToken cancellationToken)

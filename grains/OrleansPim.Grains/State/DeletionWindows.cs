@@ -81,13 +81,25 @@ internal sealed class DeletionWindows
         var later = state.Deletions.All.FirstOrDefault(other => other.BeforeSequence > window.BeforeSequence && other.FirstUnixMs > window.FirstUnixMs
             && !Covers(window, other.FirstUnixMs));
 
-        // Every commit asks this of every window, for the summary. So only a window without an end looks at all tombstones.
+        // Every commit asks this of every window, for the summary. So only a window without an end, or a collection's newest, looks at all tombstones.
         var items = collection.Items;
         var missing = later is null
             ? items.Tombstones.Values.Where(sequence => sequence > window.BeforeSequence)
             : items.ChangedSince(window.BeforeSequence).TakeWhile(change => change.Sequence <= later.BeforeSequence)
-                .Where(change => items.Tombstones.ContainsKey(change.Name)).Select(change => change.Sequence);
+                .Where(change => items.Tombstones.ContainsKey(change.Name)).Select(change => change.Sequence)
+                .Concat(state.Deletions.FindRemovedByRestores(window, later.BeforeSequence, items));
         return !missing.Skip(Math.Min(window.Items, MassDeletion.MinimumItems) / 2).Any();
+    }
+
+    // A restore opens no window. So the later tombstones beyond those that later windows count may be items whose repair was undone.
+    private IEnumerable<long> FindRemovedByRestores(StoredDeletionWindow window, long after, ItemIndex items)
+    {
+        var hasAllLater = _windows.Count < Maximum || _windows.Exists(other => other.MarkedSequence == 0 && other.BeforeSequence <= window.BeforeSequence);
+        if (!hasAllLater || Reported.Any(other => IsLater(other, window.BeforeSequence + 1)))
+            return [];
+        return items.Tombstones.Values.Where(sequence => sequence > after).Skip(_windows.Where(other => IsLater(other, after)).Sum(other => other.Items));
+
+        bool IsLater(StoredDeletionWindow other, long before) => other.BeforeSequence >= before && other.Key.Equals(window.Key);
     }
 
     // Small windows count together when one device began them within the same period, as when it empties many small folders.

@@ -65,6 +65,28 @@ public sealed class MassDeletionsTests
     }
 
     [Fact]
+    [Trait("Category", "Integration")]
+    public async Task Wipe_whose_repair_was_undone_is_listed_and_undeleted_again()
+    {
+        await using var node = new RunningNode();
+        await node.InitializeAsync();
+        var (phone, stop) = (await CommandLine.AddPhoneAsync(node, "ann"), TestContext.Current.CancellationToken);
+        using var http = node.NewAdministrationClient(withToken: false);
+        var administration = new AdministrationClient(http, node.Token);
+        await FillAsync(phone);
+        var full = $"{(await administration.GetSubscriberAsync("ann", stop)).Sequence}";
+        await WipeAsync(phone);
+        var repair = await administration.RestoreAsync("ann", new RestoreOrder(full) { OnlyMissing = true }, stop);
+        var undo = await administration.RestoreAsync("ann", new RestoreOrder($"{repair.Before}") { OnlyRestores = true }, stop);
+
+        var list = await CommandLine.RunAsync(node, "subscriber", "mass-deletions");
+        var report = await administration.UndeleteAsync("ann", since: null, stop);
+
+        Assert.Equal((Items, Items, Items), (repair.Restored, undo.Removed, report.Restored));
+        Assert.Contains("phone deleted 21 items from addressBook contacts", list.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Unreadable_subscribers_and_line_breaks_add_no_id_to_the_list()
     {
         using var output = new StringWriter();

@@ -1,9 +1,12 @@
+using OrleansPim.Client;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Portal.Items;
 
 namespace OrleansPim.Tests.Portal.History;
 
-/// <summary>Goal: a repaired mass deletion stays closed, and a new one is reported. Method: a phone wipes 24 contacts, and more are deleted later.</summary>
+/// <summary>Goal: a repaired mass deletion stays closed until the repair is undone. Method: a phone wipes 24 contacts, and more are deleted later.</summary>
 [Collection(nameof(PortalTests))]
 public sealed class RepairedWipeTests(GatewayHost host)
 {
@@ -45,6 +48,28 @@ public sealed class RepairedWipeTests(GatewayHost host)
             await owner.Phone.SendAsync("DELETE", $"{book}{number}.vcf");
 
         Assert.StartsWith("23 contacts restored", (await owner.PressAsync("/", "Restore 23")).Notice, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("portal"), InlineData("library"), InlineData("JSON API")]
+    public async Task Undo_of_the_repair_reopens_it(string frontEnd)
+    {
+        using var owner = await Owner.NewAsync(host);
+        await WipeAsync(owner);
+        var (subscriber, stop) = (host.Client.Subscriber(owner.Phone.Subscriber), TestContext.Current.CancellationToken);
+        var wipe = (await subscriber.GetInfoAsync(ReadConsistency.Linearizable, stop)).MassDeletions.Single();
+        var repair = await subscriber.RestoreAsync(new RestoreRequest { Sequence = wipe.Before, OnlyMissing = true }, stop);
+        await subscriber.RestoreAsync(new RestoreRequest { Sequence = repair.Before, OnlyRestores = true }, stop);
+
+        await (frontEnd switch
+        {
+            "portal" => (Task)owner.PressAsync("/", "Restore 24"),
+            "library" => subscriber.History.UndoMassDeletionAsync([wipe], new RequestIdSource().Next(), DeviceId.Administration, stop),
+            _ => owner.Phone.SendAsync(
+                "POST", $"/api/v1/subscribers/{owner.Phone.Segment}/restore", $$"""{"to":"{{wipe.Before}}","onlyMissing":true}""",
+                ("Content-Type", "application/json")),
+        });
+
+        Assert.Equal(Wiped, (await subscriber.GetCollectionsAsync(stop)).Single(collection => collection.Id == wipe.Collection).ItemCount);
     }
 
     private static async Task<string> WipeAsync(Owner owner)
