@@ -43,7 +43,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
         --without A,B    leave out faults of these kinds
         --until N        let all heal after so many seconds
         --identity       run seeds (12) in processes of different culture, time zone, processors, memory management: traces have to be equal
-        --mutants        try the checkers on known faults of the protocol
+        --mutants        try the checkers on known faults of the protocol; PIM_REGENERATE=1 stores the seeds that catch them
         --only TEXT      only those with this in their names
         --check-mutants  only check that every mutant applies to the source
         --scenario-of M  with --seed and --trace: play the kind of scenario that mutant M is tried on, without the mutant

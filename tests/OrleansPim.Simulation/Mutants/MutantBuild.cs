@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 
 namespace OrleansPim.Simulation.Mutants;
 
@@ -26,17 +27,23 @@ internal sealed class MutantBuild(TextWriter output)
     {
         var source = FindRoot();
         var copy = Path.Combine(source, "tests", "OrleansPim.Simulation", "bin", "mutants");
-        Copy(source, copy);
-        var patches = new MutantPatches(Path.Combine(copy, Product));
+        var patches = new MutantPatches(Path.Combine(source, Product));
         if (patches.Problems.Count > 0)
             return Report(patches);
-        foreach (var (path, text) in patches.Files)
-            File.WriteAllText(path, text);
-        File.WriteAllText(Path.Combine(copy, Product, "Mutation.cs"), MutationSource.Text);
+        Update(copy, ReadMutated(source, patches));
         output.WriteLine($"building a copy with {MutantCatalog.All.Count} mutants ...");
         var project = Path.Combine(copy, "tests", "OrleansPim.Simulation");
         var built = Start("dotnet", ["build", project, "-c", "Release", "-v", "q", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false"]);
         return built != 0 ? built : Start("dotnet", [Path.Combine(project, "bin", "Release", "net10.0", "OrleansPim.Simulation.dll"), .. arguments]);
+    }
+
+    /// <summary>The folder of the solution. The copy is below it and has no solution file, so it finds the same folder.</summary>
+    public static string FindRoot()
+    {
+        var folder = new DirectoryInfo(AppContext.BaseDirectory);
+        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "OrleansPim.sln")))
+            folder = folder.Parent;
+        return folder?.FullName ?? throw new InvalidOperationException("The mutants need the source that this program was built from.");
     }
 
     private int Report(MutantPatches patches)
@@ -47,32 +54,27 @@ internal sealed class MutantBuild(TextWriter output)
         return patches.Problems.Count == 0 ? 0 : 1;
     }
 
-    private static string FindRoot()
+    private static Dictionary<string, byte[]> ReadMutated(string source, MutantPatches patches)
     {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "OrleansPim.sln")))
-            folder = folder.Parent;
-        return folder?.FullName ?? throw new InvalidOperationException("The mutants need the source that this program was built from.");
+        var files = Files.Where(name => File.Exists(Path.Combine(source, name))).Concat(Parts.SelectMany(part => FilesBelow(source, part)))
+            .ToDictionary(below => below, below => File.ReadAllBytes(Path.Combine(source, below)));
+        foreach (var (path, text) in patches.Files.Append(new(Path.Combine(source, Product, "Mutation.cs"), MutationSource.Text)))
+            files[Path.GetRelativePath(source, path)] = Encoding.UTF8.GetBytes(text);
+        return files;
     }
 
-    private static void Copy(string source, string copy)
+    // An unchanged file keeps its time, so the build skips the projects that have not changed.
+    private static void Update(string copy, Dictionary<string, byte[]> files)
     {
-        foreach (var name in Files.Where(name => File.Exists(Path.Combine(source, name))))
+        foreach (var below in Parts.SelectMany(part => FilesBelow(copy, part)).Where(below => !files.ContainsKey(below)))
+            File.Delete(Path.Combine(copy, below));
+        foreach (var (below, content) in files)
         {
-            Directory.CreateDirectory(copy);
-            File.Copy(Path.Combine(source, name), Path.Combine(copy, name), overwrite: true);
-        }
-
-        foreach (var part in Parts)
-        {
-            // What was removed or renamed since the last time would be built once more.
-            foreach (var below in FilesBelow(copy, part))
-                File.Delete(Path.Combine(copy, below));
-            foreach (var below in FilesBelow(source, part))
-            {
-                Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(copy, below))!);
-                File.Copy(Path.Combine(source, below), Path.Combine(copy, below), overwrite: true);
-            }
+            var path = Path.Combine(copy, below);
+            if (File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(content))
+                continue;
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllBytes(path, content);
         }
     }
 

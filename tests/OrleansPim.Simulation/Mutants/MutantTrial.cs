@@ -9,7 +9,7 @@ using OrleansPim.Simulation.Registers;
 
 namespace OrleansPim.Simulation.Mutants;
 
-/// <summary>Goal: the simulation would notice each known fault. Method: put each in and count the seeds until a checker speaks.</summary>
+/// <summary>Goal: the simulation would notice each known fault. Method: put each in, and run its stored seed, or else seeds until a checker objects.</summary>
 internal sealed class MutantTrial(RunSettings settings, TextWriter output)
 {
     // Deletions that land late have to meet whoever names the blob again, at once: few runs see that.
@@ -18,11 +18,13 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     // Each of these runs takes a second, so a survivor must not get thousands.
     private const int MaximumSeedsForBackups = 400;
 
+    private static readonly MutantEdit[] NoEdits = [];
+
     private readonly FieldInfo? _active = typeof(QuorumRegister).Assembly.GetType("OrleansPim.Replication.Mutation")?.GetField("Active");
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
-    // The mutants of one kind of scenario meet the same failing seed, which is reported once.
-    private readonly HashSet<(ulong Seed, ulong Digest)> _failuresWithoutMutant = [];
+    // Whether a seed passes without any mutant. The mutants of one kind of scenario share that run, and its failure is reported once.
+    private readonly Dictionary<(Mutant Kind, ulong Seed), bool> _passesWithoutMutant = [];
 
     /// <summary>Whether this program was built with the mutants in it.</summary>
     public bool IsPossible => _active is not null;
@@ -31,19 +33,28 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     /// <returns>How many were caught, and the number of failures: mutants that survived, and seeds that fail without a mutant.</returns>
     public (int Caught, int Failed) Run()
     {
-        var survivors = new List<string>();
-        output.WriteLine($"{"mutant",-66} {"caught by",-18} after seeds");
+        var (seeds, survivors, searched) = (new KillingSeeds(), new List<string>(), 0);
+        output.WriteLine($"{"mutant",-80} {"caught by",-18} {"seed",5} {"seconds",7}");
         var mutants = MutantCatalog.All.Where(mutant => mutant.Name.Contains(settings.Only, StringComparison.Ordinal)).ToList();
         foreach (var mutant in mutants)
         {
-            var (checker, seeds) = Try(mutant);
-            if (checker is null)
+            var began = _watch.Elapsed;
+            var stored = seeds.Find(mutant) is { } seed ? Try(mutant, seed, count: 1) : null;
+            var kill = stored ?? Try(mutant, settings.FirstSeed, SeedsOf(mutant));
+            searched += stored is null ? 1 : 0;
+            if (kill is null)
                 survivors.Add(mutant.Name);
-            output.WriteLine($"{mutant.Name,-66} {checker ?? "SURVIVED",-18} {seeds}{(mutant.Scenario is { } scenario ? $" of '{scenario}'" : string.Empty)}");
+            else if (KillingSeeds.IsRegenerated)
+                seeds.Store(mutant, kill.Seed);
+            var notes = (stored is null ? "  searched" : string.Empty) + (mutant.Scenario is { } scenario ? $"  in '{scenario}'" : string.Empty);
+            output.WriteLine($"{mutant.Name,-80} {kill?.Checker ?? "SURVIVED",-18} {kill?.Seed,5} {(_watch.Elapsed - began).TotalSeconds,7:F1}{notes}");
         }
 
-        output.WriteLine($"{_watch.Elapsed.TotalSeconds:F0} s; {survivors.Count} mutants survived{string.Concat(survivors.Select(name => $"\n  SURVIVED {name}"))}");
-        return (mutants.Count - survivors.Count, survivors.Count + _failuresWithoutMutant.Count);
+        if (searched > survivors.Count && !KillingSeeds.IsRegenerated)
+            output.WriteLine($"{searched - survivors.Count} mutants were killed only after a search. Run with PIM_REGENERATE=1 to store their seeds.");
+        output.WriteLine($"{_watch.Elapsed.TotalSeconds:F0} s; {survivors.Count} mutants survived");
+        survivors.ForEach(name => output.WriteLine($"  SURVIVED {name}"));
+        return (mutants.Count - survivors.Count, survivors.Count + _passesWithoutMutant.Values.Count(passes => !passes));
     }
 
     /// <summary>Runs one seed of the kind of scenario that a mutant is tried on. It does not activate the mutant.</summary>
@@ -83,54 +94,59 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
 
     // A mutant with a scenario of its own is tried on that alone: what ordinary seeds meet once in ten thousand is no test. A seed
     // that fails without the mutant has not caught it, and fails the run.
-    private (string? Checker, int Seeds) Try(Mutant mutant)
+    private Kill? Try(Mutant mutant, ulong firstSeed, int count)
     {
-        var from = 0;
-        while (true)
+        for (var from = firstSeed; ;)
         {
             _active!.SetValue(null, mutant.Name);
-            var (checker, index) = FindFirst(mutant, from);
-            if (settings.IsTraced && checker is not null)
-                FailureReport.Print(Run(index, mutant, RunLimits.None, isTraced: false), (limits, isTraced) => Run(index, mutant, limits, isTraced), output);
+            var kill = FindFirst(mutant, from, end: firstSeed + (ulong)count);
+            if (settings.IsTraced && kill is not null)
+                FailureReport.Print(Run(mutant, kill.Seed), (limits, isTraced) => RunScenarioOf(mutant, kill.Seed, limits, isTraced), output);
             _active.SetValue(null, string.Empty);
-            if (checker is null)
-                return (null, SeedsOf(mutant));
-            if (Run(index, mutant, RunLimits.None, isTraced: false) is not { Violation: { } fault } plain)
-                return (checker, index + 1);
-            if (_failuresWithoutMutant.Add((plain.Seed, plain.Digest)))
-            {
-                var seed = settings.FirstSeed + (ulong)index;
-                output.WriteLine($"seed {seed} FAILED without any mutant: {fault.Checker}: {fault.Message}");
-                output.WriteLine($"replay: dotnet run --project tests/OrleansPim.Simulation -- --seed {seed} --scenario-of \"{mutant.Name}\" --trace");
-            }
-
-            from = index + 1;
+            if (kill is null || PassesWithoutMutant(mutant, kill.Seed))
+                return kill;
+            from = kill.Seed + 1;
         }
+    }
+
+    private bool PassesWithoutMutant(Mutant mutant, ulong seed)
+    {
+        // Without its name and edits, a mutant is only the choice of a scenario.
+        var key = (mutant with { Name = string.Empty, Edits = NoEdits }, seed);
+        if (_passesWithoutMutant.TryGetValue(key, out var passes))
+            return passes;
+        var fault = Run(mutant, seed).Violation;
+        if (fault is not null)
+        {
+            output.WriteLine($"seed {seed} FAILED without any mutant: {fault.Checker}: {fault.Message}");
+            output.WriteLine($"replay: dotnet run --project tests/OrleansPim.Simulation -- --seed {seed} --scenario-of \"{mutant.Name}\" --trace");
+        }
+
+        return _passesWithoutMutant[key] = fault is null;
     }
 
     private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds
         : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss || mutant.IsOfInvitations ? Math.Min(MaximumSeedsForBackups, settings.Seeds)
         : settings.Seeds;
 
-    private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced) =>
-        RunScenarioOf(mutant, settings.FirstSeed + (ulong)index, limits, isTraced);
+    private static SeedResult Run(Mutant mutant, ulong seed) => RunScenarioOf(mutant, seed, RunLimits.None, isTraced: false);
 
-    private (string? Checker, int Index) FindFirst(Mutant mutant, int from)
+    private Kill? FindFirst(Mutant mutant, ulong from, ulong end)
     {
-        var next = from - 1;
-        var first = (Checker: (string?)null, Index: int.MaxValue);
+        var next = from;
+        Kill? first = null;
         var gate = new Lock();
         var threads = Enumerable.Range(0, settings.Workers).Select(_ => new Thread(() =>
         {
-            while (Interlocked.Increment(ref next) is var index && index < SeedsOf(mutant) && index < Volatile.Read(ref first.Index))
+            while (Interlocked.Increment(ref next) - 1 is var seed && seed < (Volatile.Read(ref first)?.Seed ?? end))
             {
-                if (Run(index, mutant, RunLimits.None, isTraced: false).Violation is not { } violation)
+                if (Run(mutant, seed).Violation is not { } violation)
                     continue;
                 lock (gate)
                 {
                     // The lowest seed, whichever thread was first, so that the table is the same every time.
-                    if (index < first.Index)
-                        first = (violation.Checker, index);
+                    if (first is null || seed < first.Seed)
+                        first = new Kill(violation.Checker, seed);
                 }
             }
         })).ToList();
@@ -138,4 +154,7 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
         threads.ForEach(thread => thread.Join());
         return first;
     }
+
+    /// <summary>A seed on which a checker objects while the mutant is active.</summary>
+    private sealed record Kill(string Checker, ulong Seed);
 }
