@@ -33,6 +33,7 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// the number of regions. From <see cref="EncryptionScenario.FirstSeed"/> on, they convert a deployment and rotate its keys. From
     /// <see cref="RingLossScenario.FirstSeed"/> on, they lose the key ring. From <see cref="LateDeleteScenario.FirstSeed"/> on, a collector's deletes are late.
     /// From <see cref="Invitations.InvitationScenario.FirstSeed"/> on, subscribers send invitations.
+    /// From <see cref="EarlyRetryScenario.FirstSeed"/> on, a retry meets its failing first attempt.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
@@ -46,6 +47,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new Invitations.InvitationScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
+        if (seed >= EarlyRetryScenario.FirstSeed)
+            return Run(seed, new EarlyRetryScenario(seed, isTraced));
         if (seed >= LateDeleteScenario.FirstSeed)
             return Run(seed, new LateDeleteScenario(seed, isTraced));
         if (seed >= BusyGarbageScenario.FirstSeed)

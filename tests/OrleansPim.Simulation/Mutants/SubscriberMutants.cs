@@ -63,7 +63,7 @@ internal static class SubscriberMutants
             "        RejectReaders(MUTANT ? long.MaxValue : Head.Sequence, reason);\n    }"),
             new MutantEdit(Pump,
             "if (failure is null && reader.Sequence > Head.Sequence)",
-            "if (failure is null && reader.Sequence > Head.Sequence && !MUTANT)")) { IsOfSubscribers = true },
+            "if (failure is null && reader.Sequence > Head.Sequence && !MUTANT)")) { IsOfEarlyRetries = true },
         new("memory kept after it was superseded", new MutantEdit(Pump,
             "        if (failure is not QuorumUnavailableException)",
             "        if (failure is not QuorumUnavailableException && !MUTANT)")) { IsOfSubscribers = true },
