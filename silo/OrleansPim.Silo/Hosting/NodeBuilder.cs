@@ -56,6 +56,7 @@ internal static class NodeBuilder
         builder.Logging.AddConsoleFormatter<TracedLogFormatter, ConsoleFormatterOptions>();
         services.AddNodeLogs().AddSingleton<IAdminListener>(node => node.GetRequiredService<AdministrationServer>()).AddDebugging();
         services.AddSingleton<NodeStop>();
+        ServiceWatch.AddTo(services);
         services.AddNodeMetrics();
         services.AddNodeTraces(settings.Traces);
         services.AddCertificates(settings);

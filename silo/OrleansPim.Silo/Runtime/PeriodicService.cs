@@ -5,7 +5,10 @@ using OrleansPim.Replication.Errors;
 namespace OrleansPim.Silo.Runtime;
 
 /// <summary>Runs a job on its timer. Any failure is logged and counted, and the job runs again at the next tick.</summary>
-/// <remarks>Runs never overlap. A job that must end the process uses <see cref="NodeStop"/>.</remarks>
+/// <remarks>
+/// Runs never overlap. A job that must end the process uses <see cref="NodeStop"/>. If even reporting a failure fails, as it may when the heap is full,
+/// <see cref="ServiceWatch"/> ends the process.
+/// </remarks>
 internal sealed class PeriodicService<TJob>(TJob job, IMeterFactory meters, TimeProvider time, ILogger<TJob> logger) : BackgroundService
     where TJob : IPeriodicJob
 {
