@@ -24,9 +24,12 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
     public static CalendarObject Read(ReadOnlyMemory<byte> body) => Read(body, mayBeMessage: false);
 
     /// <summary>Like <see cref="Read(ReadOnlyMemory{byte})"/>, but it can accept an iTIP message, such as one in a scheduling inbox.</summary>
-    internal static CalendarObject Read(ReadOnlyMemory<byte> body, bool mayBeMessage)
+    internal static CalendarObject Read(ReadOnlyMemory<byte> body, bool mayBeMessage) => Of(ComponentReader.Read(body), mayBeMessage);
+
+    /// <summary>Validates a body that is parsed already.</summary>
+    /// <exception cref="ContentFormatException">It is not exactly one valid calendar object.</exception>
+    internal static CalendarObject Of(Component root, bool mayBeMessage = false)
     {
-        var root = ComponentReader.Read(body);
         if (root.Name != "VCALENDAR")
             throw new ContentFormatException("The body is not an iCalendar object.");
 
@@ -115,7 +118,7 @@ internal static class CalendarObjectRules
             {
                 "RRULE" => string.IsNullOrWhiteSpace(line.Value) || RecurrenceRule.TryParse(line.Value, out _),
                 "DURATION" => ICalendarDuration.TryParse(line.Value, out _),
-                "RDATE" or "EXDATE" => line.Value.Split(',').All(part => IsDateOrPeriod(part.Trim())),
+                "RDATE" or "EXDATE" => AreDatesOrPeriods(line.Value),
                 _ => !Dates.Contains(line.Name) || ICalendarDate.TryParse(line, out _),
             };
             if (!isValid)
@@ -126,9 +129,13 @@ internal static class CalendarObjectRules
             throw new ContentFormatException($"A {component.Name} has more than one {twice}.");
     }
 
-    private static bool IsDateOrPeriod(string text)
+    private static bool AreDatesOrPeriods(ReadOnlySpan<char> list)
     {
-        var slash = text.IndexOf('/', StringComparison.Ordinal);
-        return text.Length == 0 || ICalendarDate.TryParse(slash < 0 ? text : text[..slash], null, out _);
+        foreach (var range in list.Split(','))
+        {
+            if (list[range].Trim() is { IsEmpty: false } text && !ICalendarDate.TryParse(TextList.First(text, '/'), null, out _))
+                return false;
+        }
+        return true;
     }
 }

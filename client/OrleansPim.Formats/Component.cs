@@ -57,7 +57,8 @@ internal static class ComponentReader
                 case "BEGIN":
                     if (open.Count >= MaximumDepth)
                         throw new ContentFormatException($"Components are limited to {MaximumDepth} levels.");
-                    open.Push(new Component(line.Value.Trim().ToUpperInvariant(), line));
+                    var name = line.IsAscii ? ParameterList.NameOf(line.Bytes.Span.Trim(" \t"u8)) : line.Value.Trim().ToUpperInvariant();
+                    open.Push(new Component(name, line));
                     break;
                 case "END":
                     root = End(open, line, root, reader.LineNumber);
@@ -74,7 +75,7 @@ internal static class ComponentReader
 
     private static Component? End(Stack<Component> open, ContentLine line, Component? root, int number)
     {
-        if (!open.TryPop(out var ended) || !line.Value.Trim().Equals(ended.Name, StringComparison.OrdinalIgnoreCase))
+        if (!open.TryPop(out var ended) || !line.Value.AsSpan().Trim().Equals(ended.Name, StringComparison.OrdinalIgnoreCase))
             throw new ContentFormatException($"Line {number} has an END without a matching BEGIN.");
         ended.End = line;
         if (open.TryPeek(out var parent))

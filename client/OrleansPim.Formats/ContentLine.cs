@@ -32,6 +32,8 @@ public sealed record ContentLine(
     /// <summary>Returns the first value of a parameter, or <see langword="null"/> if there is none.</summary>
     public string? Parameter(string name)
     {
+        if (Parameters is ParameterList list)
+            return list.FirstValueOf(name);
         foreach (var parameter in Parameters)
         {
             if (parameter.Name == name)
@@ -39,4 +41,8 @@ public sealed record ContentLine(
         }
         return null;
     }
+
+    /// <summary>The parameters of one name.</summary>
+    internal IEnumerable<ContentParameter> ParametersNamed(string name) =>
+        Parameters is ParameterList list ? list.Named(name) : Parameters.Where(parameter => parameter.Name == name);
 }

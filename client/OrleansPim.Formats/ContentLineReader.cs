@@ -6,6 +6,7 @@ namespace OrleansPim.Formats;
 /// <remarks>
 /// CRLF and bare LF both end a line, since desktop clients write either; the body is stored as it came. Checked on the way: UTF-8,
 /// once folds within characters are taken out, and no character that XML cannot carry, because the body must fit into an XML report.
+/// It creates objects for lines only, whose number is limited; <see cref="ParseCost"/> relies on that.
 /// </remarks>
 internal sealed class ContentLineReader
 {
@@ -14,6 +15,12 @@ internal sealed class ContentLineReader
 
     /// <summary>The most folds of one body: room for the longest portrait at 75 characters a line, and some more.</summary>
     public const int MaximumFolds = 200_000;
+
+    /// <summary>The most parameters of one line.</summary>
+    public const int MaximumParameters = 64;
+
+    /// <summary>The most values of one parameter.</summary>
+    public const int MaximumValues = 1_000;
 
     private readonly ReadOnlyMemory<byte> _body;
     private int _position;
@@ -73,20 +80,23 @@ internal sealed class ContentLineReader
         if (!IsFold(body, next))
             return (_body[start..next], _body.Slice(start, length));
 
-        // A line may be folded at every byte: this loop is what a hostile body spends its time in.
-        var text = body.Slice(start, length).ToArray();
+        // The first pass finds the end, so that the text is allocated once. A line may be folded at every byte.
         while (IsFold(body, _position))
         {
             if (++_folds > MaximumFolds)
                 throw new ContentFormatException($"A body is limited to {MaximumFolds} folds.");
-            var from = _position + 1;
-            (var more, _position) = PhysicalLine(body, from);
-            if (length + more > text.Length)
-                Array.Resize(ref text, (length + more) * 2);
-            body.Slice(from, more).CopyTo(text.AsSpan(length));
+            (var more, _position) = PhysicalLine(body, _position + 1);
             length += more;
         }
-        return (_body[start.._position], text.AsMemory(0, length));
+
+        var text = new byte[length];
+        for (var (from, written) = (start, 0); from < _position; from = next + 1)
+        {
+            (var part, next) = PhysicalLine(body, from);
+            body.Slice(from, part).CopyTo(text.AsSpan(written));
+            written += part;
+        }
+        return (_body[start.._position], text);
     }
 
     private static bool IsFold(ReadOnlySpan<byte> body, int position) => position < body.Length && (body[position] is (byte)' ' or (byte)'\t');
@@ -116,56 +126,57 @@ internal sealed class ContentLineReader
         var group = string.Empty;
         if (name.IndexOf((byte)'.') is > 0 and var dot)
         {
-            group = Token(name[..dot]);
+            group = ParameterList.NameOf(Token(name[..dot]));
             name = name[(dot + 1)..];
         }
-        var parameters = span[nameEnd] == ':' ? [] : ParseParameters(span, ref nameEnd);
-        return new ContentLine(group, Token(name), parameters, line[(nameEnd + 1)..], source);
+        IReadOnlyList<ContentParameter> parameters = span[nameEnd] == ':' ? [] : new ParameterList(line, FindParameters(span, ref nameEnd));
+        return new ContentLine(group, ParameterList.NameOf(Token(name)), parameters, line[(nameEnd + 1)..], source);
     }
 
-    /// <summary>Reads <c>;name=value,value</c> up to the colon, which <paramref name="position"/> is moved to.</summary>
-    private List<ContentParameter> ParseParameters(ReadOnlySpan<byte> line, ref int position)
+    /// <summary>Validates <c>;name=value,value</c> up to the colon, which <paramref name="position"/> is moved to.</summary>
+    /// <returns>The position of each parameter's semicolon, and then that of the colon.</returns>
+    private int[] FindParameters(ReadOnlySpan<byte> line, ref int position)
     {
-        const int MaximumParameters = 64;
-        var parameters = new List<ContentParameter>();
+        Span<int> bounds = stackalloc int[MaximumParameters + 1];
+        var count = 0;
         while (line[position] == ';')
         {
             var rest = line[(position + 1)..];
             var end = rest.IndexOfAny((byte)'=', (byte)';', (byte)':');
-            if (end < 0 || parameters.Count == MaximumParameters)
+            if (end < 0 || count == MaximumParameters)
                 throw Malformed("has malformed parameters");
-            var name = Token(rest[..end]);
+            Token(rest[..end]);
+            bounds[count++] = position;
             position += 1 + end;
 
             // vCards have been seen with bare types (TEL;HOME:) although version 3 gave that form up.
-            parameters.Add(new ContentParameter(name, line[position] == '=' ? ParseValues(line, ref position) : []));
+            if (line[position] == '=')
+                SkipValues(line, ref position);
         }
-        return parameters;
+        bounds[count++] = position;
+        return bounds[..count].ToArray();
     }
 
-    private List<string> ParseValues(ReadOnlySpan<byte> line, ref int position)
+    private void SkipValues(ReadOnlySpan<byte> line, ref int position)
     {
-        const int MaximumValues = 1_000;
-        var values = new List<string>(1);
+        var count = 0;
         do
         {
-            if (values.Count == MaximumValues)
+            if (count++ == MaximumValues)
                 throw Malformed("has a parameter with too many values");
             var rest = line[(position + 1)..];
             var isQuoted = rest.StartsWith("\""u8);
             var length = isQuoted ? rest[1..].IndexOf((byte)'"') : rest.IndexOfAny((byte)',', (byte)';', (byte)':');
             if (length < 0)
                 throw Malformed("has malformed parameters");
-            values.Add(Encoding.UTF8.GetString(rest.Slice(isQuoted ? 1 : 0, length)));
             position += 1 + length + (isQuoted ? 2 : 0);
             if (position >= line.Length || line[position] is not ((byte)',' or (byte)';' or (byte)':'))
                 throw Malformed("has malformed parameters");
         }
         while (line[position] == ',');
-        return values;
     }
 
-    private string Token(ReadOnlySpan<byte> token)
+    private ReadOnlySpan<byte> Token(ReadOnlySpan<byte> token)
     {
         if (token.IsEmpty)
             throw Malformed("has an empty name");
@@ -174,7 +185,7 @@ internal sealed class ContentLineReader
             if (!char.IsAsciiLetterOrDigit((char)unit) && unit is not ((byte)'-' or (byte)'_'))
                 throw Malformed("has a malformed name");
         }
-        return string.Create(token.Length, token, static (upper, source) => Ascii.ToUpper(source, upper, out _));
+        return token;
     }
 
     private ContentFormatException Malformed(string what) => new($"Line {LineNumber} {what}.");

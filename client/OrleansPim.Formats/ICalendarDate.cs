@@ -17,10 +17,10 @@ internal readonly record struct ICalendarDate(DateTime Local, bool IsDate, bool 
     public bool HasFormOf(ICalendarDate other) => IsDate == other.IsDate && IsUtc == other.IsUtc && ZoneId == other.ZoneId;
 
     /// <summary>Reads a property's value with its <c>TZID</c>.</summary>
-    public static bool TryParse(ContentLine line, out ICalendarDate date) => TryParse(line.Value.Trim(), line.Parameter("TZID"), out date);
+    public static bool TryParse(ContentLine line, out ICalendarDate date) => TryParse(line.Value.AsSpan().Trim(), line.Parameter("TZID"), out date);
 
     /// <summary>Reads <c>20261122</c>, <c>20261122T210000</c> or <c>20261122T210000Z</c>.</summary>
-    public static bool TryParse(string text, string? zoneId, out ICalendarDate date)
+    public static bool TryParse(ReadOnlySpan<char> text, string? zoneId, out ICalendarDate date)
     {
         date = default;
         if (text.Length == DayLength)
@@ -30,7 +30,7 @@ internal readonly record struct ICalendarDate(DateTime Local, bool IsDate, bool 
             return isDate;
         }
         var isUtc = text.EndsWith('Z');
-        var clock = isUtc ? text.AsSpan()[..^1] : text;
+        var clock = isUtc ? text[..^1] : text;
         if (clock.Length != TimeLength || clock[DayLength] != 'T' || !TryParseDay(clock[..DayLength], out var time)
             || !TryParseNumber(clock.Slice(9, 2), out var hour) || !TryParseNumber(clock.Slice(11, 2), out var minute)
             || !TryParseNumber(clock.Slice(13, 2), out var second) || hour > 23 || minute > 59 || second > 60)

@@ -87,7 +87,8 @@ internal enum RecurrenceSkip
 /// <summary>Reads the text of an <c>RRULE</c>.</summary>
 internal static class RecurrenceRuleReader
 {
-    private const int MaximumTextLength = 4_096;
+    /// <summary>The longest rule, in characters.</summary>
+    public const int MaximumTextLength = 4_096;
 
     private static readonly Dictionary<string, DayOfWeek> WeekDays = new(StringComparer.Ordinal)
     {
@@ -107,17 +108,19 @@ internal static class RecurrenceRuleReader
         if (text.Length > MaximumTextLength)
             return false;
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var part in text.Trim().TrimEnd(';').ToUpperInvariant().Split(';'))
+        var parts = text.ToUpperInvariant().AsSpan().Trim().TrimEnd(';');
+        foreach (var range in parts.Split(';'))
         {
-            var equals = part.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0 || !seen.Add(part[..equals]) || Read(part[..equals], part[(equals + 1)..], rule) is not { } more)
+            var part = parts[range];
+            var name = TextList.First(part, '=').ToString();
+            if (name.Length == 0 || name.Length == part.Length || !seen.Add(name) || Read(name, part[(name.Length + 1)..], rule) is not { } more)
                 return false;
             rule = more;
         }
         return rule.Frequency != 0;
     }
 
-    private static RecurrenceRule? Read(string name, string value, RecurrenceRule rule) => name switch
+    private static RecurrenceRule? Read(string name, ReadOnlySpan<char> value, RecurrenceRule rule) => name switch
     {
         "FREQ" => Enum.TryParse<RecurrenceFrequency>(value, ignoreCase: true, out var frequency) && char.IsAsciiLetter(value[0])
             ? rule with { Frequency = frequency }
@@ -133,16 +136,16 @@ internal static class RecurrenceRuleReader
         "SKIP" => Enum.TryParse<RecurrenceSkip>(value, ignoreCase: true, out var skip) && char.IsAsciiLetter(value[0])
             ? rule with { Skip = skip }
             : rule with { IsForeign = true },
-        "WKST" => WeekDays.TryGetValue(value, out var day) ? rule with { WeekStart = day } : null,
+        "WKST" => WeekDays.TryGetValue(value.ToString(), out var day) ? rule with { WeekStart = day } : null,
         _ => ReadList(name, value, rule),
     };
 
-    private static RecurrenceRule? ReadList(string name, string value, RecurrenceRule rule) => name switch
+    private static RecurrenceRule? ReadList(string name, ReadOnlySpan<char> value, RecurrenceRule rule) => name switch
     {
         "BYSECOND" => Numbers(value, 0, 60) is { } numbers ? rule with { Seconds = numbers } : null,
         "BYMINUTE" => Numbers(value, 0, 59) is { } numbers ? rule with { Minutes = numbers } : null,
         "BYHOUR" => Numbers(value, 0, 23) is { } numbers ? rule with { Hours = numbers } : null,
-        "BYMONTH" => Numbers(WithoutLeaps(value), 1, 12) is { } numbers ? rule with { Months = numbers } : null,
+        "BYMONTH" => Numbers(value, 1, 12, mayBeLeap: true) is { } numbers ? rule with { Months = numbers } : null,
         "BYMONTHDAY" => Numbers(value, -31, 31) is { } numbers ? rule with { MonthDays = numbers } : null,
         "BYYEARDAY" => Numbers(value, -366, 366) is { } numbers ? rule with { YearDays = numbers } : null,
         "BYWEEKNO" => Numbers(value, -53, 53) is { } numbers ? rule with { Weeks = numbers } : null,
@@ -154,14 +157,12 @@ internal static class RecurrenceRuleReader
     };
 
     // The leap months of other calendars, as in 5L (RFC 7529 section 4.2), are no reason to refuse a rule that is not followed here anyway.
-    private static string WithoutLeaps(string months) =>
-        string.Join(',', months.Split(',').Select(month => month.EndsWith('L') ? month[..^1] : month));
-
-    private static List<int>? Numbers(string value, int minimum, int maximum)
+    private static List<int>? Numbers(ReadOnlySpan<char> value, int minimum, int maximum, bool mayBeLeap = false)
     {
         var numbers = new SortedSet<int>();
-        foreach (var part in value.Split(','))
+        foreach (var range in value.Split(','))
         {
+            var part = mayBeLeap && value[range].EndsWith('L') ? value[range][..^1] : value[range];
             if (!int.TryParse(part, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
                 || number < minimum || number > maximum || (minimum < 0 && number == 0))
             {
@@ -172,13 +173,14 @@ internal static class RecurrenceRuleReader
         return [.. numbers];
     }
 
-    private static List<RecurrenceDay>? Days(string value)
+    private static List<RecurrenceDay>? Days(ReadOnlySpan<char> value)
     {
         const int MaximumOrdinal = 53;
-        var days = new List<RecurrenceDay>();
-        foreach (var part in value.Split(','))
+        var days = new List<RecurrenceDay>(value.Count(',') + 1);
+        foreach (var range in value.Split(','))
         {
-            if (part.Length < 2 || !WeekDays.TryGetValue(part[^2..], out var day))
+            var part = value[range];
+            if (part.Length < 2 || !WeekDays.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(part[^2..], out var day))
                 return null;
             var ordinal = 0;
             var hasOrdinal = part.Length > 2;

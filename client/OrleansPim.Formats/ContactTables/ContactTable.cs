@@ -13,6 +13,12 @@ internal sealed class ContactTable
     /// <summary>Within how many characters the names of the columns stand.</summary>
     private const int MaximumStart = 64 * 1024;
 
+    /// <summary>The most columns of a row, as in Excel. Each takes memory, even if it is empty.</summary>
+    private const int MaximumColumns = 16_384;
+
+    /// <summary>The most characters in the known columns of a row, whose texts are split into words.</summary>
+    private const int MaximumRowLength = 1024 * 1024;
+
     /// <summary>Where Thunderbird has the year of birth, in every language.</summary>
     private const int ThunderbirdYear = 29;
 
@@ -25,10 +31,11 @@ internal sealed class ContactTable
     private readonly char _delimiter;
     private readonly int _titleRows;
     private readonly TableHeader _header;
+    private readonly bool _hasLongRow;
 
     private ContactTable(string text, char delimiter, int titleRows, TableHeader header)
     {
-        var end = FindEnd(text, delimiter);
+        var end = FindEnd(text, delimiter, header, out _hasLongRow);
 
         // A quotation without an end may hold all that follows, and its first characters say whose row it is in.
         (_text, _rest, _delimiter, _titleRows, _header) = (text[..end], text[end..Math.Min(text.Length, end + MaximumStart)], delimiter, titleRows, header);
@@ -161,19 +168,24 @@ internal sealed class ContactTable
 
     /// <summary>The contact in the middle of which the file ends, as far as it goes.</summary>
     /// <returns><see langword="null"/> if it does not end within quotes.</returns>
-    public byte[]? FindCutOff() => _rest.Length == 0 ? null : Rows(_rest, _delimiter).Select(new TableCard(_header, new DayOrder()).Write).First() ?? [];
+    /// <exception cref="ContentFormatException">The rows end before one that is too long.</exception>
+    public byte[]? FindCutOff() => _hasLongRow
+        ? throw new ContentFormatException($"A row is limited to {MaximumColumns} columns and {MaximumRowLength} characters.")
+        : _rest.Length == 0 ? null : Rows(_rest, _delimiter).Select(new TableCard(_header, new DayOrder()).Write).First() ?? [];
 
     private IEnumerable<string[]> Contacts() => Rows(_text, _delimiter).Skip(_titleRows + 1).Where(row => row.Any(IsSaid));
 
     /// <summary>Lines of dashes and the like are no people.</summary>
     private static bool IsSaid(string field) => field.Any(letter => !char.IsAscii(letter) || char.IsAsciiLetterOrDigit(letter));
 
-    /// <summary>Where the rows end that are whole: before the last one if a quotation in it has no end, otherwise with the text.</summary>
-    private static int FindEnd(ReadOnlySpan<char> text, char delimiter)
+    /// <summary>Where the rows end that are whole: before one that is too long or has a quotation without an end, otherwise with the text.</summary>
+    private static int FindEnd(ReadOnlySpan<char> text, char delimiter, TableHeader header, out bool isTooLong)
     {
-        var row = 0;
+        (var row, var column, var known, isTooLong) = (0, 0, 0, false);
         for (var position = 0; position < text.Length; position++)
         {
+            var start = position;
+
             // Only at the beginning of a field a quote begins a quotation. Within one, two in a row are text.
             for (var isOpen = text[position] == '"'; isOpen; isOpen = position < text.Length && text[position] == '"')
             {
@@ -182,10 +194,13 @@ internal sealed class ContactTable
                 position += length + 2;
             }
 
-            if (text[position..].IndexOfAny(delimiter, '\r', '\n') is not (>= 0 and var rest))
-                break;
-            position += rest;
-            row = text[position] == delimiter ? row : position + 1;
+            position = text[position..].IndexOfAny(delimiter, '\r', '\n') is >= 0 and var rest ? position + rest : text.Length;
+            known += header.Columns.ElementAtOrDefault(column) is { Field: not TableField.Ignored } ? position - start : 0;
+            isTooLong = ++column > MaximumColumns || known > MaximumRowLength;
+            if (isTooLong)
+                return row;
+            if (position < text.Length && text[position] != delimiter)
+                (row, column, known) = (position + 1, 0, 0);
         }
 
         return text.Length;

@@ -31,10 +31,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
         WriteValues(output, cells);
         var items = 0;
         foreach (var cell in cells.Where(cell => cell.Column.Field is TableField.Email or TableField.Phone).OrderBy(cell => cell.Column.Field))
-        {
-            foreach (var value in Values(cell.Text))
-                WriteNumber(output, cell.Column, value, LabelOf(cells, cell.Column.Group), ref items);
-        }
+            WriteNumbers(output, cell.Column, Values(cell.Text), LabelOf(cells, cell.Column.Group), ref items);
 
         foreach (var address in cells.Where(cell => cell.Column.Field >= TableField.PostBox).GroupBy(cell => cell.Column.Group))
             WriteAddress(output, [.. address], LabelOf(cells, address.Key));
@@ -142,21 +139,26 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
             Write(output, "CATEGORIES", string.Join(',', categories));
     }
 
-    private static void WriteNumber(ArrayBufferWriter<byte> output, TableColumn column, string value, string label, ref int items)
+    private static void WriteNumbers(ArrayBufferWriter<byte> output, TableColumn column, string[] values, string label, ref int items)
     {
-        var words = ColumnWords.Split(label);
+        var words = ColumnWords.Split(label = ItemTitle.Cut(label, GroupLabels.MaximumLength));
         var types = string.Join(',', new[] { column.Types, LabelWords.TypesOf(words) }.Where(type => type.Length > 0).Distinct());
         var name = (column.Field == TableField.Email ? "EMAIL" : "TEL") + (types.Length > 0 ? $";TYPE={types}" : string.Empty);
-        var own = LabelWords.IsPlain(words) ? column.Label : label;
-        if (own.Length == 0)
+        var own = Escape(LabelWords.IsPlain(words) ? ItemTitle.Cut(column.Label, GroupLabels.MaximumLength) : label);
+        foreach (var value in values)
         {
-            Write(output, name, Escape(value));
-            return;
-        }
+            if (own.Length == 0)
+            {
+                Write(output, name, Escape(value));
+                continue;
+            }
 
-        items++;
-        Write(output, $"item{items}.{name}", Escape(value));
-        Write(output, $"item{items}.X-ABLabel", Escape(own));
+            // Each value repeats the label, so the card must not grow until it is checked.
+            if (++items > ContentLineReader.MaximumLines)
+                throw new ContentFormatException($"A contact is limited to {ContentLineReader.MaximumLines} lines.");
+            Write(output, $"item{items}.{name}", Escape(value));
+            Write(output, $"item{items}.X-ABLabel", own);
+        }
     }
 
     private static void WriteAddress(ArrayBufferWriter<byte> output, List<(TableColumn Column, string Text)> cells, string label)

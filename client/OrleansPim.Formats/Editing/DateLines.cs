@@ -57,7 +57,7 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
     /// <summary>Gives a line other dates, all of one form.</summary>
     public void Replace(ContentLine line, IReadOnlyList<ICalendarDate> dates)
     {
-        var isOfForm = ICalendarDate.TryParse(line.Value.Split(',')[0].Trim(), line.Parameter("TZID"), out var old) && old.HasFormOf(dates[0]);
+        var isOfForm = ICalendarDate.TryParse(TextList.First(line.Value, ',').Trim(), line.Parameter("TZID"), out var old) && old.HasFormOf(dates[0]);
         edit.Replace(line, string.Join(',', dates.Select(TextOf)), isOfForm ? null : WithForm(LineHeader.Of(line).Without("VALUE", "TZID"), dates[0]));
     }
 

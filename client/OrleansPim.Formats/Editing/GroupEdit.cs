@@ -41,15 +41,17 @@ internal static class GroupEdit
     public static byte[] SetCategories(byte[] body, IEnumerable<string> added, IReadOnlyCollection<string> removed)
     {
         var (card, edit) = (ComponentReader.Read(body), new BodyEdit(body));
-        var lines = card.Lines.Where(line => line.Name == "CATEGORIES").Select(line => (Line: line, Parts: LineText.PartsOf(line, ','))).ToList();
-        var known = lines.SelectMany(line => line.Parts).Where(IsKept).Select(NameOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var lacking = added.Where(name => known.Add(ItemTitle.Shorten(name))).Select(LineText.Escape).ToList();
+        var lines = card.Lines.Where(line => line.Name == "CATEGORIES").Select(line => (Line: line, Parts: LineText.EntriesOf(line))).ToList();
+        var wanted = added.ToList();
+        var missing = wanted.Select(name => ItemTitle.Shorten(name)).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        missing.ExceptWith(lines.SelectMany(line => line.Parts).Where(IsKept).Select(NameOf));
+        var lacking = wanted.Where(name => missing.Remove(ItemTitle.Shorten(name))).Select(LineText.Escape).ToList();
         if (lines.Count == 0 && lacking.Count > 0)
             edit.Add(card, $"CATEGORIES:{string.Join(',', lacking)}");
         foreach (var (index, (line, parts)) in lines.Index())
         {
             var more = index == 0 ? lacking : [];
-            if (more.Count == 0 && parts.TrueForAll(IsKept))
+            if (more.Count == 0 && parts.All(IsKept))
                 continue;
             var value = string.Join(',', parts.Where(part => IsKept(part) && NameOf(part).Length > 0).Concat(more)).ReplaceLineEndings("\\n");
             if (value.Length == 0)

@@ -8,11 +8,13 @@ internal static class GuestEdit
 {
     /// <summary>Makes a person the organizer of an event that has none, and asks the guests without an answer for one.</summary>
     /// <remarks>An event without guests, or with another organizer, stays as it is.</remarks>
-    public static byte[] Organize(byte[] body, CalendarUser own)
+    public static byte[] Organize(byte[] body, CalendarUser own) => Organize(ScheduledEvent.Read(body, own), own);
+
+    /// <summary>The same for an event that was read for that person.</summary>
+    public static byte[] Organize(ScheduledEvent stored, CalendarUser own)
     {
-        var stored = ScheduledEvent.Read(body, own);
         var isAllowed = stored.Organizer is null || stored.IsOrganizedByOwn;
-        return !isAllowed || stored.Parts.All(part => part.Guests.Count == 0) ? body : stored.Edit(edit =>
+        return !isAllowed || stored.Parts.All(part => part.Guests.Count == 0) ? stored.Body : stored.Edit(edit =>
         {
             foreach (var part in stored.Parts)
             {
@@ -24,7 +26,7 @@ internal static class GuestEdit
         }).Body;
     }
 
-    /// <summary>As <see cref="Organize"/>, for a stored event. If it had no organizer, its earlier guests are invited too.</summary>
+    /// <summary>As <see cref="Organize(byte[], CalendarUser)"/>, for a stored event. If it had no organizer, its earlier guests are invited too.</summary>
     public static byte[] Invite(byte[] body, CalendarUser own) =>
         ScheduledEvent.Read(body, own).Organizer is null ? ForceRequests(Organize(body, own), own) : Organize(body, own);
 

@@ -46,7 +46,7 @@ internal sealed class LineHeader
     public LineHeader With(string parameter) => new([.. _parts, parameter]);
 
     /// <summary>Without the parameters of some names.</summary>
-    public LineHeader Without(params string[] names) => new(_parts.Where((part, index) => index == 0 || !names.Contains(part.Split('=')[0], StringComparer.OrdinalIgnoreCase)));
+    public LineHeader Without(params string[] names) => new(_parts.Where((part, index) => index == 0 || !names.Contains(part.Split('=', 2)[0], StringComparer.OrdinalIgnoreCase)));
 
     /// <summary>Without some types, wherever they are listed; the others stay.</summary>
     public LineHeader WithoutTypes(params string[] types)
@@ -56,7 +56,7 @@ internal sealed class LineHeader
         {
             if (!part.StartsWith(Type, StringComparison.OrdinalIgnoreCase))
                 return part;
-            var listed = part[Type.Length..].Replace("\"", string.Empty, StringComparison.Ordinal).Split(',');
+            var listed = part[Type.Length..].Replace("\"", string.Empty, StringComparison.Ordinal).Split(',', ContentLineReader.MaximumValues);
             var kept = listed.Except(types, StringComparer.OrdinalIgnoreCase).ToList();
             return kept.Count == listed.Length ? part : kept.Count == 0 ? null : part[..Type.Length] + string.Join(',', kept.Select(Quote));
         }).OfType<string>());

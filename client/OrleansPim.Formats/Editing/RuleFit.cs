@@ -118,7 +118,7 @@ internal sealed class RuleFit(EventSeries old, RuleEdit rule, SeriesMove? move, 
     {
         foreach (var line in series.Main.Lines.Where(line => line.Name == "EXDATE"))
         {
-            var value = string.Join(',', line.Value.Split(',').Select(text => Follow(text, line.Parameter("TZID"))).OfType<string>());
+            var value = string.Join(',', TextList.Entries(line.Value).Select(text => Follow(text, line.Parameter("TZID"))).OfType<string>());
             if (value.Length == 0)
                 edit.Remove(line);
             else if (value != line.Value)
@@ -126,7 +126,7 @@ internal sealed class RuleFit(EventSeries old, RuleEdit rule, SeriesMove? move, 
         }
 
         string? Follow(string text, string? zone) =>
-            !ICalendarDate.TryParse(text.Trim(), zone, out var date) || !targets.TryGetValue(series.NameOf(date), out var target) ? text
+            !ICalendarDate.TryParse(text, zone, out var date) || !targets.TryGetValue(series.NameOf(date), out var target) ? text
             : target is { } name ? DateLines.TextOf(series.InFormOf(series.Anchor!.Value with { Local = name }, date))
             : null;
     }

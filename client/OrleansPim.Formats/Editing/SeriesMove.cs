@@ -91,9 +91,9 @@ internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTim
         foreach (var line in lines)
         {
             var moved = new List<ICalendarDate>();
-            foreach (var text in line.Value.Split(','))
+            foreach (var text in TextList.Entries(line.Value))
             {
-                if (ICalendarDate.TryParse(text.Trim(), line.Parameter("TZID"), out var date))
+                if (ICalendarDate.TryParse(text, line.Parameter("TZID"), out var date))
                     moved.Add(Move(date));
             }
 

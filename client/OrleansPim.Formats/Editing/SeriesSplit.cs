@@ -34,9 +34,12 @@ internal sealed class SeriesSplit
     /// <param name="name">The instance with which the second event begins.</param>
     /// <returns><see langword="null"/> if there is no such instance or no earlier one, or if another start would change the meaning of the rules.</returns>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
-    public static SeriesSplit? Find(ReadOnlyMemory<byte> body, ILocalClock floating, DateTime name)
+    public static SeriesSplit? Find(ReadOnlyMemory<byte> body, ILocalClock floating, DateTime name) => Find(body, CalendarObject.Read(body), floating, name);
+
+    /// <summary>The same for a body that is parsed already.</summary>
+    public static SeriesSplit? Find(ReadOnlyMemory<byte> body, CalendarObject calendar, ILocalClock floating, DateTime name)
     {
-        var series = new EventSeries(body, floating);
+        var series = new EventSeries(calendar, floating);
         var main = series.Main;
         if (series.Anchor is not { } start || name <= start.Local || series.NameOf(main) is not null || series.HasSeveralRules)
             return null;
@@ -128,13 +131,13 @@ internal sealed class SeriesSplit
         var repeats = hasRule;
         foreach (var line in _series.Main.Lines.Where(line => line.Name is "RDATE" or "EXDATE"))
         {
-            var all = line.Value.Split(',');
-            var kept = Array.FindAll(all, text => ICalendarDate.TryParse(text.Split('/')[0].Trim(), line.Parameter("TZID"), out var date)
-                && isKept(_series.NameOf(date)));
+            var all = TextList.Entries(line.Value);
+            var kept = all.Where(text => ICalendarDate.TryParse(TextList.First(text, '/').Trim(), line.Parameter("TZID"), out var date)
+                && isKept(_series.NameOf(date))).ToArray();
             repeats |= line.Name == "RDATE" && kept.Length > 0;
             if (kept.Length == 0)
                 edit.Remove(line);
-            else if (kept.Length < all.Length)
+            else if (kept.Length < all.Count())
                 edit.Replace(line, string.Join(',', kept));
         }
 

@@ -116,10 +116,10 @@ internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime 
         }
 
         // Days and UTC times must not have a zone. A time in an unknown zone is floating, as it is in CalDAV queries.
-        var values = line.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        if (Array.TrueForAll(values, value => value.Length == DayLength))
+        var values = TextList.Entries(line.Value);
+        if (values.All(value => value.Length == DayLength))
             header = header.Without("VALUE").With("VALUE=DATE");
-        else if (line.Parameter("TZID") is { } id && Array.Exists(values, value => !value.Contains('Z', StringComparison.Ordinal)) && nameOf(id) is { } name)
+        else if (line.Parameter("TZID") is { } id && values.Any(value => !value.Contains('Z', StringComparison.Ordinal)) && nameOf(id) is { } name)
             header = header.With($"TZID={name}");
         ContentLineWriter.WriteFolded(output, $"{header}:{string.Join(',', values)}");
     }

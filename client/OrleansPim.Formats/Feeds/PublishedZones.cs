@@ -67,7 +67,7 @@ internal sealed partial class PublishedZones
         var kind = observance.Name == "DAYLIGHT" ? "DAYLIGHT" : "STANDARD";
         var lines = observance.Lines.Where(line => line.Name is "DTSTART" or "TZOFFSETFROM" or "TZOFFSETTO" or "RRULE").DistinctBy(line => line.Name)
             .Concat(observance.Lines.Where(line => line.Name == "RDATE")).Where(line => !string.IsNullOrWhiteSpace(line.Value))
-            .Select(line => $"{line.Name}:{string.Join(';', line.Value.Trim().Split(';').OrderBy(RankOf).ThenBy(part => part, StringComparer.Ordinal))}");
+            .Select(line => $"{line.Name}:{string.Join(';', line.Value.Trim().Split(';', 32).OrderBy(RankOf).ThenBy(part => part, StringComparer.Ordinal))}");
         return [$"BEGIN:{kind}", .. lines.Order(StringComparer.Ordinal), $"END:{kind}"];
 
         // FREQ must come first (RFC 5545 section 3.3.10).

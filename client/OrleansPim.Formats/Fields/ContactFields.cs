@@ -9,6 +9,9 @@ internal sealed record ContactFields
     /// <summary>What a card writes before the UID of another one.</summary>
     public const string UidPrefix = "urn:uuid:";
 
+    /// <summary>The most categories that are read: a card may have millions.</summary>
+    private const int MaximumCategories = 10_000;
+
     // What is among the fields, and what is about the card and not about the person.
     private static readonly HashSet<string> Known =
     [
@@ -90,7 +93,7 @@ internal sealed record ContactFields
             Portrait = card.Find("PHOTO"),
             IsGroup = LineText.Of(card.Find("KIND") ?? card.Find("X-ADDRESSBOOKSERVER-KIND")).Equals("group", StringComparison.OrdinalIgnoreCase),
             Members = [.. card.Lines.Where(IsMember).Select(line => line.Value.Trim())],
-            Categories = card.Find("CATEGORIES") is null ? [] : [.. card.Lines.Where(line => line.Name == "CATEGORIES").SelectMany(CategoriesOf)],
+            Categories = [.. card.Lines.Where(line => line.Name == "CATEGORIES").SelectMany(CategoriesOf).Take(MaximumCategories)],
             Others = [.. card.Lines.Where(IsOther).Take(MaximumValues).Select(line => ContactDetail.Of(line, labels))],
         };
         return fields with { Name = whole.Length > 0 ? whole : fields.ComposeName() };
@@ -117,5 +120,5 @@ internal sealed record ContactFields
         new[] { $"{Given} {Family}".Trim(), Company }.Concat(Phones.Concat(Mails).Select(value => value.Text)).FirstOrDefault(text => text.Length > 0) ?? string.Empty;
 
     private static IEnumerable<string> CategoriesOf(ContentLine line) =>
-        LineText.PartsOf(line, ',').Select(part => EscapedText.Resolve(part).Trim()).Where(name => name.Length > 0);
+        LineText.EntriesOf(line).Select(part => EscapedText.Resolve(part).Trim()).Where(name => name.Length > 0);
 }

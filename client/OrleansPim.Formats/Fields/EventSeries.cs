@@ -15,7 +15,12 @@ internal sealed class EventSeries
     /// <param name="floating">The reader's clock, for days and for times without a zone.</param>
     /// <exception cref="ContentFormatException">The body is no calendar object.</exception>
     public EventSeries(ReadOnlyMemory<byte> body, ILocalClock floating)
-        : this(CalendarObject.Read(body), floating, new StepBudget(StepBudget.ForObject))
+        : this(CalendarObject.Read(body), floating)
+    {
+    }
+
+    public EventSeries(CalendarObject calendar, ILocalClock floating)
+        : this(calendar, floating, new StepBudget(StepBudget.ForObject))
     {
     }
 
@@ -89,9 +94,9 @@ internal sealed class EventSeries
     {
         foreach (var line in Main.Lines.Where(line => line.Name == property))
         {
-            foreach (var text in line.Value.Split(','))
+            foreach (var text in TextList.Entries(line.Value))
             {
-                if (ICalendarDate.TryParse(text.Split('/')[0].Trim(), line.Parameter("TZID"), out var date))
+                if (ICalendarDate.TryParse(TextList.First(text, '/').Trim(), line.Parameter("TZID"), out var date))
                     yield return NameOf(date);
             }
         }

@@ -4,7 +4,8 @@ namespace OrleansPim.Formats.Fields;
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class GroupLabels(Component card)
 {
-    private const int MaximumLength = 500;
+    /// <summary>The most characters of a label that are read.</summary>
+    public const int MaximumLength = 500;
 
     private Dictionary<string, string>? _labels;
 

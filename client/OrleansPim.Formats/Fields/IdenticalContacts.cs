@@ -4,7 +4,7 @@ namespace OrleansPim.Formats.Fields;
 /// <remarks>Order, folding, empty values and the card's own bookkeeping do not count. Nor do categories, which a merge combines.</remarks>
 internal static class IdenticalContacts
 {
-    /// <summary>A hash that identical cards share. It is valid only within one process, and allocates no text.</summary>
+    /// <summary>A hash that identical cards share. It is valid only within one process.</summary>
     public static int HashOf(Component card)
     {
         var sum = 0;
@@ -15,8 +15,9 @@ internal static class IdenticalContacts
             var parameters = 0;
             foreach (var parameter in line.Parameters)
             {
-                for (var index = 0; index < Math.Max(1, parameter.Values.Count); index++)
-                    parameters += HashCode.Combine(parameter.Name, StringComparer.OrdinalIgnoreCase.GetHashCode(ValueOf(parameter, index)));
+                var name = parameter.Name.GetHashCode(StringComparison.Ordinal);
+                foreach (var value in ValuesOf(parameter))
+                    parameters += HashCode.Combine(name, StringComparer.OrdinalIgnoreCase.GetHashCode(value));
             }
 
             var hash = default(HashCode);
@@ -36,13 +37,15 @@ internal static class IdenticalContacts
     private static bool Counts(ContentLine line) =>
         line.Name is not ("UID" or "REV" or "PRODID" or "VERSION" or "CATEGORIES") && ContactFields.SaysSomething(line);
 
-    private static string ValueOf(ContentParameter parameter, int index) => index < parameter.Values.Count ? parameter.Values[index] : string.Empty;
+    private static IEnumerable<string> ValuesOf(ContentParameter parameter) => parameter.Values.Count == 0 ? [string.Empty] : parameter.Values;
 
     private static IEnumerable<string> LinesOf(byte[] body) => ComponentReader.Read(body).Lines.Where(Counts)
         .Select(line => $"{line.Group.ToUpperInvariant()}.{line.Name}\n{ParametersOf(line)}\n{line.Value}").Order(StringComparer.Ordinal);
 
-    private static string ParametersOf(ContentLine line) => string.Join('\0', line.Parameters
-        .SelectMany(parameter => parameter.Values.DefaultIfEmpty(string.Empty), (parameter, value) =>
-            $"{parameter.Name}={(parameter.Name is "TYPE" or "VALUE" or "ENCODING" ? value.ToUpperInvariant() : value)}")
-        .Order(StringComparer.Ordinal));
+    // Each name is written once, because a long name may have a thousand values.
+    private static string ParametersOf(ContentLine line) => string.Join('\u0001', line.Parameters
+        .GroupBy(parameter => parameter.Name, (name, same) => $"{name}={TextOf(name, same.SelectMany(ValuesOf))}").Order(StringComparer.Ordinal));
+
+    private static string TextOf(string name, IEnumerable<string> values) =>
+        string.Join('\0', values.Select(value => name is "TYPE" or "VALUE" or "ENCODING" ? value.ToUpperInvariant() : value).Order(StringComparer.Ordinal));
 }

@@ -6,31 +6,20 @@ namespace OrleansPim.Formats.Fields;
 /// <summary>The value of a line as people read and type it, and back.</summary>
 internal static class LineText
 {
+    /// <summary>An address has 18 parts (RFC 9554), and no other value has more.</summary>
+    private const int MaximumParts = 32;
+
+    /// <summary>More types than the standards define for one property.</summary>
+    private const int MaximumTypes = 32;
+
     /// <summary>Without escapes and the space around it; empty if there is no such line.</summary>
     public static string Of(ContentLine? line) => line is null ? string.Empty : EscapedText.Resolve(WrittenOf(line)).Trim();
 
-    /// <summary>The parts between semicolons or other separators, each as it is written.</summary>
-    public static List<string> PartsOf(ContentLine? line, char separator = ';')
-    {
-        var value = line is null ? string.Empty : WrittenOf(line);
-        var parts = new List<string>();
-        var start = 0;
-        for (var position = 0; position < value.Length; position++)
-        {
-            if (value[position] == '\\')
-            {
-                position++;
-            }
-            else if (value[position] == separator)
-            {
-                parts.Add(value[start..position]);
-                start = position + 1;
-            }
-        }
+    /// <summary>The parts of a structured value, each as it is written. The last one contains all beyond <see cref="MaximumParts"/>.</summary>
+    public static List<string> PartsOf(ContentLine? line) => [.. Split(line, ';', MaximumParts)];
 
-        parts.Add(value[start..]);
-        return parts;
-    }
+    /// <summary>The entries of a list, each as it is written. There may be millions, so do not keep them all.</summary>
+    public static IEnumerable<string> EntriesOf(ContentLine line) => Split(line, ',', int.MaxValue);
 
     /// <summary>One of <see cref="PartsOf"/> without escapes; empty if there are fewer.</summary>
     public static string At(List<string> parts, int index) => index < parts.Count ? EscapedText.Resolve(parts[index]).Trim() : string.Empty;
@@ -39,10 +28,30 @@ internal static class LineText
     public static string Escape(string text) => new StringBuilder(text).Replace("\\", "\\\\").Replace(";", "\\;").Replace(",", "\\,").Replace("\r\n", "\n").Replace('\r', '\n')
         .Replace("\n", "\\n").ToString();
 
-    /// <summary>All types in capitals, also those that stand alone as in version 2.1.</summary>
+    /// <summary>The first types in capitals, also those that stand alone as in version 2.1.</summary>
     public static IEnumerable<string> TypesOf(ContentLine line) => line.Parameters
         .SelectMany(parameter => parameter.Values.Count == 0 ? [parameter.Name] : parameter.Name == "TYPE" ? parameter.Values : [])
-        .SelectMany(types => types.ToUpperInvariant().Split(','));
+        .SelectMany(types => TextList.Entries(types)).Take(MaximumTypes).Select(type => type.ToUpperInvariant());
+
+    private static IEnumerable<string> Split(ContentLine? line, char separator, int count)
+    {
+        var value = line is null ? string.Empty : WrittenOf(line);
+        var start = 0;
+        for (var position = 0; position < value.Length && count > 1; position++)
+        {
+            if (value[position] == '\\')
+            {
+                position++;
+            }
+            else if (value[position] == separator)
+            {
+                yield return value[start..position];
+                (start, count) = (position + 1, count - 1);
+            }
+        }
+
+        yield return value[start..];
+    }
 
     // Programs that once wrote version 2.1 go on quoting under the number of a newer one.
     private static string WrittenOf(ContentLine line) => "QUOTED-PRINTABLE".Equals(line.Parameter("ENCODING"), StringComparison.OrdinalIgnoreCase)

@@ -13,9 +13,11 @@ internal sealed record Participant(string Name, string Address, string Answer)
         var address = !value.Contains('@', StringComparison.Ordinal) && line.Parameter("EMAIL") is { Length: > 0 } email ? email : value;
 
         // A comma that is not quoted splits the name, and parameters have escapes of their own (RFC 6868).
-        var name = string.Join(',', line.Parameters.FirstOrDefault(parameter => parameter.Name == "CN")?.Values ?? []);
-        name = string.Join('^', name.Split("^^").Select(
-            part => part.Replace("^'", "\"", StringComparison.Ordinal).Replace("^n", " ", StringComparison.Ordinal)));
+        var name = string.Join(',', line.ParametersNamed("CN").FirstOrDefault()?.Values ?? []);
+
+        // No body contains U+0000, so it can stand for the escaped caret meanwhile.
+        name = name.Replace("^^", "\0", StringComparison.Ordinal).Replace("^'", "\"", StringComparison.Ordinal).Replace("^n", " ", StringComparison.Ordinal)
+            .Replace('\0', '^');
         return new(name.Trim(), address, line.Parameter("PARTSTAT")?.ToUpperInvariant() ?? string.Empty);
     }
 }

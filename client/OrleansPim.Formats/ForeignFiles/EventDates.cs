@@ -43,7 +43,7 @@ internal static partial class EventDates
             "RRULE" when wasMoment => WithUntil(line, until => LastDayOf(until.Local, until.IsUtc)),
             "DURATION" when wasMoment && ICalendarDuration.TryParse(line.Value, out var length) =>
                 string.Create(CultureInfo.InvariantCulture, $":P{Math.Max(1, Math.Round(length.TotalDays))}D"),
-            _ => IsMoment(line) ? $";VALUE=DATE:{string.Join(',', line.Value.Split(',').Select(DayOf))}" : null,
+            _ => IsMoment(line) ? $";VALUE=DATE:{string.Join(',', TextList.Entries(line.Value).Select(DayOf))}" : null,
         };
     }
 
@@ -59,7 +59,7 @@ internal static partial class EventDates
     /// <summary>A rule with another <c>UNTIL</c>; <see langword="null"/> if that is missing or a day.</summary>
     private static string? WithUntil(ContentLine rule, Func<ICalendarDate, string> write)
     {
-        var parts = rule.Value.Trim().Split(';');
+        var parts = rule.Value.Trim().Split(';', RecurrenceRuleReader.MaximumTextLength);
         var index = Array.FindIndex(parts, part => part.StartsWith(Until, StringComparison.OrdinalIgnoreCase));
         if (index < 0 || !ICalendarDate.TryParse(parts[index][Until.Length..], null, out var until) || until.IsDate)
             return null;
@@ -103,7 +103,7 @@ internal static partial class EventDates
         && (!form.Groups["time"].Success || "DATE".Equals(start.Parameter("VALUE"), StringComparison.OrdinalIgnoreCase) || (isFlagged && form.Groups["time"].Value == "T000000"));
 
     private static bool IsMoment(ContentLine line) => Dates.Contains(line.Name)
-        && line.Value.Split(',') is var parts && parts.All(part => DayOrTime().IsMatch(part.Trim())) && parts.Any(part => part.Trim().Length != DayLength);
+        && TextList.Entries(line.Value) is var parts && parts.All(DayOrTime().IsMatch) && parts.Any(part => part.Length != DayLength);
 
     /// <summary>The day that a moment begins. In UTC it is the evening before where clocks are ahead.</summary>
     private static string DayOf(string text) => text.Trim() is [.., 'Z'] ? EndDayOf(text) : text.Trim()[..DayLength];

@@ -35,9 +35,11 @@ internal static class LegacyCalendar
         while (LegacyLine.Read(lines) is { } line)
         {
             var colon = line.IndexOf(':', StringComparison.Ordinal);
-            var name = line[..colon].Split(';')[0].ToUpperInvariant();
+            var name = line[..colon].Split(';', 2)[0].ToUpperInvariant();
             if (name is not ("BEGIN" or "END"))
             {
+                if (component.Count == ContentLineReader.MaximumLines)
+                    throw new ContentFormatException($"An event or task is limited to {ContentLineReader.MaximumLines} lines.");
                 component.Add((name, line[(colon + 1)..], line));
                 continue;
             }
@@ -69,7 +71,7 @@ internal static class LegacyCalendar
         if (component.Exists(line => line.Name is "SUMMARY" or "DTSTART" or "DUE") && !component.Exists(line => line.Name == "DTSTAMP"))
             ContentLineWriter.WriteFolded(output, $"DTSTAMP:{(IsMoment(start, out var began) ? began : DateTime.UnixEpoch).ToString(Absolute, CultureInfo.InvariantCulture)}");
         foreach (var (_, value, line) in component.Where(line => IsAlarm(line.Name)))
-            WriteAlarm(output, value.Split(';')[0], start, line);
+            WriteAlarm(output, value.Split(';', 2)[0], start, line);
         component.Clear();
     }
 
@@ -110,7 +112,7 @@ internal static class LegacyCalendar
                 var last = value.EndsWith('Z') || IsMidnight(value) ? DayOf(value) : end.AddDays(1).ToString(Day, CultureInfo.InvariantCulture);
                 return string.CompareOrdinal(last, DayOf(start.Trim())) > 0 ? $"DTEND;VALUE=DATE:{last}" : string.Empty;
             case "EXDATE" or "RDATE":
-                return $"{name};VALUE=DATE:{string.Join(',', value.Split([';', ','], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(DayOf))}";
+                return $"{name};VALUE=DATE:{string.Join(',', TextList.Entries(value.Replace(';', ',')).Select(DayOf))}";
             case "RRULE" when LegacyRecurrence.Read(value) is { } rule && rule.IndexOf("UNTIL=", StringComparison.Ordinal) is > 0 and var until:
                 return $"RRULE:{rule[..(until + "UNTIL=".Length + DayLength)]}";
             default:

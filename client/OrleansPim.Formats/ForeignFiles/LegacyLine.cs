@@ -96,8 +96,12 @@ internal sealed partial record LegacyHeader(string Name, string Full, string Par
     public bool IsBase64 => Encoding is "BASE64" or "B";
 
     /// <summary>Reads it; whatever has no name is a type (<c>TEL;HOME:</c>), unless it is an encoding.</summary>
+    /// <exception cref="ContentFormatException">It has more parameters than a line of version 3.0 can hold.</exception>
     public static LegacyHeader Read(string text)
     {
+        const int MaximumTokens = ContentLineReader.MaximumParameters + ContentLineReader.MaximumValues;
+        if (text.AsSpan().Count(';') > MaximumTokens)
+            throw new ContentFormatException($"A line is limited to {MaximumTokens} parameters.");
         var tokens = text.Split(';');
         var types = new List<string>();
         var others = new StringBuilder();

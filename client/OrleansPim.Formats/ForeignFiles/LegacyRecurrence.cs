@@ -8,6 +8,8 @@ internal static partial class LegacyRecurrence
     /// <summary>The rule; <see langword="null"/> if it is none.</summary>
     public static string? Read(string text)
     {
+        if (text.Length > RecurrenceRuleReader.MaximumTextLength)
+            return null;
         var words = text.Trim().ToUpperInvariant().Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words.Length == 0 || Begin().Match(words[0]) is not { Success: true } begin || Find(begin.Groups[1].Value) is not var (frequency, part))
             return null;

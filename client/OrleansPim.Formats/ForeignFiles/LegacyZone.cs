@@ -25,7 +25,8 @@ internal static partial class LegacyZone
     {
         if (ReadOffset(offset) is not { } winter)
             return null;
-        if (daylight?.Split(';') is not [var isUsed, var shifted, var begin, var end, ..] || !isUsed.Trim().Equals("TRUE", StringComparison.OrdinalIgnoreCase))
+        if (daylight?.Split(';', 5) is not [var isUsed, var shifted, var begin, var end, ..]
+            || !isUsed.Trim().Equals("TRUE", StringComparison.OrdinalIgnoreCase))
             return winter.Minutes == 0 ? FixedZone(winter.Hours) : null;
         if (ReadOffset(shifted) is not { } summer || !TryRead(begin, winter, out var from) || !TryRead(end, summer, out var to))
             return null;

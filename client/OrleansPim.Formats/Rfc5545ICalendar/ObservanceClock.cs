@@ -84,9 +84,9 @@ internal sealed class ObservanceClock : ILocalClock
         if (observance.Find("DTSTART") is not { } first || !ICalendarDate.TryParse(first, out var start))
             yield break;
         yield return start.Local;
-        foreach (var text in observance.Lines.Where(line => line.Name == "RDATE").SelectMany(line => line.Value.Split(',')).Take(MaximumObservances))
+        foreach (var text in observance.Lines.Where(line => line.Name == "RDATE").SelectMany(line => TextList.Entries(line.Value)).Take(MaximumObservances))
         {
-            if (DateTime.TryParseExact(text.Trim(), "yyyyMMdd'T'HHmmss", CultureInfo.InvariantCulture, DateTimeStyles.None, out var onset))
+            if (DateTime.TryParseExact(text, "yyyyMMdd'T'HHmmss", CultureInfo.InvariantCulture, DateTimeStyles.None, out var onset))
                 yield return onset;
         }
     }

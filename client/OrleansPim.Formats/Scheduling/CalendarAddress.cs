@@ -47,7 +47,9 @@ internal static class CalendarAddress
 /// <param name="Subscriber">The id in <c>/dav/principals/{id}/</c>, which Apple may write in place of the address.</param>
 internal sealed record CalendarUser(string Address, string Name, string? Subscriber)
 {
+    private const int MaximumUrlLength = 2_000;
+
     /// <summary>Whether a path or a URL names this person's principal.</summary>
-    public bool HasPrincipal(string url) => Subscriber is not null
+    public bool HasPrincipal(string url) => Subscriber is not null && url.Length <= MaximumUrlLength
         && url.TrimEnd('/').Split('/') is [.., "dav", "principals", var id] && Uri.UnescapeDataString(id) == Subscriber;
 }

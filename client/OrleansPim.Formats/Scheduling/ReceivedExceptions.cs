@@ -21,11 +21,13 @@ internal sealed class ReceivedExceptions
     private readonly ILookup<string, string> _sequences;
 
     private ReceivedExceptions(string[] entries) =>
-        (_entries, _sequences) = ([.. entries], entries.Select(entry => entry.Split('=')).ToLookup(parts => parts[0], parts => parts[^1]));
+        (_entries, _sequences) = ([.. entries], entries.Select(entry => entry.Split('=', 2)).ToLookup(parts => parts[0], parts => parts[^1]));
 
     /// <returns><see langword="null"/> if the copy has no list.</returns>
     public static ReceivedExceptions? Of(ScheduledEvent copy) =>
-        copy.Master?.Component.Find(Property)?.Value.Trim().Split('/') is [Format, .. var entries] ? new(entries) : null;
+        copy.Master?.Component.Find(Property)?.Value.Trim().Split('/', MaximumEntries + 2) is [Format, .. { Length: <= MaximumEntries } entries]
+            ? new(entries)
+            : null;
 
     /// <summary>The value for a request with a master; <see langword="null"/> if it would be too long.</summary>
     public static string? TextOf(ScheduledEvent message) => TextOf(message.Excluded.Select(Removed).Concat(message.Overrides

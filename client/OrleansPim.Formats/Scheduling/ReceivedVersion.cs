@@ -13,7 +13,7 @@ internal readonly record struct ReceivedVersion(int Sequence, DateTime? Stamp)
     /// <summary>The version of a guest's component.</summary>
     /// <returns><see langword="null"/> without the property. Such a component holds no message back, because subscribers' messages arrive in order.</returns>
     public static ReceivedVersion? OfCopy(EventPart part) =>
-        part.Component.Find(Property)?.Value.Trim().Split('/') is [var number, var time]
+        part.Component.Find(Property)?.Value.Trim().Split('/', 3) is [var number, var time]
         && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence)
             ? new ReceivedVersion(sequence, ICalendarDate.TryParse(time, null, out var stamp) ? stamp.Local : null)
             : null;

@@ -21,7 +21,8 @@ internal static class SchedulePlanner
     /// <summary>Plans a change. Tasks, journal entries and events in which the person has no part plan nothing.</summary>
     public static SchedulePlan Plan(ScheduleChange change)
     {
-        var (before, after) = (ScheduledEvent.TryRead(change.Before, change.Own), ScheduledEvent.TryRead(change.After, change.Own));
+        var before = ScheduledEvent.TryRead(change.Before, change.Own, change.Known);
+        var after = ScheduledEvent.TryRead(change.After, change.Own, change.Known);
 
         // A body that cannot be read is no deletion.
         if (after is null && change.After is not null)
@@ -118,6 +119,9 @@ internal sealed record ScheduleChange(byte[]? Before, byte[]? After, CalendarUse
 
     /// <summary>Whether to notify every guest, with a higher <c>SEQUENCE</c>, even if nothing has changed.</summary>
     public bool IsForced { get; init; }
+
+    /// <summary>One of the two bodies, if the caller has parsed it already.</summary>
+    public (byte[] Body, CalendarObject Calendar)? Known { get; init; }
 }
 
 /// <summary>What a change causes.</summary>

@@ -76,12 +76,15 @@ internal sealed class ScheduledEvent
     public static bool IsBadInput(Exception exception) =>
         exception is ContentFormatException or ItemTooLargeException or ArgumentOutOfRangeException or OverflowException;
 
+    /// <param name="body">The event.</param>
+    /// <param name="own">Who sees it.</param>
+    /// <param name="known">An event whose parsed form is reused if it was read from the same array.</param>
     /// <returns><see langword="null"/> unless the body is a valid stored event.</returns>
-    public static ScheduledEvent? TryRead(byte[]? body, CalendarUser? own)
+    public static ScheduledEvent? TryRead(byte[]? body, CalendarUser? own, (byte[] Body, CalendarObject Calendar)? known = null)
     {
         try
         {
-            return body is null ? null : Read(body, own);
+            return body is null ? null : Of(body, body == known?.Body ? known.Value.Calendar : CalendarObject.Read(body), own);
         }
         catch (Exception exception) when (IsBadInput(exception))
         {
@@ -90,9 +93,7 @@ internal sealed class ScheduledEvent
     }
 
     /// <exception cref="ContentFormatException">The body is no valid stored event.</exception>
-    public static ScheduledEvent Read(byte[] body, CalendarUser? own) => CalendarObject.Read(body) is { ComponentName: "VEVENT" } calendar
-        ? new(body, calendar, own)
-        : throw new ContentFormatException("Only events are scheduled.", ContentRule.Component);
+    public static ScheduledEvent Read(byte[] body, CalendarUser? own) => Of(body, CalendarObject.Read(body), own);
 
     /// <summary>Reads a message, whose components may lack what a stored one needs, such as <c>DTSTART</c>.</summary>
     /// <exception cref="ContentFormatException">It has no components of one kind with one UID, or a malformed <c>RECURRENCE-ID</c>.</exception>
@@ -189,7 +190,7 @@ internal sealed class ScheduledEvent
     {
         foreach (var line in Master?.Component.Lines.Where(line => line.Name == name) ?? [])
         {
-            foreach (var period in line.Value.Split(',').Select(text => text.Trim().Split('/')))
+            foreach (var period in TextList.Entries(line.Value).Select(text => text.Split('/', 3)))
             {
                 if (ICalendarDate.TryParse(period[0], line.Parameter("TZID"), out var date))
                     yield return (KeyOf(date, Clocks), period is [_, var end] ? end : string.Empty);
@@ -216,6 +217,10 @@ internal sealed class ScheduledEvent
             instance.EndUtc >= (instance.Start is { IsUtc: false, ZoneId: null } ? utc.AddHours(-12) : utc) || instance.StartUtc >= utc)
             && !series.IsIncomplete;
     }
+
+    private static ScheduledEvent Of(byte[] body, CalendarObject calendar, CalendarUser? own) => calendar.ComponentName == "VEVENT"
+        ? new(body, calendar, own)
+        : throw new ContentFormatException("Only events are scheduled.", ContentRule.Component);
 
     private Occurrence? FindInstance(DateTime key) => Master is { Timing.IsRecurring: true }
         ? (_search ??= new EventSeries(Calendar, DatabaseClock.Utc, new StepBudget(ClockSteps))).Find(DateOf(key).Local)

@@ -247,7 +247,7 @@ internal sealed class ArchiveImport(
         try
         {
             var raw = await entry.OpenAsync(call.Cancellation);
-            var limited = new LimitedStream(raw, ImportLimits.ManifestBytes);
+            var limited = new LimitedJsonStream(new LimitedStream(raw, ImportLimits.ManifestBytes), ImportLimits.ManifestValues);
             await using (raw)
             await using (limited)
             {

@@ -21,6 +21,9 @@ internal static class ImportLimits
     /// <summary>The longest list of files in an archive, in bytes.</summary>
     public const int ManifestBytes = 128 * 1024 * 1024;
 
+    /// <summary>The most JSON values in that list: 20 for each item that a subscriber can have. An item without properties takes 4.</summary>
+    public const int ManifestValues = 2_000_000;
+
     /// <summary>The most calendars and task lists that one import tells apart by name. Items of further ones go to the default collections.</summary>
     public const int NamedCalendars = 100;
 

@@ -12,6 +12,9 @@ internal static class JsonApiLimits
     /// <summary>The longest body of an undo, in bytes: enough for the most spans and change ids.</summary>
     public const int UndoBytes = 256 * 1024;
 
+    /// <summary>The most values in a body. The longest batch and the longest undo have far fewer.</summary>
+    public const int Values = 100_000;
+
     /// <summary>The longest display name of a collection, in characters.</summary>
     public const int DisplayNameLength = 255;
 }

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -25,14 +27,19 @@ internal static class JsonBody
     public static async Task<T> ReadAsync<T>(HttpContext http, int limit, string name)
     {
         var bytes = await BodyReader.ReadAsync(http, limit);
+        var values = new JsonValueCounter(JsonApiLimits.Values);
+        values.Add(bytes.Span);
+        RequestBudget.Of(http).ReserveParsed(((long)sizeof(char) * bytes.Length) + (JsonValueCounter.BytesPerValue * values.Count));
         try
         {
             return JsonSerializer.Deserialize<T>(bytes.Span, Options) ?? throw HttpRefusal.BadRequest($"The {name} must be a JSON object.");
         }
         catch (JsonException exception)
         {
-            var refusal = HttpRefusal.BadRequest($"The body is not a valid {name}: error at {exception.Path ?? "$"}, line {exception.LineNumber}.");
-            if (exception.Path?.Split('[', ']') is ["$.changes", var position, ..] && int.TryParse(position, CultureInfo.InvariantCulture, out var index))
+            // The path may contain a name of any length.
+            var path = ItemTitle.Shorten(exception.Path ?? "$");
+            var refusal = HttpRefusal.BadRequest($"The body is not a valid {name}: error at {path}, line {exception.LineNumber}.");
+            if (path.Split('[', ']') is ["$.changes", var position, ..] && int.TryParse(position, CultureInfo.InvariantCulture, out var index))
                 throw RefusedException.At(index, refusal);
             throw refusal;
         }

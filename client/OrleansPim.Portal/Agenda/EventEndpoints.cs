@@ -47,7 +47,7 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
 
         // The organizer would not know the second part of a series that a guest has split.
         var guests = EventGuests.Find(owner, item.Body, series, instance.Component);
-        var canSplit = guests is not { IsInvited: true } && SplitOf(visit, item.Body) is not null;
+        var canSplit = guests is not { IsInvited: true } && SeriesSplit.Find(item.Body, series.Calendar, ClockOf(visit), name) is not null;
         return new EventView(item.Info, series, series.FieldsOf(instance), name) { CanSplit = canSplit, Guests = guests };
     }
 

@@ -16,6 +16,9 @@ internal sealed record CalendarOwner(Visit Visit, SchedulingInfo Info, ShareLink
         ? new(address, Share?.OwnerName ?? Visit.Info.Profile?.Name ?? string.Empty, (Share?.Owner ?? Visit.Subscriber.Id).Value)
         : null;
 
+    /// <summary>The event that the page has parsed already.</summary>
+    public (byte[] Body, CalendarObject Calendar)? Known { get; init; }
+
     public bool Sends => Info is { IsActive: true, SendsNothing: false };
 
     /// <summary>Why some or all messages are not sent, and how to change that; <see langword="null"/> if all are.</summary>
@@ -47,7 +50,7 @@ internal sealed record CalendarOwner(Visit Visit, SchedulingInfo Info, ShareLink
     /// <param name="isForced">Whether everybody is notified even if nothing has changed.</param>
     public IReadOnlyList<PlannedMessage> Plan(byte[]? before, byte[]? after, bool isForced = false) =>
         Sends && (MayHaveOrganizer(before) || MayHaveOrganizer(after)) && !IsTooLong(before) && !IsTooLong(after)
-            ? SchedulePlanner.Plan(new ScheduleChange(before, after, User!, Visit.Words.Now) { IsForced = isForced }).Messages
+            ? SchedulePlanner.Plan(new ScheduleChange(before, after, User!, Visit.Words.Now) { IsForced = isForced, Known = Known }).Messages
             : [];
 
     /// <summary>The sentence that says whom a committed change notifies; <see langword="null"/> if nobody.</summary>

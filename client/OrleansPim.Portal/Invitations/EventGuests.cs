@@ -22,8 +22,8 @@ internal sealed record EventGuests(CalendarOwner Owner, ScheduledEvent Event, Ev
     public GuestHint Hint => Owner.HintFor(Event);
 
     /// <summary>Whether the owner can send the event to its guests now. A past event sends nothing.</summary>
-    public bool CanSend => Owner.Sends && MayInvite && (Event.Organizer is null
-        ? Owner.Plan(Event.Body, GuestEdit.Organize(Event.Body, Owner.User!))
+    public bool CanSend => Owner.Sends && MayInvite && IsScheduled && (Event.Organizer is null
+        ? Owner.Plan(Event.Body, GuestEdit.Organize(Event, Owner.User!))
         : Owner.Plan(Event.Body, Event.Body, isForced: true)).Count > 0;
 
     /// <summary>The guests without the organizer, at most as many as a change can notify.</summary>
@@ -36,6 +36,9 @@ internal sealed record EventGuests(CalendarOwner Owner, ScheduledEvent Event, Ev
     /// <summary>The owner's own entries among the guests, as they are written.</summary>
     public IEnumerable<string> OwnValues => Part.LinesOf(Event.OwnAddress).Select(own => EventFields.GuestOf(own.Line));
 
+    /// <summary>A longer event sends nothing, so the page need not edit a copy to find out what it would send.</summary>
+    private bool IsScheduled => Event.Body.Length <= SchedulingLimits.BodyLength;
+
     private Words Words => Owner.Visit.Words;
 
     /// <param name="owner">The owner of the calendar; <see langword="null"/> if scheduling is off.</param>
@@ -43,8 +46,8 @@ internal sealed record EventGuests(CalendarOwner Owner, ScheduledEvent Event, Ev
     /// <param name="series">The same event, parsed.</param>
     /// <param name="shown">One of the components of <paramref name="series"/>.</param>
     public static EventGuests? Find(CalendarOwner? owner, byte[] body, EventSeries series, Component shown) =>
-        owner is not null && ScheduledEvent.TryRead(body, owner.User) is { } read
-            ? new(owner, read, read.Parts[series.Calendar.Instances.TakeWhile(component => !ReferenceEquals(component, shown)).Count()])
+        owner is not null && ScheduledEvent.TryRead(body, owner.User, (body, series.Calendar)) is { } read
+            ? new(owner with { Known = (body, series.Calendar) }, read, read.Parts.First(part => ReferenceEquals(part.Component, shown)))
             : null;
 
     /// <summary>The sentence that says whom a saved edit notifies, or why new guests get no invitation; <see langword="null"/> if there is none.</summary>
@@ -63,7 +66,9 @@ internal sealed record EventGuests(CalendarOwner Owner, ScheduledEvent Event, Ev
                 : Words["guests.delete.cancels"];
         }
 
-        return IsInvited && withoutInstance(Event.Body) is { } rest && Owner.Plan(Event.Body, rest).Count > 0 ? Words["guests.delete.declines-one"] : null;
+        return IsInvited && IsScheduled && withoutInstance(Event.Body) is { } rest && Owner.Plan(Event.Body, rest).Count > 0
+            ? Words["guests.delete.declines-one"]
+            : null;
     }
 
     private Delivery? DeliveryOf(Guest guest) => !Event.IsOrganizedByOwn ? null

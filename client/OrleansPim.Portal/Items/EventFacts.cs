@@ -55,7 +55,8 @@ internal static class EventFacts
         var main = series.FieldsOf(series.Main);
         var common = WithTitle(main);
         var deleted = series.Main.Lines.Where(line => line.Name == "EXDATE")
-            .SelectMany(line => line.Value.Split(',').Select(text => ICalendarDate.TryParse(text.Trim(), line.Parameter("TZID"), out var date) ? date : (ICalendarDate?)null))
+            .SelectMany(line => TextList.Entries(line.Value)
+                .Select(text => ICalendarDate.TryParse(text, line.Parameter("TZID"), out var date) ? date : (ICalendarDate?)null))
             .OfType<ICalendarDate>().TakeLast(MaximumExceptions).Select(date => new Fact(DayOf(date), words["fact.left-out"]));
         var changed = series.Overrides.TakeLast(MaximumExceptions).Select(component => new Fact(
             DayOf(ComponentTiming.Date(component, "RECURRENCE-ID")!.Value),

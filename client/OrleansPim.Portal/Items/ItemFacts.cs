@@ -50,7 +50,7 @@ internal static class ItemFacts
             var root = body is null ? null : ComponentReader.Read(body);
             var facts = root is null ? []
                 : root.Name == VCard.ComponentName ? ContactFacts.WithName(words, ContactFields.Of(root))
-                : EventFacts.OfAll(words, new EventSeries(body, new DatabaseClock(words.Zone)));
+                : EventFacts.OfAll(words, new EventSeries(CalendarObject.Of(root), new DatabaseClock(words.Zone)));
             return new(facts.GroupBy(fact => fact.Label, (label, same) => KeyValuePair.Create(label, string.Join(", ", same.Select(fact => fact.Text)))));
         }
         catch (Exception malformed) when (ItemDigest.IsMalformed(malformed))

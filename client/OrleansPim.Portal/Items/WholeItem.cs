@@ -7,6 +7,13 @@ namespace OrleansPim.Portal.Items;
 /// <summary>A contact, an event or a task with its whole body.</summary>
 internal sealed record WholeItem(ItemInfo Info, byte[] Body)
 {
+    /// <summary>It cannot be replaced in a copy, whose <see cref="Root"/> would be outdated.</summary>
+    public byte[] Body { get; } = Body;
+
+    /// <summary>The parsed body, for a page that reads it in several places.</summary>
+    /// <exception cref="ContentFormatException">The body is malformed.</exception>
+    public Component Root => field ??= ComponentReader.Read(Body);
+
     /// <returns><see langword="null"/> if there is none.</returns>
     /// <exception cref="HttpRefusal">429 or 503: there is no memory for its body.</exception>
     public static async Task<WholeItem?> FindAsync(Visit visit, CollectionId collection, ItemName name) =>
@@ -21,7 +28,10 @@ internal sealed record WholeItem(ItemInfo Info, byte[] Body)
     {
         if (item.Body is null)
             RequestBudget.Of(visit.Http).ReserveItem(item.Info.Length);
-        return new(item.Info, BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation)));
+        var body = BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation));
+        if (collection.Kind != CollectionKind.Photos)
+            RequestBudget.Of(visit.Http).ReserveParsedItem(body);
+        return new(item.Info, body);
     }
 
     /// <summary>The item that the address names, by its parts <c>collection</c> and <c>item</c>.</summary>

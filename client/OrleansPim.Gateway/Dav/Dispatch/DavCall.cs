@@ -40,7 +40,7 @@ internal sealed class DavCall(HttpContext http, DavPath path, SubscriberClient s
     /// <exception cref="HttpRefusal">It is no XML, or beyond a limit.</exception>
     public async Task<DavElement?> ReadXmlAsync()
     {
-        var body = await BodyReader.ReadAsync(Http, XmlRequestReader.MaximumLength);
+        var body = await XmlRequestReader.ReceiveAsync(Http);
         return body.IsEmpty ? null : XmlRequestReader.Read(body);
     }
 

@@ -40,6 +40,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         if (length > PutItem.MaximumInlineLength && length <= _options.MaximumItemLength)
             await CheckRoomAsync(call, length.Value);
         var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind));
+        RequestBudget.Of(call.Http).ReserveParsedItem(body.Span);
         var (uid, component, contentType) = Identify(body, kind);
         var hasOrganizer = kind == CollectionKind.Calendar && SchedulePlanner.MayHaveOrganizer(body.Span);
         if (ItemUpload.IsSentWhole(call.Subscriber, body.Length))

@@ -24,7 +24,7 @@ internal sealed record ParameterFilter(string Name, bool IsNotDefined, TextMatch
 
     public bool Matches(ContentLine line, StepBudget budget)
     {
-        var found = line.Parameters.Where(parameter => parameter.Name == Name).ToList();
+        var found = line.ParametersNamed(Name).ToList();
         if (IsNotDefined)
             return found.Count == 0;
         return found.Count > 0 && (Text is null || Text.Matches(found.SelectMany(parameter => parameter.Values).SelectMany(Split), budget));

@@ -37,7 +37,7 @@ internal sealed class MkcolMethod : IDavMethod
 
     private static async Task<DavElement?> ReadBodyAsync(DavCall call)
     {
-        var bytes = await BodyReader.ReadAsync(call.Http, XmlRequestReader.MaximumLength);
+        var bytes = await XmlRequestReader.ReceiveAsync(call.Http);
         if (bytes.IsEmpty)
             return null;
         var type = call.Http.Request.ContentType ?? string.Empty;

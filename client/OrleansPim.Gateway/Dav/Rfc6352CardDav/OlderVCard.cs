@@ -33,7 +33,7 @@ internal sealed class OlderVCard : IBodySelection
     private static ReadOnlyMemory<byte> WithPlainGroupName(VCard card, ReadOnlyMemory<byte> body)
     {
         if (VCardMeaning.GroupNameOf(card.Lines) is not { } plain || card.Lines.FirstOrDefault(line => line.Name == "N") is not { } name
-            || LineText.PartsOf(name, ';') is [_])
+            || LineText.PartsOf(name) is [_])
         {
             return body;
         }

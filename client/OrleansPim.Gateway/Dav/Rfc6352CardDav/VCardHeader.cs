@@ -22,10 +22,10 @@ internal static class VCardHeader
             .Replace("\t", string.Empty, StringComparison.Ordinal);
     }
 
-    /// <summary>All types, however they were listed.</summary>
+    /// <summary>The types, however they were listed; as many as one parameter can hold beside <c>pref</c>.</summary>
     public static List<string> TypesOf(ContentLine line) =>
     [
-        .. line.Parameters.Where(parameter => parameter.Name == "TYPE").SelectMany(parameter => parameter.Values).SelectMany(types => types.Split(','))
-            .Where(type => type.Length > 0 && type.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_')),
+        .. line.ParametersNamed("TYPE").SelectMany(parameter => parameter.Values).SelectMany(types => TextList.Entries(types))
+            .Where(type => type.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_')).Take(ContentLineReader.MaximumValues - 1),
     ];
 }

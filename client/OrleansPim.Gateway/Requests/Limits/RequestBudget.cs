@@ -7,7 +7,7 @@ namespace OrleansPim.Gateway.Requests.Limits;
 /// <remarks>Not thread-safe. Until <see cref="SignIn"/>, the request counts as anonymous and uses the share of its IP address.</remarks>
 internal sealed class RequestBudget : IDisposable
 {
-    /// <summary>A body counts twice: as it arrived, and in its parsed form.</summary>
+    /// <summary>A body counts twice: as it arrived, and as it is passed on. <see cref="ReserveParsed"/> adds what parsing it takes.</summary>
     public const int BodyCopies = 2;
 
     /// <summary>The smallest reservation, in bytes. It stands for the request itself, so that tiny bodies are limited in number.</summary>
@@ -22,6 +22,7 @@ internal sealed class RequestBudget : IDisposable
     private SharedLimit.Reservation? _memory;
     private long _bytes;
     private long _longestItem;
+    private long _parsed;
     private SharedLimit.Reservation? _response;
     private bool _hasPage;
     private OverflowForm? _overflow;
@@ -98,6 +99,26 @@ internal sealed class RequestBudget : IDisposable
         _longestItem = length;
     }
 
+    /// <summary>Reserves memory for the objects that a body is parsed into. Only the largest counts, as in <see cref="ReserveItem"/>.</summary>
+    /// <remarks>A small request stays among the small ones, so that uploads cannot block a multiget.</remarks>
+    /// <inheritdoc cref="Reserve"/>
+    public void ReserveParsed(long bytes)
+    {
+        if (bytes <= _parsed)
+            return;
+        _parsed = bytes;
+        Reserve(0);
+    }
+
+    /// <summary>Reserves memory for parsing a contact or calendar object. An ordinary one is dropped too soon to count.</summary>
+    /// <inheritdoc cref="Reserve"/>
+    public void ReserveParsedItem(ReadOnlySpan<byte> body)
+    {
+        // The second of the body's copies is the unfolded one.
+        if (ParseCost.Of(body) - body.Length is > GatewayLimits.SmallBytes and var bytes)
+            ReserveParsed(bytes);
+    }
+
     /// <summary>Admits a small anonymous form whose address holds no memory, although other addresses have used up the total.</summary>
     /// <remarks>Such forms displace each other, the oldest first. So unfinished forms cannot lock out a browser, which sends its form at once.</remarks>
     public bool TryOverflow(long bytes)
@@ -147,13 +168,14 @@ internal sealed class RequestBudget : IDisposable
         // HTTP/2 puts many requests on one connection, so the limit on connections does not bound the headers that strangers keep in memory.
         if (_subscriber is null)
             amount = Math.Max(amount, sizeof(char) * _http.Request.Headers.Sum(header => header.Key.Length + header.Value.Sum(value => value?.Length ?? 0)));
-        return (_subscriber is not null, amount <= GatewayLimits.SmallBytes) switch
+        var limit = (_subscriber is not null, amount <= GatewayLimits.SmallBytes) switch
         {
-            (true, true) => (_limits.SmallBodies, amount),
-            (true, false) => (_limits.LargeBodies, amount),
-            (false, true) => (_limits.AnonymousSmallBodies, amount),
-            (false, false) => (_limits.AnonymousLargeBodies, amount),
+            (true, true) => _limits.SmallBodies,
+            (true, false) => _limits.LargeBodies,
+            (false, true) => _limits.AnonymousSmallBodies,
+            (false, false) => _limits.AnonymousLargeBodies,
         };
+        return (limit, Math.Max(amount, _bytes + bytes + _parsed));
     }
 
     private void Replace(SharedLimit.Reservation reservation)

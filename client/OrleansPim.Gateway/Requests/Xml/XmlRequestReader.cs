@@ -1,4 +1,5 @@
 using System.Xml;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Requests.Xml;
 
@@ -22,6 +23,25 @@ internal static class XmlRequestReader
         IgnoreComments = true,
         IgnoreProcessingInstructions = true,
     };
+
+    /// <summary>Reads a request's body, and reserves the memory for parsing it.</summary>
+    /// <inheritdoc cref="BodyReader.ReadAsync"/>
+    public static async Task<ReadOnlyMemory<byte>> ReceiveAsync(HttpContext http)
+    {
+        var body = await BodyReader.ReadAsync(http, MaximumLength);
+        RequestBudget.Of(http).ReserveParsed(CostOf(body.Span));
+        return body;
+    }
+
+    /// <summary>The most bytes that parsing a document allocates, beside the parser's fixed buffers.</summary>
+    public static long CostOf(ReadOnlySpan<byte> body)
+    {
+        const int PerByte = 10, PerNode = 384, DensestPerByte = 80;
+
+        // Every element, attribute and run of text begins or ends at one of these characters.
+        var nodes = body.Count((byte)'<') - body.Count("</"u8) + body.Count((byte)'=');
+        return Math.Min(((long)PerByte * body.Length) + ((long)PerNode * nodes), (long)DensestPerByte * body.Length);
+    }
 
     /// <summary>Reads a whole document.</summary>
     /// <exception cref="HttpRefusal">It is no XML, or beyond a limit.</exception>

@@ -14,13 +14,15 @@ internal static class FuzzRun
 
     private const int ShownLength = 600;
 
+    public static int Inputs =>
+        int.TryParse(Environment.GetEnvironmentVariable(Variable), NumberStyles.None, CultureInfo.InvariantCulture, out var more) ? more : Usual;
+
     /// <summary>Runs all inputs from seed 1 on, on all processors.</summary>
     /// <param name="mutator">Makes the inputs.</param>
     /// <param name="read">Reads one; whatever it throws is a finding.</param>
     public static void Run(Mutator mutator, Action<byte[]> read)
     {
-        var count = int.TryParse(Environment.GetEnvironmentVariable(Variable), NumberStyles.None, CultureInfo.InvariantCulture, out var more) ? more : Usual;
-        Parallel.For(1, count + 1, seed =>
+        Parallel.For(1, Inputs + 1, seed =>
         {
             var input = mutator.Make((ulong)seed);
             try
