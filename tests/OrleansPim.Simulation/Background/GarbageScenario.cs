@@ -7,12 +7,13 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Subscribers;
+using OrleansPim.TestKit.Simulation;
 
 namespace OrleansPim.Simulation.Background;
 
 /// <summary>
 /// Goal: garbage is deleted within the schedule's period, and nothing else ever is. Method: one collection a day with the real schedule and cursor. Collectors
-/// are killed at any request, a region is out for a day, and the cursor is lost or forged.
+/// are killed at any request, a region or all heads are out for a day, and the cursor is lost or forged.
 /// </summary>
 internal sealed class GarbageScenario(ulong seed, bool isTraced) : BackgroundScenario(seed, isTraced)
 {
@@ -39,6 +40,10 @@ internal sealed class GarbageScenario(ulong seed, bool isTraced) : BackgroundSce
                 lastTurn += day;
             var isOut = day < lastTurn && Random.Chance(0.2);
             World.Network.SetOutage(Random.Next(World.Stores.Length), isOut);
+
+            // During an outage a collection still condemns, so the head shows the remaining work. Without the head, only the cursor remembers the turn.
+            if (day < lastTurn && !isOut && Random.Chance(0.2))
+                World.Network.Add(new NetworkRule(IsReadOfHead));
             if (Random.Chance(0.4))
                 Collect(isKilled: true);
 
@@ -57,6 +62,9 @@ internal sealed class GarbageScenario(ulong seed, bool isTraced) : BackgroundSce
         if (Find(LedgerKeys.ContentPrefix).Except(Photos).ToList() is [var left, ..])
             throw new Violation("garbage", $"The abandoned upload {left.Value} is left after {lastTurn + Delay} days.");
     }
+
+    private static bool IsReadOfHead(NetworkRequest request) =>
+        request.Verb == "read" && request.Key.Value.StartsWith(LedgerKeys.HeadPrefix, StringComparison.Ordinal);
 
     private void Abandon(int subscriber) => Run("an upload", async process =>
     {
