@@ -47,7 +47,7 @@ internal static class ItipReceiver
         {
             return isQuiet || method == "CANCEL"
                 ? IncomingResult.Of(IncomingOutcome.UnknownEvent)
-                : new(IncomingOutcome.Applied, GuestCopy.Write(null, message).Body, ChangesOnlyAnswers: false);
+                : new(IncomingOutcome.Applied, AnswerMark.Set(GuestCopy.Write(null, message)).Body, ChangesOnlyAnswers: false);
         }
 
         message = message.Master is null ? message.RelativeTo(stored) : message;
@@ -70,7 +70,7 @@ internal sealed record IncomingResult(IncomingOutcome Outcome, byte[]? Body, boo
     public static IncomingResult Of(IncomingOutcome outcome) => new(outcome, null, ChangesOnlyAnswers: false);
 
     public static IncomingResult Of(ScheduledEvent stored, ScheduledEvent result, bool changesOnlyAnswers) =>
-        result == stored ? Of(IncomingOutcome.Outdated) : new(IncomingOutcome.Applied, result.Body, changesOnlyAnswers);
+        result == stored ? Of(IncomingOutcome.Outdated) : new(IncomingOutcome.Applied, AnswerMark.Set(result).Body, changesOnlyAnswers);
 }
 
 /// <summary>Whether a message was applied, or why not.</summary>

@@ -17,7 +17,9 @@ internal static class LaterReplies
         {
             var own = new CalendarUser(organizer.Key, string.Empty, null);
             var restored = ScheduledEvent.Read(earlier, own);
-            return Copy(restored, ScheduledEvent.Read(present, own), keepsStatusOfMoved: false) is var result && result != restored ? result.Body : null;
+            return Copy(restored, ScheduledEvent.Read(present, own), isUpload: false) is var result && result != restored
+                ? AnswerMark.Set(result).Body
+                : null;
         }
         catch (Exception exception) when (ScheduledEvent.IsBadInput(exception))
         {
@@ -26,9 +28,9 @@ internal static class LaterReplies
     }
 
     /// <summary>Returns an upload with those replies, and with the present statuses. For a new time, they stay until its invitation has its own.</summary>
-    public static ScheduledEvent CopyInto(ScheduledEvent uploaded, ScheduledEvent present) => Copy(uploaded, present, keepsStatusOfMoved: true);
+    public static ScheduledEvent CopyInto(ScheduledEvent uploaded, ScheduledEvent present) => Copy(uploaded, present, isUpload: true);
 
-    private static ScheduledEvent Copy(ScheduledEvent next, ScheduledEvent present, bool keepsStatusOfMoved)
+    private static ScheduledEvent Copy(ScheduledEvent next, ScheduledEvent present, bool isUpload)
     {
         if (!next.IsOrganizedByOwn || !present.IsOrganizedByOwn || !present.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null)))
             return next;
@@ -43,9 +45,9 @@ internal static class LaterReplies
                 foreach (var guest in part.Guests.Where(guest => guest.IsServerScheduled && old.Find(guest.Key) is not null))
                 {
                     var known = old.Find(guest.Key)!;
-                    if (!isMoved && HasReplied(known) && (isAdded || IsNewer(known, guest)))
+                    if (!isMoved && HasReplied(known) && (isAdded || IsNewer(known, guest, isUpload)))
                         KeptAnswers.Copy(edit, guest, known);
-                    else if ((keepsStatusOfMoved || !isMoved) && known.Status is not null && (guest.Status is null || !HasReplied(guest)))
+                    else if ((isUpload || !isMoved) && known.Status is not null && (guest.Status is null || !HasReplied(guest)))
                         guest.Set(edit, known.Copy("SCHEDULE-STATUS"));
                 }
             }
@@ -55,7 +57,7 @@ internal static class LaterReplies
 
     private static bool HasReplied(Guest guest) => guest.HasReplied || guest.Line.Parameter(Guest.RepliedParameter) is not null;
 
-    // The stamps are in UTC and of one length.
-    private static bool IsNewer(Guest known, Guest guest) => !HasReplied(guest)
-        || string.CompareOrdinal(known.Line.Parameter(Guest.RepliedParameter), guest.Line.Parameter(Guest.RepliedParameter)) > 0;
+    // The stamps are in UTC and of one length. Two replies may share one; an upload then has the earlier, or an answer that EnteredAnswers restores.
+    private static bool IsNewer(Guest known, Guest guest, bool isUpload) => !HasReplied(guest)
+        || string.CompareOrdinal(known.Line.Parameter(Guest.RepliedParameter), guest.Line.Parameter(Guest.RepliedParameter)) >= (isUpload ? 0 : 1);
 }

@@ -8,7 +8,7 @@ namespace OrleansPim.Formats.Scheduling;
 /// The <c>SEQUENCE</c> that holds for an instance never goes down, and the stored event reaches that of every cancellation. So a later invitation is never
 /// older than a cancellation.
 /// </remarks>
-internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? after, ScheduleChange change)
+internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? after, ScheduleChange change, EnteredAnswers entered)
 {
     private readonly ScheduledEvent? _organized = after is { IsOrganizedByOwn: true } ? after : null;
     private readonly List<Guest> _requested = [];
@@ -77,7 +77,11 @@ internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? a
             if (sequence > part.Sequence)
                 edit.Set(part.Component, "SEQUENCE", sequence.ToString(CultureInfo.InvariantCulture));
             foreach (var guest in part.Guests.Where(guest => isRescheduled && guest.Key != stored.OwnAddress && guest.Answer != Guest.NeedsAction))
-                guest.Set(edit, ("PARTSTAT", Guest.NeedsAction), (Guest.RepliedParameter, null));
+            {
+                // An answer that comes with the new time is meant for it.
+                if (!entered.Contains(part, guest))
+                    guest.Set(edit, ("PARTSTAT", Guest.NeedsAction), (Guest.RepliedParameter, null));
+            }
         }
     }
 

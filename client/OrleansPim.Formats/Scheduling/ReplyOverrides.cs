@@ -65,10 +65,16 @@ internal static class ReplyOverrides
         var (old, current) = (ContentOf(oldMaster), ContentOf(master));
         return added.FindAll(part =>
         {
-            var content = ContentOf(part);
+            var (content, stored) = (ContentOf(part), before.PartOf(part.Key)!);
             var differing = content.Keys.Union(current.Keys).Where(name => content.GetValueOrDefault(name) != current.GetValueOrDefault(name)).ToList();
-            return differing.TrueForAll(name => content.GetValueOrDefault(name) == old.GetValueOrDefault(name))
-                && (after.IsAtUsualTime(part) ? differing.Count > 0 || !onlyStale : part.Meaning.Time == before.DerivedMeaning(part.Key!.Value).Time);
+            var earlier = differing.Count > 0 ? ContentOf(stored) : content;
+
+            // What the writer has just given the override is its own, even if the master had the same.
+            return differing.TrueForAll(name => content.GetValueOrDefault(name) is var value && value == old.GetValueOrDefault(name)
+                    && value == earlier.GetValueOrDefault(name))
+                && (after.IsAtUsualTime(part)
+                    ? differing.Count > 0 || !onlyStale
+                    : part.Meaning.Time == before.DerivedMeaning(part.Key!.Value).Time && part.Meaning.Time == stored.Meaning.Time);
         });
     }
 

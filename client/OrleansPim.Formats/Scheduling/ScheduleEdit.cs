@@ -76,23 +76,6 @@ internal static class ScheduleEdit
             person.Set(edit, ("SCHEDULE-FORCE-SEND", null));
     });
 
-    /// <summary>Copies the guests' replies from an organizer's stored event into a new body, whoever the organizer is.</summary>
-    /// <returns><see langword="null"/> if nothing changes. Only an organizer's copy has statuses on its guests.</returns>
-    public static byte[]? KeepReplies(byte[]? stored, byte[]? uploaded) => OrElse<byte[]?>(null, () =>
-    {
-        if (ScheduledEvent.TryRead(stored, own: null) is not { Organizer: { IsValid: true } organizer } seen
-            || !seen.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null)))
-        {
-            return null;
-        }
-
-        var own = new CalendarUser(organizer.Key, string.Empty, null);
-        return ScheduledEvent.TryRead(uploaded, own) is { } next && KeptAnswers.OfOthers(ScheduledEvent.Read(stored!, own), next) is var merged
-            && merged != next
-            ? merged.Body
-            : null;
-    });
-
     private static T OrElse<T>(T fallback, Func<T> edit)
     {
         try

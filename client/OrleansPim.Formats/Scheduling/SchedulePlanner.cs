@@ -41,6 +41,33 @@ internal static class SchedulePlanner
         }
     }
 
+    /// <summary>Only copies the guests' replies from an organizer's stored event into a new body, whoever the organizer is.</summary>
+    /// <remarks>Only an organizer's copy has statuses on its guests.</remarks>
+    public static SchedulePlan KeepReplies(byte[]? stored, byte[]? uploaded)
+    {
+        if (ScheduledEvent.TryRead(stored, own: null) is not { Organizer: { IsValid: true } organizer } seen
+            || !seen.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null)))
+        {
+            return Nothing;
+        }
+
+        try
+        {
+            var own = new CalendarUser(organizer.Key, string.Empty, null);
+            var (before, after) = (ScheduledEvent.Read(stored!, own), ScheduledEvent.TryRead(uploaded, own));
+            var entered = new EnteredAnswers(before, after, hasReadStored: false);
+            if (after is null || entered.HasConflict)
+                return after is null ? Nothing : Nothing with { Violation = ScheduleViolation.OutdatedCopy };
+            var merged = entered.ApplyTo(KeptAnswers.OfOthers(before, after));
+            var body = (NeedsMark(before, after, entered) ? AnswerMark.Set(merged) : merged).Body;
+            return body.AsSpan().SequenceEqual(uploaded) ? Nothing : Nothing with { Rewritten = body };
+        }
+        catch (Exception exception) when (ScheduledEvent.IsBadInput(exception))
+        {
+            return Nothing;
+        }
+    }
+
     private static SchedulePlan Plan(ScheduledEvent? before, ScheduledEvent? after, ScheduleChange change)
     {
         if (!HasPart(before) && !HasPart(after))
@@ -49,6 +76,9 @@ internal static class SchedulePlanner
             return Nothing with { Violation = violation };
         if ((after ?? before)!.HasDifferentOrganizers)
             return Nothing;
+        var entered = new EnteredAnswers(before, after, change.HasReadStored);
+        if (entered.HasConflict)
+            return Nothing with { Violation = ScheduleViolation.OutdatedCopy };
         var merged = before is null || after is null ? after
             : change.KeepsOtherAnswers || IsDelivered(before) ? KeptAnswers.OfOthers(before, after)
             : LaterReplies.CopyInto(after, before);
@@ -56,13 +86,21 @@ internal static class SchedulePlanner
             merged = StatusMark.Reset(after);
         if (before is { IsOrganizedByOwn: true } && merged is { IsOrganizedByOwn: true })
             merged = ReplyOverrides.FollowMaster(before, merged);
+        merged = merged is null ? null : entered.ApplyTo(merged);
         var plan = before is { IsOrganizedByOwn: true } || after is { IsOrganizedByOwn: true }
-            ? new OrganizerPlanner(before, merged, change).Plan()
+            ? new OrganizerPlanner(before, merged, change, entered).Plan()
             : new AttendeePlanner(before, merged, change).Plan();
+        if (plan.Rewritten is { } body && NeedsMark(before, after, entered))
+            plan = plan with { Rewritten = AnswerMark.Set(ScheduledEvent.Read(body, change.Own)).Body };
         return ReferenceEquals(plan.Rewritten, change.After) ? plan with { Rewritten = null } : plan;
     }
 
-    // In a copy that the service has delivered, the answers of the other guests come only from the organizer.
+    // An event is stored as it was sent until an answer changes, and as long as the service has exchanged no message about it.
+    private static bool NeedsMark(ScheduledEvent? before, ScheduledEvent? after, EnteredAnswers entered) =>
+        AnswerMark.IsIn(before) || AnswerMark.IsIn(after)
+        || (!entered.IsEmpty && (IsDelivered(before!) || before!.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null))));
+
+    // A copy that the service has delivered gets the answers of the other guests from the organizer.
     private static bool IsDelivered(ScheduledEvent copy) => !copy.IsOrganizedByOwn && copy.Parts.Any(part => ReceivedVersion.OfCopy(part) is not null);
 
     private static bool HasPart(ScheduledEvent? version) => version?.Organizer is not null
@@ -111,8 +149,11 @@ internal static class SchedulePlanner
 /// <param name="Now">An event that has ended by then, both before and after the change, sends nothing.</param>
 internal sealed record ScheduleChange(byte[]? Before, byte[]? After, CalendarUser Own, DateTimeOffset Now)
 {
-    /// <summary>Whether the other guests' answers are taken from the stored body, as <c>If-Schedule-Tag-Match</c> asks.</summary>
+    /// <summary>Whether the answers that the writer has not changed are taken from the stored body, as <c>If-Schedule-Tag-Match</c> asks.</summary>
     public bool KeepsOtherAnswers { get; init; }
+
+    /// <summary>Whether the writer has named the ETag of the stored body, and so knows its replies.</summary>
+    public bool HasReadStored { get; init; }
 
     /// <summary>Whether a guest's change may send a reply (<c>Schedule-Reply</c>).</summary>
     public bool SendsReply { get; init; } = true;
@@ -163,6 +204,6 @@ internal enum ScheduleViolation
     /// <summary>The required rewrite would exceed the limits of an item, or a date is at the very end of the calendar.</summary>
     BeyondLimits = 3,
 
-    /// <summary>A guest edited a copy from before the organizer's latest message, and would take that message back.</summary>
+    /// <summary>The upload would take back a message that its writer has not seen: the organizer's, or a reply for an answer that it changes.</summary>
     OutdatedCopy = 4,
 }

@@ -26,7 +26,8 @@ internal static class Refusals
         RefusalReason.OrganizerChanged => HttpRefusal.Refused(
             Preconditions.AllowedAttendeeChange, "The organizer of an event with guests cannot be changed."),
         RefusalReason.OutdatedInvitation => new HttpRefusal(
-            StatusCodes.Status409Conflict, "The organizer has changed the event. Fetch it, and repeat your change.", Preconditions.AllowedAttendeeChange),
+            StatusCodes.Status409Conflict, "The organizer or a guest's reply has changed the event. Fetch it, and repeat your change.",
+            Preconditions.AllowedAttendeeChange),
         RefusalReason.NotAllowed when ShareId.Of(target) is not null => HttpRefusal.Refused(
             Preconditions.NeedPrivileges, "The owner of the collection has not given you permission to do this."),
         _ => HttpRefusal.Forbidden("This is not allowed here."),

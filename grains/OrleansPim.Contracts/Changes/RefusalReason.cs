@@ -46,6 +46,9 @@ public enum RefusalReason
     /// <summary>A guest changed the organizer of an event.</summary>
     OrganizerChanged = 14,
 
-    /// <summary>A guest changed a copy of an event from before the organizer's latest message. Read the event again, and repeat the change.</summary>
+    /// <summary>
+    /// A guest changed a copy of an event from before the organizer's latest message, or a changed answer crossed that guest's reply. Read the event again,
+    /// and repeat the change.
+    /// </summary>
     OutdatedInvitation = 15,
 }

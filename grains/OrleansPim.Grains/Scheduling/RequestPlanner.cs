@@ -75,20 +75,24 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
             return null;
         if (own is null || change.OnlyMerges)
         {
-            var merge = new SchedulePlan(ScheduleEdit.KeepReplies(before, after), [], null);
+            var merge = SchedulePlanner.KeepReplies(before, after);
             return new PreparedEvent(change, merge, SchedulePlanner.MayHaveOrganizer(after), after!.Length);
         }
 
         var plan = SchedulePlanner.Plan(new ScheduleChange(before, after, own, context.Time.GetUtcNow())
         {
             KeepsOtherAnswers = intent.IfScheduleTagMatch is not null,
+
+            // The client library binds a change through a share to the version that it has checked, which the writer may not know.
+            HasReadStored = put?.IfMatch is not null && request.Device.Person() is null,
             SendsReply = !intent.OmitsReply,
             IsForced = change.Returns,
         });
 
         // The event may be from a former address of the subscriber, so that the planner has merged nothing.
-        if (plan is { Rewritten: null, Messages.Count: 0 } && put is not null && intent.IfScheduleTagMatch is { } tag && change.Before?.Tag.ToETag() != tag)
-            plan = plan with { Rewritten = ScheduleEdit.KeepReplies(before, after) };
+        var isUnseen = put is not null && intent.IfScheduleTagMatch is { } tag && change.Before?.Tag.ToETag() != tag;
+        if (isUnseen && plan is { Rewritten: null, Messages.Count: 0, Violation: null } && SchedulePlanner.KeepReplies(before, after) is var kept)
+            plan = plan with { Rewritten = kept.Rewritten, Violation = kept.Violation };
         var hasOrganizer = SchedulePlanner.MayHaveOrganizer(after);
         return new PreparedEvent(change, plan, hasOrganizer, hasOrganizer || plan.Messages.Count > 0 ? (before?.Length ?? 0) + (after?.Length ?? 0) : 0)
         {

@@ -160,7 +160,7 @@ public sealed class GuestReceiverTests
 
         var result = ItipReceiver.Apply(Event(Series), update, Ann.Address, Bob, isQuiet: true);
 
-        Assert.Equal(Event($"{Weekly} {ToBob} {CatAccepts}"), result.Body);
+        Assert.Equal(Event($"{Weekly} {ToBob} {CatAccepts} X-PIM-ANSWERS:C70AFD921"), result.Body);
         Assert.True(result.ChangesOnlyAnswers);
         Assert.Equal(IncomingOutcome.UnknownEvent, ItipReceiver.Apply(null, update, Ann.Address, Bob, isQuiet: true).Outcome);
         Assert.Equal(IncomingOutcome.Invalid, ItipReceiver.Apply(Event(Series), Event(Series, "CANCEL"), Ann.Address, Bob, isQuiet: true).Outcome);
