@@ -12,6 +12,7 @@ internal sealed class ArchiveImport(
     GatewayOptions options)
 {
     private const string Damaged = "The file is damaged or is compressed in an unsupported format.";
+    private const int LoginHeaderLength = 64;
 
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
@@ -43,6 +44,9 @@ internal sealed class ArchiveImport(
 
         /// <summary>Google's description of a photo or album.</summary>
         Metadata,
+
+        /// <summary>Task lists among the files of another Google product.</summary>
+        OtherProduct,
 
         /// <summary>Nothing that is stored.</summary>
         Other,
@@ -108,9 +112,14 @@ internal sealed class ArchiveImport(
                 tally.Skip(path, SkipReason.Hidden);
         }
 
+        var sidecars = new TakeoutSidecars(files);
+        var products = new TakeoutProducts(files, sidecars);
+        var others = files.FindAll(file => !listed.ContainsKey(file.Path) && !ArchivePath.IsOfExport(file.Path) && products.IsOfOtherProduct(file.Path));
+        others.ForEach(file => tally.Skip(file.Path, SkipReason.OtherProduct));
+        files = [.. files.Except(others)];
         var contactPhotos = await foreign.FindContactPhotosAsync(files);
         files.RemoveAll(file => contactPhotos.Contains(file.Path));
-        var photos = new ArchivePhotos(call, _items, tally, options, files);
+        var photos = await ArchivePhotos.ReadAsync(call, _items, tally, options, sidecars, products, files);
         call.Progress.Expect(files);
 
         // Contacts and calendars come first: they take seconds, and photos may take an hour or fill the quota.
@@ -121,7 +130,7 @@ internal sealed class ArchiveImport(
             call.Progress.Finish(file);
         }
 
-        await photos.CompleteDatesAsync(batch, files);
+        await photos.CompleteAsync(batch, files);
 
         // Not refused: whoever splits a long archive has the list in one part only.
         if (missing.Count > 0)
@@ -155,8 +164,8 @@ internal sealed class ArchiveImport(
         var path when path.Split('/').Contains("..") => FileKind.Outside,
         var path when UploadReader.IsPhoto(path) => FileKind.Photo,
         var path when photos.IsMetadata(path) => FileKind.Metadata,
-        _ when await IsGoogleTasksAsync(file) => FileKind.GoogleTasks,
-        var path when Path.GetExtension(path).Equals(".csv", StringComparison.OrdinalIgnoreCase) && file.Length <= CalendarFile.MaximumLength => FileKind.Table,
+        var path when await IsGoogleTasksAsync(file) => TakeoutProducts.MaySupplyTasks(path) ? FileKind.GoogleTasks : FileKind.OtherProduct,
+        _ when await MayBeContactTableAsync(file) => FileKind.Table,
         _ => FileKind.Other,
     };
 
@@ -185,11 +194,19 @@ internal sealed class ArchiveImport(
                 break;
             case FileKind.Table when await ReadTextAsync(file, (census, text) => foreign.TryImportTableAsync(file.Path, census, text)):
                 break;
+            case FileKind.OtherProduct:
+                tally.Skip(file.Path, SkipReason.OtherProduct);
+                break;
             default:
                 tally.Skip(file.Path, kind == FileKind.Metadata ? SkipReason.Metadata : SkipReason.Unsupported);
                 break;
         }
     }
+
+    // An archive that was packed again may have lost the folder that tells a Takeout, and a browser's logins have a name, a URL and a note.
+    private async Task<bool> MayBeContactTableAsync(ArchiveFile file) => Path.GetExtension(file.Path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
+        && file.Length <= CalendarFile.MaximumLength
+        && (await file.ReadStartAsync(LoginHeaderLength, call.Cancellation)).AsSpan().IndexOf("url,username,password"u8) < 0;
 
     private async Task<bool> IsGoogleTasksAsync(ArchiveFile file) => Path.GetFileName(file.Path) == "Tasks.json"
         || (Path.GetExtension(file.Path).ToUpperInvariant() is ".JSON" or ".TASKS"

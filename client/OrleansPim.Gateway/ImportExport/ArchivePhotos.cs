@@ -14,39 +14,44 @@ internal sealed class ArchivePhotos
     private readonly ItemImport _items;
     private readonly ImportTally _tally;
     private readonly long _maximumLength;
-    private readonly TakeoutDates _dates;
+    private readonly TakeoutSidecars _sidecars;
+    private readonly TakeoutProducts _products;
     private readonly PhotoCopies _copies;
-    private readonly HashSet<string> _products = new(StringComparer.Ordinal);
+    private readonly HiddenPhotos _hidden;
 
-    public ArchivePhotos(ImportCall call, ItemImport items, ImportTally tally, GatewayOptions options, IReadOnlyList<ArchiveFile> files)
+    private ArchivePhotos(
+        ImportCall call, ItemImport items, ImportTally tally, long maximumLength, TakeoutSidecars sidecars, TakeoutProducts products, List<ArchiveFile> photos)
     {
-        (_call, _items, _tally, _maximumLength, _dates) = (call, items, tally, options.MaximumPhotoLength, new TakeoutDates(files));
-        var photos = files.Where(file => UploadReader.IsPhoto(file.Path) && TakeoutLayout.FoldersOf(file.Path) is not null).ToList();
-        _copies = new PhotoCopies(call, photos);
+        (_call, _items, _tally, _maximumLength, _sidecars, _products) = (call, items, tally, maximumLength, sidecars, products);
+        _copies = new PhotoCopies(call, photos.Where(photo => TakeoutLayout.FoldersOf(photo.Path) is not null));
+        _hidden = new HiddenPhotos(sidecars, call.Cancellation);
+    }
 
-        // In a language that the layout does not know, Google Photos is the product with metadata files.
-        foreach (var product in photos.GroupBy(photo => TakeoutLayout.FoldersOf(photo.Path)!.FirstOrDefault(string.Empty)))
-        {
-            if (product.Key.Length == 0 || TakeoutLayout.HasPhotos(product.Key) || product.Any(photo => _dates.IsDescribed(photo.Path)))
-                _products.Add(product.Key);
-        }
+    /// <summary>Finds the hidden photos, before any photo is stored.</summary>
+    public static async Task<ArchivePhotos> ReadAsync(
+        ImportCall call, ItemImport items, ImportTally tally, GatewayOptions options, TakeoutSidecars sidecars, TakeoutProducts products,
+        IEnumerable<ArchiveFile> files)
+    {
+        var photos = files.Where(file => UploadReader.IsPhoto(file.Path) && !ArchivePath.IsOfExport(file.Path) && products.MaySupplyPhoto(file.Path)).ToList();
+        var result = new ArchivePhotos(call, items, tally, options.MaximumPhotoLength, sidecars, products, photos);
+        await result._hidden.ReadAsync(photos, products.IsOfGooglePhotos);
+        return result;
     }
 
     /// <summary>Whether a file describes a photo or an album.</summary>
-    public bool IsMetadata(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase) && IsOfGooglePhotos(path);
+    public bool IsMetadata(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase) && _products.IsOfGooglePhotos(path);
 
-    /// <inheritdoc cref="UndatedPhotos"/>
-    public Task CompleteDatesAsync(ImportBatch batch, IEnumerable<ArchiveFile> files) => new UndatedPhotos(_call, batch, _tally, _dates)
-        .CompleteAsync(files.Select(file => file.Path).Where(path => IsOfGooglePhotos(path) && !TakeoutLayout.IsInTrash(path)));
+    /// <inheritdoc cref="StoredPhotos"/>
+    public Task CompleteAsync(ImportBatch batch, IEnumerable<ArchiveFile> files) =>
+        new StoredPhotos(_call, batch, _tally, _sidecars, _hidden).CompleteAsync(files.Select(file => file.Path).Where(_products.IsOfGooglePhotos));
 
     /// <summary>Stores one photo. Albums must come before year folders, which keep only the photos that are in no album.</summary>
     public async Task ImportAsync(ArchiveFile file)
     {
-        var folders = TakeoutLayout.FoldersOf(file.Path);
-        if (folders is [var product, ..] && !_products.Contains(product))
+        if (!_products.MaySupplyPhoto(file.Path))
             _tally.Skip(file.Path, SkipReason.OtherProduct);
-        else if (TakeoutLayout.IsInTrash(file.Path))
-            _tally.Skip(file.Path, SkipReason.Deleted);
+        else if (_hidden.Find(file) is { } reason)
+            _tally.Skip(file.Path, reason);
         else if (ForeignPhoto.Find(file.Path) is not var (folder, name))
             _tally.Skip(file.Path, SkipReason.InvalidName);
         else if (file.Length > _maximumLength)
@@ -54,9 +59,6 @@ internal sealed class ArchivePhotos
         else
             await ImportAsync(file, folder, name);
     }
-
-    private bool IsOfGooglePhotos(string path) => TakeoutLayout.FoldersOf(path) is [var product, ..]
-        && (_products.Contains(product) || TakeoutLayout.HasPhotos(product)) && !TakeoutLayout.IsDrive(product);
 
     private async Task ImportAsync(ArchiveFile file, CollectionId folder, ItemName name)
     {
@@ -73,7 +75,7 @@ internal sealed class ArchivePhotos
     {
         foreach (var copy in _copies.TwinsOf(file).Where(twin => twin != file).Take(MaximumTwins).Prepend(file))
         {
-            if (await _dates.FindAsync(copy.Path, _call.Cancellation) is { } date)
+            if ((await _sidecars.FindAsync(copy.Path, _call.Cancellation))?.TakenAt is { } date)
                 return date;
         }
 

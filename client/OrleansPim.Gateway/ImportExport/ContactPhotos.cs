@@ -32,7 +32,7 @@ internal sealed class ContactPhotos
         var photos = new ContactPhotos();
         foreach (var folder in files.Where(file => !ArchivePath.IsOfExport(file.Path)).GroupBy(file => file.Path[..(file.Path.LastIndexOf('/') + 1)]))
         {
-            var isOfGoogle = TakeoutLayout.IsContacts(folder.First().Path);
+            var isOfGoogle = TakeoutLayout.FoldersOf(folder.First().Path) is [var product, ..] && TakeoutLayout.IsContacts(product);
             var lists = folder.Where(file => IsList(file.Path, isOfGoogle)).ToList();
             var pictures = folder.Where(file => (isOfGoogle || lists.Count > 0) && UploadReader.IsPhoto(file.Path)).ToLookup(KeyOf);
             if (pictures.Count == 0)

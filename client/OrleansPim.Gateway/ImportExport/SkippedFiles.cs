@@ -1,6 +1,7 @@
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Why a file of an archive, or a task in it, is not imported although nothing is wrong with the import.</summary>
+/// <remarks>The portal stores the numbers.</remarks>
 internal enum SkipReason
 {
     Unsupported,
@@ -14,6 +15,8 @@ internal enum SkipReason
     Hidden,
     Duplicate,
     Metadata,
+    Locked,
+    Archived,
 }
 
 /// <summary>The files that are skipped for one reason.</summary>
@@ -42,7 +45,10 @@ internal sealed class SkippedFiles
     /// <summary>The reason as the JSON API words it.</summary>
     public static string TextOf(SkipReason reason) => reason switch
     {
-        SkipReason.OtherProduct => "The picture belongs to a Google product other than Photos, Drive or Contacts.",
+        SkipReason.OtherProduct =>
+            "The file belongs to another Google product. Contacts, events and tasks come only from their own products, and photos from Photos and Drive.",
+        SkipReason.Locked => "The photo is in the locked folder of Google Photos. It would be visible here.",
+        SkipReason.Archived => "The photo is archived in Google Photos. It would be visible here.",
         SkipReason.UnmatchedContactPhoto => "No contact, or more than one, has the name of this contact photo.",
         SkipReason.UnusableContactPhoto => "The contact photo is damaged, too large or in an unsupported format.",
         SkipReason.UnusedContactPhoto => "The contact of this name already has a photo, or was not imported.",

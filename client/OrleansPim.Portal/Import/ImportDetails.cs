@@ -14,11 +14,14 @@ namespace OrleansPim.Portal.Import;
 /// <param name="Remarks">Less important ones.</param>
 /// <param name="RefusedCount">How many items and files could not be imported.</param>
 /// <param name="Refused">The first of them.</param>
-/// <param name="Skipped">The files that were skipped.</param>
+/// <param name="Skipped">The other files that were skipped.</param>
 internal sealed record ImportDetails(
     List<string> Warnings, List<ShownRemark> Remarks, int RefusedCount, List<ReportedRefusal> Refused, IReadOnlyList<SkippedGroup> Skipped)
 {
     public const int MaximumText = 400;
+
+    /// <summary>The locked and archived photos that were skipped. Gateways before 0.6.0 have no texts for these reasons, and ignore this list.</summary>
+    public IReadOnlyList<SkippedGroup> Withheld { get; init; } = [];
 
     public static ImportDetails Of(ImportReport report, Visit visit, bool isPreview)
     {
@@ -31,6 +34,7 @@ internal sealed record ImportDetails(
         var remarks = report.Remarks.Select(remark => new ShownRemark(
             ItemTitle.Cut(remark.Kind is null ? $"{remark.Values[0]}" : words[$"import.remark.{remark.Kind}", remark.Values], MaximumText),
                 remark.Kind is null));
+        var skipped = report.Skipped.Groups.ToLookup(group => group.Reason is SkipReason.Locked or SkipReason.Archived);
         return new(
             [
                 .. targets.SelectMany(id => WarnOfReaders(visit, id)),
@@ -40,7 +44,10 @@ internal sealed record ImportDetails(
             report.Refused.Count,
             [.. report.Refused.Named
                 .Select(one => one with { Title = ItemTitle.Cut(one.Title, MaximumText), Reason = ItemTitle.Cut(one.Reason, MaximumText) })],
-            report.Skipped.Groups);
+            [.. skipped[false]])
+        {
+            Withheld = [.. skipped[true]],
+        };
     }
 
     /// <returns><see langword="null"/> if <see cref="TryStoreAsync"/> did not make the text for this subscriber, or the content is gone.</returns>
@@ -65,7 +72,7 @@ internal sealed record ImportDetails(
     /// <returns>The text that stands for the details in a URL; <see langword="null"/> if there are none, or they cannot be stored.</returns>
     public async Task<string?> TryStoreAsync(Visit visit, Notice notice, CancellationToken cancellationToken)
     {
-        if (Warnings.Count + Remarks.Count + RefusedCount + Skipped.Count == 0)
+        if (Warnings.Count + Remarks.Count + RefusedCount + Skipped.Count + Withheld.Count == 0)
             return null;
         using var json = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(this));
         try

@@ -61,7 +61,7 @@ public sealed class TakeoutTests(GatewayHost host)
         Assert.StartsWith("2019-06-08", album!.Info.TakenAt, StringComparison.Ordinal);
         (string Path, string Reason)[] skipped =
         [
-            ("archive_browser.html", "supported format"), ("Profile/Me.jpg", "other than Photos"), ($"{contacts}/All/Nobody.jpg", "No contact"),
+            ("archive_browser.html", "supported format"), ("Profile/Me.jpg", "another Google product"), ($"{contacts}/All/Nobody.jpg", "No contact"),
             ($"{calendars}/New.ics", "no contacts, events"), ($"{tasks}: Gone", "deleted"), ($"{photos}/{trash}/3.jpg", "trash"),
             ($"{photos}/{year}/1.jpg", "another folder"), ($"{photos}/{year}/1.jpg.supplemental-metadata.json", "describes"),
         ];
@@ -211,10 +211,10 @@ public sealed class TakeoutTests(GatewayHost host)
     [Fact]
     public void Search_for_the_metadata_of_a_photo_is_linear_in_the_length_of_its_name()
     {
-        var (dates, path) = (new TakeoutDates([]), $"Takeout/Other/{new string('a', 60_000)}.jpg");
+        var (sidecars, path) = (new TakeoutSidecars([]), $"Takeout/Other/{new string('a', 60_000)}.jpg");
         var before = GC.GetAllocatedBytesForCurrentThread();
 
-        Assert.False(dates.IsDescribed(path));
+        Assert.False(sidecars.IsDescribed(path));
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000L * path.Length);
     }

@@ -1,53 +1,55 @@
-using System.Text.Json;
 using System.Text.RegularExpressions;
-using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Reads when a photo was taken from the JSON file that Google Takeout puts beside it.</summary>
+/// <summary>Finds and reads the JSON file (the sidecar) that Google Takeout puts beside a photo.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
-internal sealed partial class TakeoutDates(IEnumerable<ArchiveFile> files)
+internal sealed partial class TakeoutSidecars(IEnumerable<ArchiveFile> files)
 {
+    /// <summary>Takeout cuts the name of a JSON file to this many characters, before the counter and the extension.</summary>
+    public const int CutLength = 46;
+
     private const string Extension = ".json", Suffix = ".supplemental-metadata";
     private const int MaximumLength = 256 * 1024;
-
-    /// <summary>Takeout cuts the name of a JSON file to this many characters, before the counter and the extension.</summary>
-    private const int CutLength = 46;
 
     /// <summary>The latest cut that is tried. A name in an archive may have 65,535 bytes, and trying all its prefixes would take seconds.</summary>
     private const int MaximumCutLength = 64;
 
+    private readonly Dictionary<ArchiveFile, Sidecar> _read = [];
     private readonly Dictionary<string, ArchiveFile> _descriptions = files.Where(file => file.Path.EndsWith(Extension, StringComparison.OrdinalIgnoreCase))
         .DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase).ToDictionary(file => file.Path[..^Extension.Length], StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether a photo has a JSON file that is named after it with its extension, which only Google Photos writes.</summary>
+    /// <summary>All JSON files, whether their photos are in the archive or not.</summary>
+    public IEnumerable<ArchiveFile> Files => _descriptions.Values;
+
+    /// <summary>Whether a photo has a JSON file that is named after it with its extension, as in Google Photos.</summary>
     public bool IsDescribed(string path) => Find(path)?.Path.StartsWith(path, StringComparison.OrdinalIgnoreCase) == true;
 
-    /// <param name="path">The path of the photo in the archive.</param>
-    /// <param name="cancellationToken">Cancels the read.</param>
-    /// <returns>As in <see cref="ItemInfo.TakenAt"/>; <see langword="null"/> if there is no such file, or it is damaged.</returns>
-    public async Task<string?> FindAsync(string path, CancellationToken cancellationToken)
+    /// <summary>Reads a photo's sidecar; <see langword="null"/> if it has none.</summary>
+    public async Task<Sidecar?> FindAsync(string path, CancellationToken cancellationToken) =>
+        Find(path) is { } file ? await ReadAsync(file, cancellationToken) : null;
+
+    /// <summary>Reads a sidecar, once. A damaged one says nothing.</summary>
+    public async Task<Sidecar> ReadAsync(ArchiveFile file, CancellationToken cancellationToken)
     {
-        if (Find(path) is not { } description)
-            return null;
+        if (_read.TryGetValue(file, out var sidecar))
+            return sidecar;
         try
         {
-            var json = await description.ReadAsync(
-                MaximumLength, null, bytes => JsonSerializer.DeserializeAsync<Description>(bytes, JsonSerializerOptions.Web, cancellationToken).AsTask(),
-                cancellationToken);
-            return TakenTime.OfUnixSeconds(json?.PhotoTakenTime?.Timestamp ?? 0);
+            return _read[file] = Sidecar.Read(await file.ReadAllAsync(MaximumLength, null, cancellationToken));
         }
-        catch (Exception exception) when (exception is JsonException or HttpRefusal or InvalidDataException)
+        catch (Exception exception) when (exception is HttpRefusal or InvalidDataException)
         {
             // The photo is worth storing without its date.
-            return null;
+            return _read[file] = new Sidecar();
         }
     }
 
-    private ArchiveFile? Find(string path)
+    /// <summary>The sidecar of a photo, or of its original.</summary>
+    public ArchiveFile? Find(string path)
     {
-        var folder = path[..(path.LastIndexOf('/') + 1)];
+        var folder = TakeoutLayout.DirectoryOf(path);
         return NamesOf(path[folder.Length..]).Select(name => _descriptions.GetValueOrDefault(folder + name)).FirstOrDefault(found => found is not null);
     }
 
@@ -77,8 +79,4 @@ internal sealed partial class TakeoutDates(IEnumerable<ArchiveFile> files)
         + @"|upraveno|編集済み))?(?<counter>\(\d+\))?$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Singleline)]
     private static partial Regex CopyName();
-
-    private sealed record Description(Moment? PhotoTakenTime);
-
-    private sealed record Moment(long Timestamp);
 }

@@ -1,0 +1,100 @@
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Finds the photos that Google Photos keeps out of its timeline: locked, archived and deleted ones, with their copies and edited versions.</summary>
+/// <remarks>It decides before any photo is stored, so the order of the files does not matter. For one import; not thread-safe.</remarks>
+internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken cancellationToken)
+{
+    private readonly Dictionary<ArchiveFile, SkipReason> _photos = [];
+    private readonly Dictionary<string, SkipReason> _directories = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SkipReason> _longTitles = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Reads the sidecars, and decides for all photos.</summary>
+    /// <param name="photos">The photos of the archive.</param>
+    /// <param name="isOfGooglePhotos">Whether a path belongs to Google Photos.</param>
+    public async Task ReadAsync(IReadOnlyList<ArchiveFile> photos, Func<string, bool> isOfGooglePhotos)
+    {
+        foreach (var directory in sidecars.Files.Where(file => isOfGooglePhotos(file.Path)).GroupBy(file => TakeoutLayout.DirectoryOf(file.Path)))
+            await ReadAsync(directory.Key, directory);
+        foreach (var photo in photos)
+        {
+            if (await FindOwnAsync(photo.Path) is { } reason)
+                _photos[photo] = reason;
+        }
+
+        await AddCopiesAsync(photos);
+        AddVersions(photos);
+        await AddCopiesAsync(photos);
+    }
+
+    /// <returns><see langword="null"/> for a photo that may be shown.</returns>
+    public SkipReason? Find(ArchiveFile photo) => _photos.TryGetValue(photo, out var reason) ? reason : null;
+
+    /// <summary>What the folder and the sidecars say about a path, whose photo may be in another part of the archive.</summary>
+    public async Task<SkipReason?> FindOwnAsync(string path)
+    {
+        if (TakeoutLayout.FindHiding(path) is { } ofFolder)
+            return ofFolder;
+        var file = sidecars.Find(path) ?? sidecars.Find(TakeoutLayout.WithoutEditSuffix(path));
+        var sidecar = file is null ? null : await sidecars.ReadAsync(file, cancellationToken);
+        if (sidecar?.Hiding is { } ofSidecar)
+            return ofSidecar;
+        var directory = TakeoutLayout.DirectoryOf(path);
+        return _directories.TryGetValue(directory, out var reason)
+            || (LongKeyOf(directory, path[directory.Length..]) is { } key && _longTitles.TryGetValue(key, out reason))
+            ? reason
+            : null;
+    }
+
+    // Long names that begin alike get sidecars whose counters the photos lack. Only the title then tells them apart.
+    private static string? LongKeyOf(string directory, string? name) => name?.Length > TakeoutSidecars.CutLength
+        && TakeoutLayout.SplitCounter(Path.GetFileNameWithoutExtension(name)).Name is var stem
+        ? directory + stem[..Math.Min(stem.Length, TakeoutSidecars.CutLength + 1)]
+        : null;
+
+    private static string StemOf(string path) => path[..^Path.GetExtension(path).Length];
+
+    private async Task ReadAsync(string directory, IEnumerable<ArchiveFile> files)
+    {
+        var reasons = new HashSet<SkipReason?>();
+        foreach (var file in files)
+        {
+            var sidecar = await sidecars.ReadAsync(file, cancellationToken);
+            if (sidecar is not { Hiding: null, TakenAt: null })
+                reasons.Add(sidecar.Hiding);
+            if (sidecar.Hiding is { } reason && LongKeyOf(directory, sidecar.Title) is { } key)
+                _longTitles[key] = reason;
+        }
+
+        // This recognizes the locked folder and the trash in any language, for the photos whose sidecars are in another part.
+        if (reasons.ToList() is [SkipReason.Locked or SkipReason.Deleted] && !TakeoutLayout.IsInYearFolder($"{directory}any.jpg"))
+            _directories[directory] = reasons.Single()!.Value;
+    }
+
+    private async Task AddCopiesAsync(IReadOnlyList<ArchiveFile> photos)
+    {
+        var hidden = _photos.OrderBy(photo => photo.Value == SkipReason.Deleted).DistinctBy(photo => PhotoCopies.KeyOf(photo.Key))
+            .ToDictionary(photo => PhotoCopies.KeyOf(photo.Key), photo => photo.Value);
+        foreach (var photo in photos.Where(photo => !_photos.ContainsKey(photo)))
+        {
+            // People delete one of two equal photos. The other is in a year's folder, or has a sidecar of its own.
+            if (hidden.TryGetValue(PhotoCopies.KeyOf(photo), out var reason) && (reason != SkipReason.Deleted || !await IsKeptAsync(photo)))
+                _photos[photo] = reason;
+        }
+    }
+
+    private async Task<bool> IsKeptAsync(ArchiveFile photo) => TakeoutLayout.IsInYearFolder(photo.Path)
+        || (TakeoutLayout.FoldersOf(photo.Path) is [var product, ..] && TakeoutLayout.IsDrive(product))
+        || (await sidecars.FindAsync(photo.Path, cancellationToken))?.TakenAt is not null;
+
+    /// <summary>An edited version, and the video of a live photo, are named after their original and have no sidecar of their own.</summary>
+    private void AddVersions(IReadOnlyList<ArchiveFile> photos)
+    {
+        var originals = _photos.Keys.DistinctBy(photo => StemOf(photo.Path)).ToDictionary(photo => StemOf(photo.Path), StringComparer.Ordinal);
+        foreach (var photo in photos.Where(photo => originals.Count > 0 && !_photos.ContainsKey(photo)))
+        {
+            var original = originals.GetValueOrDefault(StemOf(photo.Path)) ?? originals.GetValueOrDefault(StemOf(TakeoutLayout.WithoutEditSuffix(photo.Path)));
+            if (original is not null && (sidecars.Find(photo.Path) is not { } own || own == sidecars.Find(original.Path)))
+                _photos[photo] = _photos[original];
+        }
+    }
+}
