@@ -79,9 +79,11 @@ internal sealed class EnteredAnswers
         foreach (var guest in part.Guests.DistinctBy(guest => guest.Key).Where(guest => guest.Key != _stored!.OwnAddress))
         {
             var known = old.Find(guest.Key);
-            if (guest.Answer == (known?.Answer ?? Guest.NeedsAction))
+            var isSame = guest.Answer == (known?.Answer ?? Guest.NeedsAction);
+            if (isSame && !RepeatsUnseenReply(guest, part, old, read))
                 continue;
-            var difference = known is not null ? Classify(guest, known, read, old)
+            var difference = isSame ? Difference.Entered
+                : known is not null ? Classify(guest, known, read, old)
                 : read.AnswerOf(guest) == guest.Answer ? Difference.Stale
                 : Difference.Entered;
             HasConflict |= difference == Difference.Conflict;
@@ -89,6 +91,10 @@ internal sealed class EnteredAnswers
                 _entered[(part.Key, guest.Key)] = guest.Answer;
         }
     }
+
+    // This matters only with a new time, which resets the reply. An upload with the status mark comes from a client that returns properties.
+    private bool RepeatsUnseenReply(Guest guest, EventPart part, EventPart old, AnswerMark read) => guest.Answer != Guest.NeedsAction
+        && (!read.IsMissing || StatusMark.IsIn(part)) && read.AnswerOf(guest) != guest.Answer && MarkOf(old).AnswerOf(guest) == guest.Answer;
 
     /// <param name="guest">The uploaded line.</param>
     /// <param name="known">The stored line, which has another answer.</param>

@@ -25,6 +25,8 @@ internal static class StatusMark
             edit.Set(component, Property, DigestOf(oldUid));
     }
 
+    public static bool IsIn(EventPart part) => part.Component.Find(Property) is not null;
+
     public static bool IsOfAnotherEvent(ScheduledEvent organized)
     {
         var marks = organized.Parts.Select(part => part.Component.Find(Property)?.Value.Trim()).OfType<string>().ToList();

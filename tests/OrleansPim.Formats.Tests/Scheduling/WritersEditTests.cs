@@ -44,12 +44,13 @@ public sealed partial class WritersEditTests
         Assert.Equal("D", Answers(Put(stored, ScheduleEdit.Answer(stored, Bob, "DECLINED", null)), Bob));
     }
 
-    [Fact]
-    public void Answer_that_is_entered_with_a_new_time_stays_and_the_others_are_reset()
+    [Theory, InlineData(false), InlineData(true)]
+    public void Answer_that_is_entered_with_a_new_time_stays_and_the_others_are_reset(bool crossesSameReply)
     {
-        var stored = Reply(Event(Series), Cat, "ACCEPTED");
+        var read = Reply(Event(Series), Cat, "ACCEPTED");
+        var stored = crossesSameReply ? Reply(read, Bob, "ACCEPTED") : read;
 
-        var result = Put(stored, Replace(ScheduleEdit.Answer(stored, Bob, "ACCEPTED", null), "T200000", "T210000"));
+        var result = Put(stored, Replace(ScheduleEdit.Answer(read, Bob, "ACCEPTED", null), "T200000", "T210000"));
 
         Assert.Equal(("A", "N"), (Answers(result, Bob), Answers(result, Cat)));
     }
