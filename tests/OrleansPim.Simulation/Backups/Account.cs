@@ -61,6 +61,10 @@ internal sealed class Account(BackupWorld world, SubscriberId id)
 
         if (!_isDeleted && _random.Chance(0.12) && !world.IsPruning)
             await new SubscriberGarbage(process.Settings) { HistoryLimit = HistoryLimit }.CollectAsync(id, TimeSpan.Zero, CancellationToken.None);
+
+        // Rewind continues with changes, which a copy of the deleted account would refuse.
+        if (_isDeleted)
+            return;
         if (_copies.Count == 3)
             _copies.Dequeue();
         _copies.Enqueue([.. world.Regions.Stores.Select(store => store.TakeSnapshot()!)]);
