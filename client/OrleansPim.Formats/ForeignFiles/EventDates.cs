@@ -61,7 +61,7 @@ internal static partial class EventDates
     {
         var parts = rule.Value.Trim().Split(';', RecurrenceRuleReader.MaximumTextLength);
         var index = Array.FindIndex(parts, part => part.StartsWith(Until, StringComparison.OrdinalIgnoreCase));
-        if (index < 0 || !ICalendarDate.TryParse(parts[index][Until.Length..], null, out var until) || until.IsDate)
+        if (index < 0 || !ICalendarDate.TryParse(parts[index].AsSpan(Until.Length), null, out var until) || until.IsDate)
             return null;
         parts[index] = Until + write(until);
         return $":{string.Join(';', parts)}";

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Editing;
-using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Formats.Scheduling;
 using static OrleansPim.Tests.Formats.Scheduling.Meetings;

@@ -2,7 +2,6 @@ using Google.Protobuf;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
