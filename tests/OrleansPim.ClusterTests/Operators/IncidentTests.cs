@@ -97,29 +97,27 @@ public sealed class IncidentTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Three_regions_become_five_by_the_way_that_the_refusal_names()
+    public async Task Three_regions_become_five_by_the_way_that_the_status_names()
     {
         var (silo, gateway, vault) = (await StartAsync(_cluster.NewSilo()), await StartAsync(_cluster.NewGateway()), await StartAsync(_cluster.NewVault(Vault)));
         var phone = await StoreAsync(silo, gateway);
-        await gateway.StopAsync();
         Assert.True((await vault.Administration.RunVaultAsync(Stop)).Healthy);
-        await Task.WhenAll(silo.StopAsync(), vault.StopAsync());
 
-        var more = _cluster.NewSilo("east", ("Pim__Regions__3__Name", "delta"), ("Pim__Regions__4__Name", "epsilon"));
-        more.Launch();
-        await Eventually.HoldsAsync("it names the way", () => Task.FromResult(more.Log.ToString().Contains("Change the number of regions", StringComparison.Ordinal)), more.Log.ToString);
-        await more.KillAsync();
-
-        List<(string Name, string Value)> five =
-            [.. ((string[])["a", "b", "c", "d", "e"]).SelectMany((name, index) => new[] { ($"Pim__Regions__{index}__Name", name), ($"Pim__Regions__{index}__Path", Path.Combine(_folder.Path, name)) })];
-        await using var restore = _cluster.NewRestore(["dotnet", Path.Combine(AppContext.BaseDirectory, "pim.dll"), "vault", "restore", "--all"], [Vault, .. five]);
-        restore.Launch();
-        Assert.True(await restore.WaitForExitAsync() == 0, restore.Log.ToString());
         foreach (var process in (NodeProcess[])[silo, gateway, vault])
         {
-            five.ForEach(setting => process.Set(setting.Name, setting.Value));
+            await process.StopAsync();
+            process.Set("Pim__Regions__3__Name", "delta");
+            process.Set("Pim__Regions__4__Name", "epsilon");
             await process.StartAsync();
         }
+
+        await AssertServedAsync(phone);
+        await Eventually.HoldsAsync(
+            "it names the way",
+            async () => (await PimAsync(silo, "", "status")).Output.Contains("pim region resize", StringComparison.Ordinal),
+            silo.Log.ToString);
+        var names = (await silo.Administration.GetRegionsAsync(Stop)).Regions.Select(region => region.Name);
+        (await PimAsync(silo, "", ["region", "resize", .. names])).Succeeded();
 
         await AssertServedAsync(phone);
         await HoldsAsync(silo, "five regions vote", report => report is { Voting: 5, Quorum: 3 });
