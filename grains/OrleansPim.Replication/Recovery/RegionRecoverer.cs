@@ -155,8 +155,9 @@ public sealed class RegionRecoverer
     private string? UnderWay() =>
         _regions.Recovery is { IsFromVault: false } recovery ? $"A recovery has been in progress since {recovery.Since:u}." : null;
 
-    private Task<Survivors> FindAsync(CancellationToken cancellationToken) =>
-        new SurvivorSearch(_regions, _context).RunAsync(_supervisor.Configuration?.Version ?? 0, cancellationToken);
+    private Task<Survivors> FindAsync(CancellationToken cancellationToken) => _supervisor.KeyHold is { } hold
+        ? throw new RecoveryRefusedException(hold)
+        : new SurvivorSearch(_regions, _context).RunAsync(_supervisor.Configuration?.Version ?? 0, cancellationToken);
 
     private static IReadOnlyList<RegionName> NamesOf(Survivors survivors, bool isEmpty) =>
         [.. survivors.Stores.Where(store => store.IsEmpty == isEmpty).Select(store => store.Region.Name)];

@@ -108,8 +108,8 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
             var read = marker is { } found ? StoreMarker.TryRead(found.Content.Span, region.Seals) : null;
             if (await ReadConfigurationAsync(region, cancellationToken) is { } configuration)
                 configurations.Add(configuration);
-            else if (finding.OtherKey is not null)
-                throw new RecoveryRefusedException($"Region {region.Name}: {finding.Reason}");
+            else if (finding.OtherKey is { } key)
+                throw new RecoveryRefusedException($"Region {region.Name}: {region.Seals.DescribeUnknown(key)}");
             else if (marker is null && await IsEmptyAsync(region.Name, cancellationToken))
                 return new SurvivingStore(region, null, null, IsEmpty: true);
             return new SurvivingStore(region, read, marker?.Version, IsEmpty: false);

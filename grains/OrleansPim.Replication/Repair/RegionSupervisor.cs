@@ -19,6 +19,9 @@ namespace OrleansPim.Replication.Repair;
 /// </remarks>
 public sealed class RegionSupervisor
 {
+    /// <summary>How many inspection intervals a quarantine that ends a hold waits for its effect in this process.</summary>
+    private const int IntervalsForQuarantine = 5;
+
     private readonly RegionSet _regions;
     private readonly SupervisorOptions _options;
     private readonly RepairContext _context;
@@ -29,9 +32,11 @@ public sealed class RegionSupervisor
     private readonly NewcomerPromotion _newcomers;
     private readonly QuarantineOrders _quarantines;
     private readonly SettingsCheck _settings;
+    private readonly UnknownKeyCheck _keys;
     private readonly bool[] _wasAvailable;
     private volatile IReadOnlyList<RegionStatus> _statuses;
     private volatile MarkerFinding? _keyObstacle;
+    private volatile IReadOnlyList<UnknownKeyStore> _underUnknownKeys = [];
     private Task _raiseTask = Task.CompletedTask;
 
     /// <summary>Initializes a new instance without accessing any store.</summary>
@@ -61,6 +66,7 @@ public sealed class RegionSupervisor
         _newcomers = new NewcomerPromotion(regions, _configurationRegister, _context);
         _quarantines = new QuarantineOrders(regions, _configurationRegister, _orders, _context);
         _settings = new SettingsCheck(regions, _configurationRegister);
+        _keys = new UnknownKeyCheck(regions);
         KeyRing = new KeyRingKeeper(regions, _configurationRegister, _context);
         regions.Seals.DataKeys.ReadConfigurationAsync = async cancellationToken => (await _configurationRegister.ReadAsync(cancellationToken))?.Keys;
         _wasAvailable = new bool[regions.Regions.Count];
@@ -86,7 +92,10 @@ public sealed class RegionSupervisor
     /// Gets a description of the problem with this process's integrity keys and its remedy, or <see langword="null"/> unless too few regions vote for that
     /// reason.
     /// </summary>
-    public string? KeyObstacle => HasQuorum ? null : _keyObstacle?.Reason;
+    public string? KeyObstacle => KeyHold ?? (MissingKey is { } key ? _regions.Seals.DescribeUnknown(key) : null);
+
+    /// <summary>Why nothing is served although a quorum is intact, and the ways out (rule V3a); <see langword="null"/> if there is no such hold.</summary>
+    internal string? KeyHold => DescribeHold(_underUnknownKeys);
 
     /// <summary>The record key that this process would need; <see langword="null"/> unless <see cref="KeyObstacle"/> says so.</summary>
     internal RecordKeyId? MissingKey => HasQuorum ? null : _keyObstacle?.OtherKey;
@@ -162,23 +171,45 @@ public sealed class RegionSupervisor
         }
 
         SettingsFault = null;
-        if (known is not null)
+        var underUnknownKeys = known is null ? [] : _keys.Evaluate(known, findings);
+        if (DescribeHold(underUnknownKeys) is { } hold)
+        {
+            if (hold != KeyHold)
+                RepairLog.UnknownKey(_context.Logger, hold);
+            RegionJudge.Dismiss(_regions, hold);
+        }
+        else if (known is not null)
+        {
             await JudgeAsync(findings, known, cancellationToken);
+        }
+
         Publish(findings);
+        _underUnknownKeys = underUnknownKeys;
     }
 
     /// <summary>Suspends a region's vote in every process at an operator's request, and prevents its rebuild until a further request.</summary>
     /// <remarks>
     /// The suspension is recorded in the configuration, and the store is left unchanged. It lasts as long as a quorum can vote without the region: if other
     /// regions lose data in the meantime, the region votes again. A process whose software version does not support suspensions continues to count the region's
-    /// vote.
+    /// vote. Suspending a region under an unknown integrity key also ends the hold that it causes, and accepts the loss of the changes that only it has.
     /// </remarks>
     /// <returns>The reason for refusal, or <see langword="null"/> if the vote was suspended.</returns>
     /// <exception cref="ReplicationException">The outcome is unknown. Repeat the request.</exception>
-    public async Task<string?> QuarantineAsync(RegionName name, CancellationToken cancellationToken) =>
-        Find(name) is { Standing.HasVote: true } region && Configuration is not null
-            ? await _quarantines.WithholdAsync(region, cancellationToken)
-            : $"Region {name} has no vote to suspend.";
+    public async Task<string?> QuarantineAsync(RegionName name, CancellationToken cancellationToken)
+    {
+        var (region, isUnderUnknownKey) = (Find(name), _underUnknownKeys.Any(store => store.Region == name));
+        if (!(region.Standing.HasVote || isUnderUnknownKey) || Configuration is null)
+            return $"Region {name} has no vote to suspend.";
+        var refusal = await _quarantines.WithholdAsync(region, isUnderUnknownKey, cancellationToken);
+
+        // Only an inspection gives the other regions their votes, and the caller reports the standings next.
+        for (var interval = 0; refusal is null && CausesKeyHold(name) && interval < IntervalsForQuarantine; interval++)
+            await _context.Clock.DelayAsync(_options.InspectionInterval, cancellationToken);
+        return refusal;
+    }
+
+    /// <summary>Whether a region is a cause of <see cref="KeyHold"/>.</summary>
+    internal bool CausesKeyHold(RegionName name) => _underUnknownKeys.Any(store => store.MayBeNewer && store.Region == name);
 
     /// <summary>Requests the rebuild of a quarantined region. The next inspection starts or resumes it.</summary>
     /// <param name="name">The name of the region.</param>
@@ -297,6 +328,10 @@ public sealed class RegionSupervisor
             RepairLog.InspectionBroke(_context.Logger, exception);
         }
     }
+
+    private static string? DescribeHold(IReadOnlyList<UnknownKeyStore> stores) => stores.FirstOrDefault(store => store.MayBeNewer) is { } newer
+        ? $"All subscribers are on hold. {UnknownKeyCheck.Describe(newer.Region, newer.Key)}"
+        : null;
 
     private Region Find(RegionName name) => _regions.Regions.Single(region => region.Name == name);
 

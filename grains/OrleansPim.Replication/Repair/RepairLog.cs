@@ -131,6 +131,9 @@ internal static partial class RepairLog
     [LoggerMessage(1121, LogLevel.Error, "The settings do not match the deployment. {Fault}")]
     public static partial void SettingsWrong(ILogger logger, string fault);
 
+    [LoggerMessage(1126, LogLevel.Error, "{Reason}")]
+    public static partial void UnknownKey(ILogger logger, string reason);
+
     [LoggerMessage(1118, LogLevel.Information,
         "All records in the regions are authenticated (sealed); {Records} were checked. Records without a MAC are no longer accepted.")]
     public static partial void Sealed(ILogger logger, long records);

@@ -37,8 +37,11 @@ internal static class RegionEndpoints
     }
 
     private static Task<IResult> QuarantineAsync(
-        string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
-        admin.RunAsync(new ActionKind($"take the vote of region {name} away", Approval: ApprovalRule.Always), async () =>
+        string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken)
+    {
+        // While this region keeps all subscribers on hold, nothing has a vote, so no approval can be stored.
+        var approval = Find(regions, name) is { } held && supervisor.CausesKeyHold(held.Name) ? ApprovalRule.Never : ApprovalRule.Always;
+        return admin.RunAsync(new ActionKind($"take the vote of region {name} away", Approval: approval), async () =>
         {
             if (Find(regions, name) is not { } region)
                 return Unknown(name);
@@ -52,6 +55,7 @@ internal static class RegionEndpoints
                     $"It is unknown whether region {name} still has its vote. Run the command again. {exception.Message}");
             }
         });
+    }
 
     private static Task<IResult> RebuildAsync(
         string name, bool? admit, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin) =>

@@ -103,6 +103,7 @@ internal static class InitDecision
             + "Restore the missing storage: mount the disk, or restore the container (az storage container list --include-deleted, "
             + "az storage container restore), which is no longer possible after another container is created with its name. "
             + "A deleted S3 bucket cannot be restored. "
-            + $"Only if a region is permanently lost: `pim region init --recreate {missing[0].Name}` recreates it, and it is refilled from the others.";
+            + $"Only if a region is permanently lost: `pim region init --recreate {missing[0].Name}` recreates it, and it is refilled from the others."
+            + (places.All(place => place.Finding == StoreFinding.Missing) ? $" No region is left. {StartDecision.PhoneProtection}" : string.Empty);
     }
 }

@@ -45,10 +45,11 @@ internal sealed partial class RegionStart(
         switch (decision.Action)
         {
             case StartAction.Refuse:
-                var advice = decision.IsAllLost ? await vault.FindWayBackAsync(cancellationToken) : null;
-                throw new StartRefusedException(NodeExitCode.DataMissing, advice is null ? decision.Reason : $"{decision.Reason}{Environment.NewLine}{advice}");
+                throw decision.IsAllLost
+                    ? RefuseAfterTotalLoss(decision.Reason, await vault.FindWayBackAsync(cancellationToken))
+                    : new StartRefusedException(NodeExitCode.DataMissing, decision.Reason);
             case StartAction.Form when await vault.FindWayBackAsync(cancellationToken) is { } wayBack:
-                throw new StartRefusedException(NodeExitCode.DataMissing, $"No data was found, but this is not a first start. {wayBack}");
+                throw RefuseAfterTotalLoss($"No data was found, but this is not a first start. {wayBack}");
             case StartAction.Form:
                 LogForming(decision.Reason);
                 recordKey.Keep();
@@ -61,8 +62,8 @@ internal sealed partial class RegionStart(
                 break;
         }
 
-        // Nothing could be served, and waiting would not help: only a person has the right key.
-        if (supervisor.KeyObstacle is { } obstacle)
+        // Nothing could be served, and waiting would not help: only a person has the right key. During a hold the node runs, so that it takes a quarantine.
+        if (supervisor is { KeyObstacle: { } obstacle, KeyHold: null })
         {
             var wayBack = recordKey.IsMissing && supervisor.MissingKey is { } key ? await vault.BringBackAsync(key, recordKey, cancellationToken) : null;
             throw new StartRefusedException(NodeExitCode.WrongSetting, wayBack ?? $"The regions cannot be read. {obstacle}");
@@ -75,6 +76,10 @@ internal sealed partial class RegionStart(
         if (memory is null)
             file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()));
     }
+
+    // Each of these refusals names a way to start empty, so each ends with what protects the phones then.
+    private static StartRefusedException RefuseAfterTotalLoss(params string?[] advice) =>
+        new(NodeExitCode.DataMissing, string.Join(Environment.NewLine, advice.OfType<string>().Append(StartDecision.PhoneProtection)));
 
     // The settings name other regions than before: only the regions themselves can tell whether these include all of the deployment's.
     private async Task<bool> ListsAllAsync(List<string> names, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.TestKit.Simulation;
 
@@ -10,9 +11,13 @@ namespace OrleansPim.Simulation.Encryption;
 /// <summary>
 /// Goal: encryption adds no way to lose data. Method: an unencrypted deployment is converted under faults. Then its key is rotated or lost, or it is recovered
 /// from a minority. Beside the silos run <em>outsiders</em>: a process with outdated settings that is paused, a reader without keys, and an older version.
+/// Some runs end with another rotation, after which regions are restored from copies that precede it.
 /// </summary>
 internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits limits) : EncryptionScenario(seed, isTraced, limits)
 {
+    public const string OldCopyIsRebuilt = "encryption: a copy from before a rotation is rebuilt";
+    public const string OldCopiesAreHeld = "encryption: a quorum of copies from before a rotation is on hold";
+
     /// <inheritdoc/>
     protected override void PlayEvents()
     {
@@ -21,6 +26,8 @@ internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits li
         events[Seed % 3]();
         if (Random.Chance(0.3))
             Random.Pick(events)();
+        else if (Random.Chance(0.5))
+            RestoreFromBeforeRotation();
     }
 
     private void Convert()
@@ -118,6 +125,63 @@ internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits li
         Checker.CheckOpening(World.Quorum);
         EndRecovery();
         Finish(retiresKey: rotates);
+    }
+
+    private void RestoreFromBeforeRotation()
+    {
+        var (former, copies) = (Key, Array.ConvertAll(World.Stores, store => store.TakeSnapshot()));
+        Announce("the integrity key is rotated after copies were taken", generations: 1);
+        World.NewSeals = () => new RecordSeals([Key, former]);
+        var silo = HealStores();
+        Complete(() => FillAsync(silo), "the writes under the new key");
+        Pass(TimeSpan.FromSeconds(10));
+        if (Random.Chance(0.3))
+            RestoreOne(copies);
+        else
+            RestoreAllButOne(copies, former);
+    }
+
+    // No process has the former key any more. The copy must neither stop the service nor wait for an operator.
+    private void RestoreOne(IReadOnlyDictionary<BlobKey, Blob>?[] copies)
+    {
+        Finish(retiresKey: true);
+        var region = Random.Next(World.Stores.Length);
+        World.Restore(region, copies[region]);
+        World.RolledBack = (region, World.LifeOf(region)!.Value, IsWitnessed: true);
+        var silo = World.StartProcess();
+        Complete(() => silo.Supervisor.InspectAsync(CancellationToken.None), "the first inspection");
+        if (!silo.Supervisor.HasQuorum)
+            throw new Violation("availability", $"One old copy stops the service: {silo.Supervisor.KeyObstacle}");
+        silo.Watch();
+        Finish(retiresKey: false);
+        World.Reach(OldCopyIsRebuilt);
+    }
+
+    // The settings return with the copies. Without the sealing, only the counters and records of the current region are under the new key.
+    private void RestoreAllButOne(IReadOnlyDictionary<BlobKey, Blob>?[] copies, RecordKey former)
+    {
+        Finish(retiresKey: Random.Chance(0.5));
+        Checker.IsRecovering = true;
+        var current = Random.Next(World.Stores.Length);
+        foreach (var region in Enumerable.Range(0, World.Stores.Length).Where(region => region != current))
+            World.Restore(region, copies[region]);
+        World.NewSeals = () => new RecordSeals([former]);
+        var outdated = World.StartProcess();
+        outdated.Watch();
+        Pass(TimeSpan.FromSeconds(2 + Random.Next(60)));
+        var reader = new RecordedRegister(World, outdated, World.Histories[0], outdated.Gate.Name);
+        Complete(() => reader.ReadAsync(TimeSpan.FromSeconds(10)), "a read of the copies");
+        if (reader.Answer != "unavailable")
+            throw new Violation("rollback", $"Copies from before a rotation are served beside the current r{current}: {reader.Answer}.");
+        World.Reach(OldCopiesAreHeld);
+
+        // The operator supplies the key that the hold names. Nothing may be lost.
+        KillAll();
+        World.NewSeals = () => new RecordSeals([Key, former]);
+        ForceRecovery();
+        EndRecovery();
+        Checker.IsRecovering = false;
+        Finish(retiresKey: true);
     }
 
     private void RunWithFaults(int wipes = 0)

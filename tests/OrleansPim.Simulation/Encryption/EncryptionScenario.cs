@@ -61,6 +61,7 @@ internal abstract class EncryptionScenario : Scenario
     [
         LatePlaintext, LateEnvelope, KeyWasMissing,
         RingLossScenario.EarlierKeyIsMissing, RingLossScenario.EarlierKeyIsWrapped, RingLossScenario.EncryptionIsHidden,
+        ConversionScenario.OldCopyIsRebuilt, ConversionScenario.OldCopiesAreHeld,
     ];
 
     protected ulong Seed { get; }
@@ -96,7 +97,8 @@ internal abstract class EncryptionScenario : Scenario
     /// <summary>Plays what happens after the first data is written in plaintext.</summary>
     protected abstract void PlayEvents();
 
-    private async Task FillAsync(SimulatedProcess process)
+    /// <summary>Writes every register once, and a photo for each.</summary>
+    protected async Task FillAsync(SimulatedProcess process)
     {
         foreach (var register in World.Histories.Select(history => new RecordedRegister(World, process, history, process.Gate.Name)))
         {

@@ -1,6 +1,6 @@
 namespace OrleansPim.Simulation.Mutants;
 
-/// <summary>Violations of the rules K1 to K4, and writes in plaintext.</summary>
+/// <summary>Violations of the rules K1 to K4 and V3a, and writes in plaintext.</summary>
 internal static class EncryptionMutants
 {
     private const string Store = "Regions/EncryptedRegionStore.cs";
@@ -41,6 +41,15 @@ internal static class EncryptionMutants
             "{ Ring.Active: { } active } known => Find(",
             "{ Ring.Active: { } other } when MUTANT && integrityKeys is [var first, ..] && first.Id != other => null,\n"
             + "        { Ring.Active: { } active } known => Find("),
+        Of("V3a: a store under an unknown key is no evidence", "Repair/Standing/UnknownKeyCheck.cs",
+            "MayBeNewer: !IsEarlier(",
+            "MayBeNewer: !MUTANT && !IsEarlier("),
+        Of("V3a: a counter under an unknown key is an outage", "Repair/Witness/WitnessReader.cs",
+            "if (isTooNew)\n            return WitnessReading.Unavailable;",
+            "if (isTooNew || MUTANT)\n            return WitnessReading.Unavailable;"),
+        Of("V3a: an old copy under an unknown key is not recognized", "Repair/Witness/StoreWitness.cs",
+            "HasCounters(finding.Witness, finding.Pulse) ? finding.Claim",
+            "HasCounters(finding.Witness, finding.Pulse) && !MUTANT ? finding.Claim"),
         OfRingLoss("ring loss: a key that the new ring lacks is damage", Keys,
             "{ MayLackKeys: true } && lost",
             "{ MayLackKeys: true } && !MUTANT && lost"),

@@ -104,7 +104,8 @@ internal sealed class ConfigurationRegister
         }
 
         // A silent store keeps its last marker. Otherwise an admission would not wrap the key for it and the admitted store, although the two are a quorum.
-        var silent = _voters.Regions.Where((_, index) => findings[index].State == MarkerState.Unavailable).Select(region => region.Name).ToList();
+        var silent = _voters.Regions.Where((_, index) => findings[index] is { State: MarkerState.Unavailable } or { IsProven: false, Claim: not null })
+            .Select(region => region.Name).ToList();
         _markers =
         [
             .. findings.Where(finding => finding.State is MarkerState.Found or MarkerState.Behind).Select(finding => finding.Marker!),
@@ -174,8 +175,17 @@ internal sealed class ConfigurationRegister
     /// <param name="outranked">The change outranks every value that was chosen under a version below this one.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <inheritdoc cref="ChangeAsync(Func{ClusterConfiguration?, ClusterConfiguration}, CancellationToken)"/>
-    public async Task<ClusterConfiguration> ChangeAsync(
-        Func<ClusterConfiguration?, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken)
+    public Task<ClusterConfiguration> ChangeAsync(
+        Func<ClusterConfiguration?, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken) =>
+        ChangeAsync(change, outranked, fillsAll: true, cancellationToken);
+
+    /// <summary>Changes the configuration, and waits only for a quorum. For a change that admits no store, beside one that cannot take the record.</summary>
+    /// <inheritdoc cref="ChangeAsync(Func{ClusterConfiguration?, ClusterConfiguration}, CancellationToken)"/>
+    public Task<ClusterConfiguration> ChangeOnQuorumAsync(Func<ClusterConfiguration?, ClusterConfiguration> change, CancellationToken cancellationToken) =>
+        ChangeAsync(change, outranked: 0, fillsAll: false, cancellationToken);
+
+    private async Task<ClusterConfiguration> ChangeAsync(
+        Func<ClusterConfiguration?, ClusterConfiguration> change, long outranked, bool fillsAll, CancellationToken cancellationToken)
     {
         _voters.Learn(outranked);
         var (known, witnessed) = (Known, Witness.Book.Versions);
@@ -197,7 +207,7 @@ internal sealed class ConfigurationRegister
         }
 
         // A store that was just admitted may have no record yet. Fill it now rather than with the next change.
-        if (!await register.FlushAsync(_clock.ReplicaTimeout))
+        if (fillsAll && !await register.FlushAsync(_clock.ReplicaTimeout))
         {
             await register.RepairAsync(cancellationToken);
             await register.FlushAsync(_clock.ReplicaTimeout);

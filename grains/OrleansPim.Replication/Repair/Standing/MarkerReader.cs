@@ -19,7 +19,7 @@ internal static class MarkerReader
             var blob = await Patience.AskBrieflyAsync(() => region.Store.ReadAsync(StoreMarker.Key, deadline.Token), clock.Time, deadline.Token);
             if (blob is not { } found)
                 return new MarkerFinding(MarkerState.Absent, null, "The store has no marker: it was wiped or recreated.");
-            if (JudgeSeal(found.Content.Span, region.Seals) is { } stranger)
+            if (JudgeSeal(found.Content.Span, region) is { } stranger)
                 return stranger;
             if (StoreMarker.TryRead(found.Content.Span) is not { } marker)
                 return new MarkerFinding(MarkerState.Unusable, null, "The store's marker is damaged.");
@@ -40,11 +40,10 @@ internal static class MarkerReader
         }
     }
 
-    // With a key that this process does not have it is perhaps the wrong process, and not the wrong store: nothing is known, so nothing is rebuilt.
-    private static MarkerFinding? JudgeSeal(ReadOnlySpan<byte> bytes, RecordSeals seals) => StoreMarker.JudgeSeal(bytes, seals) switch
+    private static MarkerFinding? JudgeSeal(ReadOnlySpan<byte> bytes, Region region) => StoreMarker.JudgeSeal(bytes, region.Seals) switch
     {
         SealFinding.Good => null,
-        SealFinding.UnknownKey => new MarkerFinding(MarkerState.Unusable, null, seals.DescribeUnknown(StoreMarker.KeyOf(bytes))) { IsProven = false, OtherKey = StoreMarker.KeyOf(bytes) },
+        SealFinding.UnknownKey => MarkerFinding.OfUnknownKey(region, StoreMarker.KeyOf(bytes), StoreMarker.TryRead(bytes)),
         _ => new MarkerFinding(MarkerState.Unusable, null, "The store's marker has no valid MAC (seal): it was written without the integrity key."),
     };
 }
@@ -64,8 +63,20 @@ internal sealed record MarkerFinding(MarkerState State, StoreMarker? Marker, str
     /// <summary>Whether enough stores were compared with each other for this one to get a vote that it does not have.</summary>
     public bool IsProven { get; init; } = true;
 
-    /// <summary>The record key that it is sealed with, where this process does not have it.</summary>
+    /// <summary>The integrity key of the store's marker or counters, if this process does not have it.</summary>
     public RecordKeyId? OtherKey { get; init; }
+
+    /// <summary>With <see cref="OtherKey"/>, the marker if it names this region. Anyone who can write the store may have written it.</summary>
+    public StoreMarker? Claim { get; init; }
+
+    /// <summary>The finding for a store under a key that this process lacks. It is unproven, because the process may be at fault and not the store.</summary>
+    public static MarkerFinding OfUnknownKey(Region region, RecordKeyId key, StoreMarker? marker) =>
+        new(MarkerState.Unusable, null, region.Seals.DescribeUnknown(key))
+        {
+            IsProven = false,
+            OtherKey = key,
+            Claim = marker?.Region == region.Name ? marker : null,
+        };
 
     /// <summary>Whether the store passed the rollback check, and has the incarnation that the configuration lists.</summary>
     public bool IsListedIn(ClusterConfiguration known) => this is { State: MarkerState.Found, IsProven: true, Marker: { } marker }
@@ -87,7 +98,7 @@ internal enum MarkerState
     /// <summary>The store works and has no marker: it was wiped, or never joined.</summary>
     Absent,
 
-    /// <summary>The store works and holds something else under the marker's key, or the marker of another region.</summary>
+    /// <summary>The store works and holds something else under the marker's key, the marker of another region, or data under an unknown key.</summary>
     Unusable,
 
     /// <summary>The whole store is gone.</summary>

@@ -15,9 +15,12 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
     private const int MaximumAttempts = 10;
 
     /// <summary>Takes a region's vote away in every process, until it is rebuilt by order.</summary>
+    /// <param name="region">The region.</param>
+    /// <param name="isUnderUnknownKey">Whether this process cannot use the store anyway, so that the order leaves no fewer votes than it has now.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>Why not; <see langword="null"/> if it was done.</returns>
     /// <exception cref="ReplicationException">It cannot be told whether it was done; ask again.</exception>
-    public async Task<string?> WithholdAsync(Region region, CancellationToken cancellationToken)
+    public async Task<string?> WithholdAsync(Region region, bool isUnderUnknownKey, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -25,16 +28,20 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
             string? obstacle = null;
             try
             {
-                var after = await configuration.ChangeAsync(
-                    before => (obstacle = FindObstacle(region, before, findings)) is null ? before!.Withholding(region.Name) : before!, cancellationToken);
+                var after = await (isUnderUnknownKey
+                    ? configuration.ChangeOnQuorumAsync(Change, cancellationToken)
+                    : configuration.ChangeAsync(Change, cancellationToken));
                 if (obstacle is null)
-                    Withhold(region, after);
+                    Withhold(region, isUnderUnknownKey, after);
                 return obstacle;
             }
             catch (ReplicationException exception) when (attempt < MaximumAttempts && exception is FencedException or OutcomeUnknownException)
             {
                 // Another order came first, or this one did and nobody heard of it: the next attempt finds out.
             }
+
+            ClusterConfiguration Change(ClusterConfiguration? before) =>
+                (obstacle = FindObstacle(region, isUnderUnknownKey, before, findings)) is null ? before!.Withholding(region.Name) : before!;
         }
     }
 
@@ -64,10 +71,12 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
         }
     }
 
-    private string? FindObstacle(Region region, ClusterConfiguration? before, IReadOnlyList<MarkerFinding> findings)
+    private string? FindObstacle(Region region, bool isUnderUnknownKey, ClusterConfiguration? before, IReadOnlyList<MarkerFinding> findings)
     {
         if (before?.MayVote(region.Name) != true)
             return $"Region {region.Name} has no vote to suspend.";
+        if (isUnderUnknownKey)
+            return null;
 
         // One that is silent keeps its vote, but nothing can be decided with it.
         var left = regions.Regions.Where(
@@ -79,11 +88,12 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
             : $"Without region {region.Name}, fewer than {regions.Quorum.Size} regions would respond and vote, so nothing could be stored.";
     }
 
-    private void Withhold(Region region, ClusterConfiguration after)
+    private void Withhold(Region region, bool isUnderUnknownKey, ClusterConfiguration after)
     {
-        for (var seen = region.Standing; seen.HasVote && after.Withholds(region.Name); seen = region.Standing)
+        for (var seen = region.Standing; (seen.HasVote || (isUnderUnknownKey && !seen.IsQuarantined)) && after.Withholds(region.Name);
+            seen = region.Standing)
         {
-            if (region.TryJudge(seen, RegionStanding.Withheld(seen.Incarnation)))
+            if (region.TryJudge(seen, RegionStanding.Withheld(seen.HasVote ? seen.Incarnation : after.Incarnations[region.Name])))
                 RepairLog.Quarantined(context.Logger, region.Name, region.Standing.Reason);
         }
     }

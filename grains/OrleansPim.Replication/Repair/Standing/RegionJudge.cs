@@ -26,6 +26,13 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         if (isSpare && region.Standing is { HasVote: true } voting)
             region.TryJudge(voting, new RegionStanding(false, false, voting.Incarnation, Spare));
         var seen = region.Standing;
+        if (!isSpare && UnknownKeyCheck.KeyOf(finding, configuration) is { } key)
+        {
+            if (!HasForgotten(seen, incarnation))
+                Exclude(region, seen, configuration, UnknownKeyCheck.Describe(region.Name, key));
+            return;
+        }
+
         if (finding.State == MarkerState.Unavailable || !finding.IsProven)
         {
             // Nothing is known of it now, or not enough. What it was judged before still holds; an incarnation that was replaced meanwhile does not.
@@ -75,7 +82,18 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
             RepairLog.Quarantined(context.Logger, region.Name, region.Standing.Reason);
     }
 
-    /// <summary>Takes every vote away, since the settings are not those of the deployment.</summary>
+    // The store may be intact, so this is no quarantine: only an operator's order lets a rebuild overwrite it.
+    private void Exclude(Region region, RegionStanding seen, ClusterConfiguration configuration, string reason)
+    {
+        var incarnation = configuration.Incarnations[region.Name];
+        var isOrderNewer = seen.IsWithheld && !ReferenceEquals(configuration, configurationRegister.Known);
+        if (configuration.Withholds(region.Name))
+            Withhold(region, seen, incarnation);
+        else if (!isOrderNewer && seen.Reason != reason && region.TryJudge(seen, new RegionStanding(false, false, incarnation, reason)))
+            RepairLog.UnknownKey(context.Logger, reason);
+    }
+
+    /// <summary>Takes every vote away, since the settings are not those of the deployment, or lack the key of a store that may be newer.</summary>
     public static void Dismiss(RegionSet regions, string fault)
     {
         foreach (var region in regions.Regions)

@@ -4,6 +4,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Replacement;
 using OrleansPim.Replication.Repair.Standing;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Witness;
@@ -25,6 +26,10 @@ namespace OrleansPim.Replication.Repair.Witness;
 /// or new process could raise an old copy's counter past the evidence.
 /// </para>
 /// <para>6. Recorded evidence is replaced only by stronger evidence (<see cref="Sighting.And"/>).</para>
+/// <para>
+/// 7. Nothing is recorded from a store under an unknown key. It is compared by what it claims: if even that is behind, it is an old copy or a forgery, and
+/// is rebuilt. Otherwise it stays unproven, and <see cref="UnknownKeyCheck"/> decides.
+/// </para>
 /// <para>docs/internals/repair.md, "Rollback detection", has the limits. Thread-safe, except that calls of <see cref="RaiseAsync"/> must not overlap.</para>
 /// </remarks>
 internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSource ids, ILogger logger)
@@ -117,7 +122,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         var witness = WitnessReader.ReadAsync(region, clock, cancellationToken);
         var pulse = WitnessReader.ReadPulseAsync(region, clock, cancellationToken);
         await Task.WhenAll(marker, witness, pulse);
-        return WithWitness(await marker, await witness, await pulse);
+        return WithWitness(region, await marker, await witness, await pulse);
     }
 
     // Point 3. The evidence may be newer than the store's response, so the store is read again. Evidence that arrives during that read, such as a raise by this
@@ -128,16 +133,16 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         var finding = suspect;
         for (var attempt = 1; attempt <= MaximumRechecks; attempt++)
         {
-            var deployment = finding.Marker!.Deployment;
+            var deployment = ShownBy(finding)!.Deployment;
             var seen = SeenOf(deployment, region.Name);
             var witness = await WitnessReader.ReadAsync(region, clock, cancellationToken);
             var pulse = await WitnessReader.ReadPulseAsync(region, clock, cancellationToken);
-            finding = WithWitness(await MarkerReader.ReadAsync(region, clock, cancellationToken), witness, pulse);
+            finding = WithWitness(region, await MarkerReader.ReadAsync(region, clock, cancellationToken), witness, pulse);
             Learn(finding);
             if (!IsBehind(finding))
                 return finding;
-            if (finding.Marker!.Deployment == deployment && FindRollback(finding, seen) is { } reason)
-                return QuarantineAsRolledBack(region, finding, reason);
+            if (ShownBy(finding)!.Deployment == deployment && FindRollback(finding, seen) is { } reason)
+                return finding.OtherKey is { } key ? AsOldCopy(finding, key, reason) : QuarantineAsRolledBack(region, finding, reason);
         }
 
         return finding with { IsProven = false, Reason = "Its counter was raised during every check, so it is unknown whether it was rolled back." };
@@ -156,11 +161,27 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         return finding with { State = MarkerState.Behind, Reason = reason };
     }
 
+    // Point 7. The claimed incarnation is not remembered, because a forger could invent any number of them.
+    private static MarkerFinding AsOldCopy(MarkerFinding finding, RecordKeyId key, string reason) =>
+        finding with { IsProven = true, Reason = $"It is an old copy under integrity key {key}, which this process does not have. {reason}" };
+
+    private static MarkerFinding WithWitness(Region region, MarkerFinding finding, WitnessReading witness, WitnessReading? pulse)
+    {
+        if (finding is { State: MarkerState.Found, Marker: { } marker })
+        {
+            (witness, pulse) = (witness.In(marker.Incarnation), pulse?.In(marker.Incarnation));
+            if ((witness.OtherKey ?? pulse?.OtherKey) is { } key)
+                finding = MarkerFinding.OfUnknownKey(region, key, marker);
+            else if (!HasCounters(witness, pulse))
+                return new MarkerFinding(MarkerState.Unavailable, null, "The store did not return its rollback detection counter.");
+        }
+
+        return finding with { Witness = witness, Pulse = pulse };
+    }
+
     // A store that returns its marker but not its counters cannot be checked for a rollback.
-    private static MarkerFinding WithWitness(MarkerFinding marker, WitnessReading witness, WitnessReading? pulse) =>
-        marker.State == MarkerState.Found && (witness.State == WitnessState.Unavailable || pulse?.State == WitnessState.Unavailable)
-            ? new MarkerFinding(MarkerState.Unavailable, null, "The store did not return its rollback detection counter.")
-            : marker with { Witness = witness, Pulse = pulse };
+    private static bool HasCounters(WitnessReading witness, WitnessReading? pulse) =>
+        witness.State != WitnessState.Unavailable && pulse?.State != WitnessState.Unavailable;
 
     private void Learn(MarkerFinding finding)
     {
@@ -175,12 +196,18 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
 
     // Compares each counter with its own high-water mark. If the pulse was not read, it is not compared.
     private static string? FindRollback(MarkerFinding finding, (Sighting? Own, Sighting? Pulse) seen) =>
-        WitnessBook.FindRollback(finding.Marker!, RecordOf(finding, finding.Witness), seen.Own)
-        ?? (finding.Pulse is null ? null : WitnessBook.FindRollback(finding.Marker!, RecordOf(finding, finding.Pulse), seen.Pulse));
+        FindRollback(ShownBy(finding)!, finding.Witness, seen.Own)
+        ?? (finding.Pulse is null ? null : FindRollback(ShownBy(finding)!, finding.Pulse, seen.Pulse));
+
+    private static string? FindRollback(StoreMarker marker, WitnessReading reading, Sighting? seen) =>
+        WitnessBook.FindRollback(marker, (reading.Record ?? reading.Claim) is { } record && record.Deployment == marker.Deployment ? record : null, seen);
 
     private bool IsBehind(MarkerFinding finding) =>
-        finding is { State: MarkerState.Found, Marker: { } marker }
-        && FindRollback(finding, SeenOf(marker.Deployment, marker.Region)) is not null;
+        ShownBy(finding) is { } marker && FindRollback(finding, SeenOf(marker.Deployment, marker.Region)) is not null;
+
+    // The marker by which a store is compared with its high-water marks; null if it cannot be compared.
+    private static StoreMarker? ShownBy(MarkerFinding finding) =>
+        finding.State == MarkerState.Found ? finding.Marker : HasCounters(finding.Witness, finding.Pulse) ? finding.Claim : null;
 
     // A replacement region has no evidence about the others, and is in no quorum before the configuration lists it.
     private static bool IsComparable(MarkerFinding finding, ClusterConfiguration? known) =>

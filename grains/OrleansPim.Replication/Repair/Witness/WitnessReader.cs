@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Witness;
@@ -28,7 +29,7 @@ internal static class WitnessReader
                 return new WitnessReading(WitnessState.Absent, null, null);
             var record = WitnessRecord.TryRead(blob.Content.Span, region.Seals, out var isTooNew);
             if (isTooNew)
-                return WitnessReading.Unavailable;
+                return ReadUnverified(blob, name);
             return record is not null && record.Region == name
                 ? new WitnessReading(WitnessState.Found, record, blob.Version)
                 : new WitnessReading(WitnessState.Damaged, null, blob.Version);
@@ -42,6 +43,17 @@ internal static class WitnessReader
             return WitnessReading.Unavailable;
         }
     }
+
+    // Either a newer version wrote the record, or its key is unknown. Only in the second case can it be parsed without checking the seal.
+    private static WitnessReading ReadUnverified(Blob blob, RegionName name)
+    {
+        var claim = WitnessRecord.TryRead(blob.Content.Span, out var isTooNew);
+        if (isTooNew)
+            return WitnessReading.Unavailable;
+        return claim?.Region == name
+            ? new WitnessReading(WitnessState.UnknownKey, null, blob.Version) { OtherKey = WitnessRecord.KeyOf(blob.Content.Span), Claim = claim }
+            : new WitnessReading(WitnessState.Damaged, null, blob.Version);
+    }
 }
 
 /// <summary>What was found in the place of a store's witness record.</summary>
@@ -52,6 +64,16 @@ internal sealed record WitnessReading(WitnessState State, WitnessRecord? Record,
 {
     /// <summary>Nothing is known.</summary>
     public static WitnessReading Unavailable { get; } = new(WitnessState.Unavailable, null, null);
+
+    /// <summary>The integrity key that the record names, if this process does not have it.</summary>
+    public RecordKeyId? OtherKey { get; init; }
+
+    /// <summary>With <see cref="OtherKey"/>, the unverified record. It is evidence only against its own store.</summary>
+    public WitnessRecord? Claim { get; init; }
+
+    /// <summary>Treats an unverified record that another incarnation left behind as damage, so that the next raise replaces it.</summary>
+    public WitnessReading In(StoreIncarnation incarnation) =>
+        Claim is { } claim && claim.Incarnation != incarnation ? new WitnessReading(WitnessState.Damaged, null, Blob) : this;
 }
 
 /// <summary>What was found in the place of a store's witness record.</summary>
@@ -65,6 +87,9 @@ internal enum WitnessState
 
     /// <summary>The store holds something else there: what it counted cannot be told.</summary>
     Damaged,
+
+    /// <summary>A whole record, sealed with a key that this process does not have.</summary>
+    UnknownKey,
 
     /// <summary>A whole record.</summary>
     Found,

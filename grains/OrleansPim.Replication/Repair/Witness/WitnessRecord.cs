@@ -127,10 +127,13 @@ internal sealed record WitnessRecord(
         }
     }
 
+    /// <summary>The key that a sealed record names.</summary>
+    public static RecordKeyId KeyOf(ReadOnlySpan<byte> bytes) => RecordSealer.KeyOf(bytes[..^ChecksumLength]);
+
     /// <summary>Whether a blob is a record that is sealed with the key that seals now.</summary>
     public static bool IsSealedNow(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
         TryRead(bytes, seals, out _) is not null && WitnessMessage.Parser.ParseFrom(bytes[MessageAt..^ChecksumLength]).MinimumReader >= ReaderOfSeals
-        && RecordSealer.KeyOf(bytes[..^ChecksumLength]) == seals.KeyIds[0];
+        && KeyOf(bytes) == seals.KeyIds[0];
 
     private static WitnessRecord? Read(WitnessMessage message)
     {

@@ -16,7 +16,7 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
         await supervisor.InspectAsync(cancellationToken);
         while (!supervisor.HasQuorum || IsRestored)
         {
-            var obstacles = supervisor.SettingsFault ?? Describe();
+            var obstacles = supervisor.SettingsFault ?? supervisor.KeyHold ?? Describe();
             if (obstacles != said)
                 Say(said = obstacles);
             await Task.Delay(RetryDelay, time, cancellationToken);
@@ -34,7 +34,7 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
     {
         if (supervisor.HasQuorum && regions.Restore is { } recovery)
             LogRestored(recovery.Since);
-        else if (supervisor.SettingsFault is not null)
+        else if ((supervisor.SettingsFault ?? supervisor.KeyHold) is not null)
             LogWrongSettings(obstacles);
         else if (supervisor.KnowsDeployment)
             LogWaiting(regions.Quorum.Size, regions.Quorum.Replicas, obstacles);
@@ -54,7 +54,8 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
     [LoggerMessage(5022, LogLevel.Error,
         "Not serving: no reachable region contains a deployment. Retrying until one does. "
         + "If regions were deleted, restore them first: a deleted container cannot be restored after another one is created with its name. "
-        + "Only if this deployment is new and has never stored data, create its regions with `pim region init`. {Obstacles}")]
+        + "Only if this deployment is new and has never stored data, create its regions with `pim region init`. "
+        + "If all data is lost, follow docs/disaster-recovery.md instead: phones delete their copies of an empty account. {Obstacles}")]
     private partial void LogNothing(string obstacles);
 
     [LoggerMessage(5023, LogLevel.Error, "Not serving: the settings are invalid. {Fault}")]

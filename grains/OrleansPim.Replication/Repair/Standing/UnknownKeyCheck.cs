@@ -1,0 +1,71 @@
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Seals;
+
+namespace OrleansPim.Replication.Repair.Standing;
+
+/// <summary>Decides what a store under an integrity key that this process lacks means for the other stores (rule V3a).</summary>
+/// <remarks>
+/// <para>The process cannot verify anything in such a store. The cases, in order:</para>
+/// <para>1. It names another deployment or region, or is not a voter. It is no evidence.</para>
+/// <para>2. It is behind what the others recorded of it, even by its own counters. It is an old copy, and the witness has it rebuilt.</para>
+/// <para>3. An operator has quarantined it, and so accepted the loss of whatever only it has.</para>
+/// <para>4. The ring lists its key as an earlier one, and it claims no later configuration, as it would after a return to that key. It is not newer.</para>
+/// <para>
+/// 5. This process has verified it before. It was then no newer than the others, and the process itself detects a later rollback of those. So an attacker who
+/// can write one region stops no process that has verified that region.
+/// </para>
+/// <para>
+/// 6. Otherwise the others may be copies from before a rotation, and this store may have acknowledged changes that they lack. The process gives no store a
+/// vote. So it also raises no counter, and the rollback can still be proven once the key is supplied.
+/// </para>
+/// <para>Not thread-safe.</para>
+/// </remarks>
+internal sealed class UnknownKeyCheck(RegionSet regions)
+{
+    private readonly HashSet<RegionName> _verified = [];
+    private readonly Dictionary<RegionName, UnknownKeyStore> _stores = [];
+
+    /// <summary>Returns the key of a store of this deployment that is neither verified nor an old copy; otherwise <see langword="null"/>.</summary>
+    public static RecordKeyId? KeyOf(MarkerFinding finding, ClusterConfiguration known) =>
+        !finding.IsProven && finding.Claim?.Deployment == known.Deployment ? finding.OtherKey : null;
+
+    /// <summary>Names the key and the two ways out.</summary>
+    public static string Describe(RegionName region, RecordKeyId key) =>
+        $"Region {region} is authenticated with integrity key {key}, which this process does not have, so it may have newer data than the other regions. "
+        + "If the key was rotated, add that key to Pim:Replication:RecordKeys, and restart. "
+        + $"If the region was tampered with, or to accept the loss of the changes that only it has, run `pim region quarantine {region}` "
+        + "(docs/disaster-recovery.md, \"Region under an unknown key\").";
+
+    /// <summary>Returns the stores of the cases 4 to 6. A store that stops responding stays what it was.</summary>
+    /// <param name="known">The configuration.</param>
+    /// <param name="findings">From the last inspection.</param>
+    public IReadOnlyList<UnknownKeyStore> Evaluate(ClusterConfiguration known, IReadOnlyList<MarkerFinding> findings)
+    {
+        foreach (var (name, finding) in regions.Regions.Select(region => region.Name).Zip(findings))
+        {
+            if (KeyOf(finding, known) is { } key)
+                _stores[name] = new UnknownKeyStore(name, key, MayBeNewer: !IsEarlier(key, finding, known) && !_verified.Contains(name));
+            else if (finding is { IsProven: true, State: not (MarkerState.Unavailable or MarkerState.Missing) })
+                Verify(name);
+            if (!known.MayVote(name) || known.IsSpare(name) || known.Withholds(name))
+                _stores.Remove(name);
+        }
+
+        return [.. _stores.Values];
+    }
+
+    private static bool IsEarlier(RecordKeyId key, MarkerFinding finding, ClusterConfiguration known) =>
+        known.KeyRing is { } ring && ring.HasUsed(key) && ring.Active != key && !(finding.Witness.Claim?.Version > known.Version);
+
+    private void Verify(RegionName name)
+    {
+        _verified.Add(name);
+        _stores.Remove(name);
+    }
+}
+
+/// <summary>A voter's store under an integrity key that this process lacks.</summary>
+/// <param name="Region">Its region.</param>
+/// <param name="Key">The key's id.</param>
+/// <param name="MayBeNewer">Whether the process must serve nothing until it has the key or the store is quarantined.</param>
+internal sealed record UnknownKeyStore(RegionName Region, RecordKeyId Key, bool MayBeNewer);
