@@ -143,8 +143,10 @@ internal sealed class ContentLineReader
         {
             var rest = line[(position + 1)..];
             var end = rest.IndexOfAny((byte)'=', (byte)';', (byte)':');
-            if (end < 0 || count == MaximumParameters)
+            if (end < 0)
                 throw Malformed("has malformed parameters");
+            if (count == MaximumParameters)
+                throw Malformed($"has more than {MaximumParameters} parameters");
             Token(rest[..end]);
             bounds[count++] = position;
             position += 1 + end;

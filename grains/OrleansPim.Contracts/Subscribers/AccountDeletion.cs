@@ -7,5 +7,6 @@ namespace OrleansPim.Contracts.Subscribers;
 public sealed record AccountDeletion([property: Id(0)] DateTimeOffset At, [property: Id(1)] DateTimeOffset GoneAt)
 {
     /// <summary>Creates the exception for a read or change of a deleted account.</summary>
-    public static InvalidException Refusal() => new(InvalidReason.AccountDeleted, "The account is deleted. Only an operator can restore it.");
+    public static InvalidException Refusal() =>
+        new(InvalidReason.AccountDeleted, "The account is deleted. An operator can restore it with `pim subscriber return`.");
 }

@@ -32,7 +32,7 @@ internal sealed class UnknownKeyCheck(RegionSet regions)
     /// <summary>Names the key and the two ways out.</summary>
     public static string Describe(RegionName region, RecordKeyId key) =>
         $"Region {region} is authenticated with integrity key {key}, which this process does not have, so it may have newer data than the other regions. "
-        + "If the key was rotated, add that key to Pim:Replication:RecordKeys, and restart. "
+        + "If the key was rotated, set that key as Pim:Replication:RecordKeys:0 and the former one (record.key on a single node) as :1, and restart. "
         + $"If the region was tampered with, or to accept the loss of the changes that only it has, run `pim region quarantine {region}` "
         + "(docs/disaster-recovery.md, \"Region under an unknown key\").";
 

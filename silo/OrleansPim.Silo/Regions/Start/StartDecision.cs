@@ -9,8 +9,8 @@ internal sealed record StartDecision(StartAction Action, string Reason)
     /// <summary>What every advice to start empty after a total loss must include.</summary>
     public const string PhoneProtection =
         "If you start without the data, keep the sync token key (sync-token.key) and set Pim:Gateway:AfterTotalLoss=true, so that a phone's old sync token "
-        + "puts its empty account on hold. Devices without sync tokens may still delete their items: have subscribers export them first "
-        + "(docs/disaster-recovery.md, \"Start again after a total loss\").";
+        + "puts its empty account on hold. Clients without sync tokens, such as vdirsyncer, may still delete their items: have subscribers export them "
+        + "before you give out new passwords (docs/disaster-recovery.md, \"Start again after a total loss\").";
 
     /// <summary>Whether all stores are gone that once were there, so that only a copy apart from them helps.</summary>
     public bool IsAllLost { get; private init; }
@@ -55,7 +55,7 @@ internal sealed record StartDecision(StartAction Action, string Reason)
                 $"All region stores ({string.Join(", ", regions)}) are missing or empty, but this node has served from them since {memory.FormedAt:u}. "
                 + "It does not start empty, because phones would then delete their own copies. Restore the regions' folders or containers "
                 + "(at least a quorum of them) from where they were moved, or from a backup. Only if you intend to discard all data: "
-                + "remove node.json and witness from the data folder, then start again.");
+                + "take the precautions below, remove node.json and witness from the data folder, and start again.");
             return refusal with { IsAllLost = true };
         }
 
