@@ -60,7 +60,11 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)
         {
             var asked = amendment is not null && state.Requests.Find(request.RequestId) is not null ? amendment.Original : request;
-            var decision = DecideWithLimits(state, asked, time, authorize?.Invoke(state), amendment);
+            var denial = authorize?.Invoke(state);
+            var decision = DecideWithLimits(state, asked, time, denial, amendment);
+
+            // To a share's recipient, the collection of a deleted account is missing.
+            decision = denial is null ? decision : decision.EvenIfDeleted();
             stored = decision.Content is { } entry ? entry.Length + ContentChunks.LengthIn(request) : 0;
             return request.Release is { Length: > 0 and <= ChangeRequest.MaximumReleaseLength } release ? decision with { SenderRelease = release } : decision;
         }

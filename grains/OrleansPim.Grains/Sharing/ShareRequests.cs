@@ -84,7 +84,7 @@ internal sealed class ShareRequests(
             return answer;
         var request = SharedChanges.Sign(read.Pass, trial);
         ChangeRules.Check(request);
-        var state = await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+        var state = (await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Bounded, cancellationToken)).Committed;
         var decision = items.DecideWithLimits(state, request, subscriber.Settings.Time.GetUtcNow(), SharedChanges.FindBar(state, read.Pass, trial));
 
         // The refusal of a repeated request has to be committed, so that is left to the request itself.

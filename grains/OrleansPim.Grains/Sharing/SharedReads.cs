@@ -21,7 +21,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
         var summary = await owner.TryReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: true, cancellationToken)
             ?? throw new UnavailableException("The owner of the share was not found.");
         if (StoredShares.Judge(summary.State, pass) == ShareStanding.Paused)
-            await owner.ReadSummaryAsync(ReadConsistency.Linearizable, cancellationToken);
+            await owner.ReadEvenIfDeletedAsync(ReadConsistency.Linearizable, needsProperties: true, cancellationToken);
     }
 
     /// <summary>Answers without waiting for a change.</summary>

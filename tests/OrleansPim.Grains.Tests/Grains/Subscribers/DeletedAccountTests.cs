@@ -77,7 +77,6 @@ public sealed class DeletedAccountTests
         ["ReadChunk"] = () => Ann.ReadChunkAsync(_chunk, Stop),
         ["WriteChunk"] = () => Ann.WriteChunkAsync(new Immutable<byte[]>([2]), Stop),
         ["Change"] = () => Ann.ChangeAsync(Put("late"), Stop),
-        ["ChangeShared"] = () => Ann.ChangeSharedAsync(_pass, Put("late"), Stop),
         ["GetHistory"] = () => Ann.GetHistoryAsync(new HistoryRequest(), Stop),
         ["GetDetails"] = () => Ann.GetDetailsAsync(new DetailsRequest(new ChangeSpan(2, long.MaxValue, null), default, OnlyRemovals: false), Stop),
         ["FindSequence"] = () => Ann.FindSequenceAsync(_world.Cluster.Time.GetUtcNow(), Stop),
@@ -119,6 +118,7 @@ public sealed class DeletedAccountTests
         ["Share"] = async () => Assert.Equal(RefusalReason.CollectionMissing, (await ShareAsync()).Refusal),
         ["ReadShared"] = async () => Assert.Equal(
             new SharedAnswer { Standing = ShareStanding.Gone }, await Ann.ReadSharedAsync(new SharedRead { Pass = _pass, Sync = _poll }, Stop)),
+        ["ChangeShared"] = async () => Assert.Equal(RefusalReason.CollectionMissing, (await Ann.ChangeSharedAsync(_pass, Put("late"), Stop)).Refusal?.Reason),
         ["UndoShared"] = () => ThrowsAsync(InvalidReason.NotFound, () => Ann.UndoSharedAsync(_pass, Undo, Stop)),
         ["SetProfile"] = () => ThrowsAsync(InvalidReason.Profile, () => Ann.SetProfileAsync(Id, Phone, new SubscriberProfile { Name = "Ann" }, Stop)),
         ["AddDevice"] = async () => Assert.Equal(RefusalReason.NotAllowed, (await Ann.AddDeviceAsync(Id, new DeviceId("new"), Stop)).Refusal),
@@ -221,6 +221,17 @@ public sealed class DeletedAccountTests
         await DeleteAsync(Situation.NotInMemory);
 
         Assert.Equal(InvalidReason.CredentialRevoked, await CredentialWorld.RefusalAsync(_credential, Working[method]));
+    });
+
+    /// <summary>A recipient must not be told that "the account", which a program takes for its own, is deleted.</summary>
+    [Fact]
+    public Task Trial_of_a_recipients_upload_finds_the_collection_missing() => GrainScheduler.RunAsync(async () =>
+    {
+        await DeleteAsync(Situation.Unfinished);
+
+        var answer = await Ann.ReadSharedAsync(new SharedRead { Pass = _pass, Consistency = ReadConsistency.Linearizable, Trial = Put("late") }, Stop);
+
+        Assert.Equal(RefusalReason.CollectionMissing, answer.TrialRefusal?.Reason);
     });
 
     [Fact]
