@@ -13,6 +13,9 @@ internal sealed class DeletionWindows
     /// <summary>The most windows that are remembered; beyond it those that are no mass deletion go first, then the oldest.</summary>
     public const int Maximum = 64;
 
+    // How many of a collection's newest mass deletions are checked for an undone repair.
+    private const int MaximumReopened = 4;
+
     private readonly ImmutableList<StoredDeletionWindow> _windows;
     private List<StoredDeletionWindow>? _reported;
 
@@ -81,7 +84,7 @@ internal sealed class DeletionWindows
         var later = state.Deletions.All.FirstOrDefault(other => other.BeforeSequence > window.BeforeSequence && other.FirstUnixMs > window.FirstUnixMs
             && !Covers(window, other.FirstUnixMs));
 
-        // Every commit asks this of every window, for the summary. So only a window without an end, or a collection's newest, looks at all tombstones.
+        // Every commit asks this of every window, for the summary. So only those without an end, and a collection's newest few, look at all tombstones.
         var items = collection.Items;
         var missing = later is null
             ? items.Tombstones.Values.Where(sequence => sequence > window.BeforeSequence)
@@ -95,9 +98,14 @@ internal sealed class DeletionWindows
     private IEnumerable<long> FindRemovedByRestores(StoredDeletionWindow window, long after, ItemIndex items)
     {
         var hasAllLater = _windows.Count < Maximum || _windows.Exists(other => other.MarkedSequence == 0 && other.BeforeSequence <= window.BeforeSequence);
-        if (!hasAllLater || Reported.Any(other => IsLater(other, window.BeforeSequence + 1)))
+        if (!hasAllLater || Reported.Count(other => IsLater(other, window.BeforeSequence + 1)) >= MaximumReopened)
             return [];
-        return items.Tombstones.Values.Where(sequence => sequence > after).Skip(_windows.Where(other => IsLater(other, after)).Sum(other => other.Items));
+        var counted = _windows.Where(other => IsLater(other, after) && HasTombstone(other.BeforeSequence + 1)).Sum(other => other.Items);
+        return items.Tombstones.Values.Where(sequence => sequence > after).Skip(counted);
+
+        // A window whose first deletion has come back was probably repaired, and then explains no tombstones.
+        bool HasTombstone(long sequence) =>
+            items.ChangedSince(sequence - 1).TakeWhile(change => change.Sequence == sequence).Any(change => items.Tombstones.ContainsKey(change.Name));
 
         bool IsLater(StoredDeletionWindow other, long before) => other.BeforeSequence >= before && other.Key.Equals(window.Key);
     }

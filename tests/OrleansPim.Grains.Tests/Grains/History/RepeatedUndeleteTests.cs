@@ -57,6 +57,24 @@ public sealed class RepeatedUndeleteTests
     public Task Offer_is_what_is_missing_and_was_not_deleted_again(int seed) =>
         GrainScheduler.RunAsync(async () => await PlayAsync(new Random(seed).GetItems(Steps, 24)));
 
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Undone_repair_reopens_a_wipe_although_a_newer_one_took_other_contacts(bool isNewerRepaired) => GrainScheduler.RunAsync(async () =>
+    {
+        await PlayAsync(["undelete", "wait"]);
+        List<string> others = [.. Uids.Select(uid => $"other-{uid}")];
+        await ChangeAsync(Laptop, others.Select(uid => StateWorld.NewContact(uid, uid)));
+        await ChangeAsync(Laptop, others.Select(Delete));
+        if (isNewerRepaired)
+            await ChangeAsync(Laptop, others.Select(uid => StateWorld.NewContact(uid, uid)));
+        Assert.True(await IsSettledAsync());
+
+        await RunAsync("undo-span", [], "undo");
+
+        Assert.Equal((false, Wiped), (await IsSettledAsync(), CountOf(await Ann.PreviewUndoAsync(NewUndelete(), Stop))));
+
+        async Task<bool> IsSettledAsync() => (await Ann.GetInfoAsync(ReadConsistency.Linearizable, Stop)).MassDeletions[0].IsSettled;
+    });
+
     private static int CountOf(UndoResult result) => result.Counts.Sum(count => count.Count);
 
     private static DeleteItem Delete(string name) => new() { Collection = CollectionId.Contacts, Name = new ItemName(name) };
