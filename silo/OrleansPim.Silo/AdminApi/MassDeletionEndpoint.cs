@@ -47,7 +47,10 @@ internal static class MassDeletionEndpoint
     private static async Task<Finding> ReadAsync(PimClient client, string id, DateTimeOffset since, CancellationToken cancellationToken)
     {
         var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
-        return new Finding(id, [.. MassDeletion.ToUndo(info.MassDeletions, since).Where(deletion => !deletion.IsSettled)], Detail: null);
+
+        // The list is the input of a restore, which refuses a deleted account.
+        var deletions = info.DeletedAt is null ? MassDeletion.ToUndo(info.MassDeletions, since) : [];
+        return new Finding(id, [.. deletions.Where(deletion => !deletion.IsSettled)], Detail: null);
     }
 
     private static async Task<Finding> DropRepairedAsync(PimClient client, Finding finding, CancellationToken cancellationToken)

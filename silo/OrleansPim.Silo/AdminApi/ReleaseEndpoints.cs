@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Security.Actions;
@@ -61,9 +62,21 @@ internal static class ReleaseEndpoints
         {
             var request = Read(release, since, until, time);
             return await SubscriberListEndpoints.TreatAsync(
-                ids, round, async (id, stop) => (RevertReport?)await RevertOneAsync(client, id, request, stop), SubscriberListEndpoints.MaximumParallel,
-                cancellationToken);
+                ids, round, (id, stop) => RevertUnlessDeletedAsync(client, id, request, stop), SubscriberListEndpoints.MaximumParallel, cancellationToken);
         });
+
+    // The list has every account that the release wrote to. A failure for a deleted one would repeat until its erasure.
+    private static async Task<RevertReport?> RevertUnlessDeletedAsync(PimClient client, string id, RevertRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RevertOneAsync(client, id, request, cancellationToken);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.AccountDeleted)
+        {
+            return null;
+        }
+    }
 
     private static RevertRequest Read(string release, string? since, string? until, TimeProvider time) =>
         new() { Release = release, Since = ReadTime(since, time), Until = ReadTime(until, time) };

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using OrleansPim.Client.Administration;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo;
@@ -40,6 +41,20 @@ public sealed class SubscriberListTests(RunningNode node)
         Assert.Contains("NOT DONE: cli-nobody: No such subscriber", restored.Output, StringComparison.Ordinal);
         Assert.Equal((0, 2, 2), Counts(again.Output));
         Assert.Equal((404, 200), ((await phones[0].GetAsync(phones[0].Contacts + "a.vcf")).Code, (await phones[1].GetAsync(phones[1].Contacts + "a.vcf")).Code));
+    }
+
+    /// <summary>A revert takes all accounts that the release wrote to, so a failure for a deleted one would repeat until its erasure.</summary>
+    [Fact]
+    public async Task Revert_skips_a_deleted_account()
+    {
+        await CommandLine.RunAsync(node, "subscriber", "add", "cli-left");
+        Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "delete", "cli-left")).ExitCode);
+        using var http = node.NewAdministrationClient(withToken: false);
+
+        var outcomes = await new AdministrationClient(http, node.Token)
+            .RevertAsync(["cli-left"], "0.0.1", since: null, until: null, TestContext.Current.CancellationToken);
+
+        Assert.Equal(new SubscriberOutcome<RevertReport>("cli-left", Report: null, Failure: null), Assert.Single(outcomes));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Subscribers;
 using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Silo.AdminApi;
@@ -16,11 +17,7 @@ public sealed class MassDeletionEndpointTests
         var silo = new SlowPreviews();
         await using var host = new GatewayHost { Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(silo) };
         await host.InitializeAsync();
-        var phone = await host.NewPhoneAsync();
-        for (var number = 0; number <= MassDeletion.MinimumItems; number++)
-            Assert.Equal(201, (await phone.PutCardAsync($"{number}.vcf", Samples.Card($"u{number}"))).Code);
-        for (var number = 0; number <= MassDeletion.MinimumItems; number++)
-            Assert.Equal(204, (await phone.SendAsync("DELETE", $"{phone.Contacts}{number}.vcf")).Code);
+        var phone = await WipeAsync(host);
         var clock = new TestClock();
 
         var search = MassDeletionEndpoint.FindAsync(
@@ -31,6 +28,34 @@ public sealed class MassDeletionEndpointTests
         silo.Released.SetResult();
 
         Assert.Equal((null, 1), (Assert.Single(found).Detail, found[0].Deletions.Count));
+    }
+
+    /// <summary>The list is the input of a restore, which refuses a deleted account.</summary>
+    [Fact]
+    public async Task Deleted_account_is_listed_only_after_its_return()
+    {
+        await using var host = new GatewayHost();
+        await host.InitializeAsync();
+        var (subscriber, stop) = (host.Client.Subscriber((await WipeAsync(host)).Subscriber), TestContext.Current.CancellationToken);
+
+        await subscriber.DeleteAccountAsync(stop);
+        var whileDeleted = await CountAsync();
+        await subscriber.ReturnAccountAsync(stop);
+
+        Assert.Equal((0, 1), (whileDeleted, await CountAsync()));
+
+        async Task<int> CountAsync() => (await MassDeletionEndpoint.FindAsync(
+            [subscriber.Id.Value], DateTimeOffset.MinValue, new SubscriberRound(new TestClock()), host.Client, stop)).Count;
+    }
+
+    private static async Task<Phone> WipeAsync(GatewayHost host)
+    {
+        var phone = await host.NewPhoneAsync();
+        for (var number = 0; number <= MassDeletion.MinimumItems; number++)
+            Assert.Equal(201, (await phone.PutCardAsync($"{number}.vcf", Samples.Card($"u{number}"))).Code);
+        for (var number = 0; number <= MassDeletion.MinimumItems; number++)
+            Assert.Equal(204, (await phone.SendAsync("DELETE", $"{phone.Contacts}{number}.vcf")).Code);
+        return phone;
     }
 
     private sealed class SlowPreviews : IIncomingGrainCallFilter
