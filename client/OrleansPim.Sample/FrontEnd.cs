@@ -80,7 +80,7 @@ public static class FrontEnd
         {
             var status = failure switch
             {
-                UnauthorizedAccessException => 401,
+                UnauthorizedAccessException or InvalidException { Reason: InvalidReason.AccountDeleted } => 401,
                 InvalidException { Reason: InvalidReason.PositionExpired } => 410,
                 InvalidException { Reason: InvalidReason.TooLarge } => 413,
                 InvalidException => 400,

@@ -71,6 +71,16 @@ public sealed class FrontEndTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.NotFound, (await _phone.GetAsync($"/items/a.vcf?{Contacts}", Stop)).StatusCode);
     }
 
+    /// <summary>A phone may discard an upload that gets 400. The body is sent when the front end asks for it, which is after the password check.</summary>
+    [Fact]
+    public async Task Upload_to_an_account_that_is_deleted_meanwhile_gets_401()
+    {
+        _phone.DefaultRequestHeaders.ExpectContinue = true;
+        using var body = new LateContent(Card("a", ""), () => _pim.Client.Subscriber(Ann).DeleteAccountAsync(Stop));
+
+        Assert.Equal(HttpStatusCode.Unauthorized, (await _phone.PutAsync($"/items/a.vcf?{Contacts}", body, Stop)).StatusCode);
+    }
+
     [Fact]
     public async Task Health_check_can_be_tested()
     {
@@ -216,4 +226,19 @@ public sealed class FrontEndTests : IAsyncLifetime
 
     private async Task<ChangePage> CatchUpAsync(string? position, string collection = Contacts) =>
         (await _phone.GetFromJsonAsync<ChangePage>($"/changes?{collection}{(position is null ? "" : $"&position={position}")}", Stop))!;
+
+    private sealed class LateContent(byte[] body, Func<Task> first) : HttpContent
+    {
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
+        {
+            await first();
+            await stream.WriteAsync(body);
+        }
+
+        protected override bool TryComputeLength(out long length)
+        {
+            length = body.Length;
+            return true;
+        }
+    }
 }
