@@ -150,7 +150,9 @@ internal static class HostileHttp
         const string Type = "Content-Type: application/json";
         yield return HostileRequest.Of("JSON: 100,000 levels", 400, "POST", Api + "changes", Repeat("[", 100_000), Type);
         yield return HostileRequest.Of("JSON: a member twice", 400, "POST", Api + "changes", """{"requestId":"00000000-0000-0000-0000-000000000001","requestId":"x","changes":[]}""", Type);
-        yield return HostileRequest.Of("JSON: 100,000 changes", 400, "POST", Api + "changes",
+        yield return HostileRequest.Of("JSON: 90,000 changes", 400, "POST", Api + "changes",
+            $$"""{"requestId":"00000000-0000-0000-0000-000000000001","changes":[{{Repeat("{},", 90_000)}}{}]}""", Type);
+        yield return HostileRequest.Of("JSON: 100,000 changes", 413, "POST", Api + "changes",
             $$"""{"requestId":"00000000-0000-0000-0000-000000000001","changes":[{{Repeat("{},", 100_000)}}{}]}""", Type);
         yield return HostileRequest.Of("JSON: NaN", 400, "POST", Api + "changes", "NaN", Type);
         yield return HostileRequest.Of("JSON: of no media type", 415, "POST", Api + "changes", "{}");
