@@ -9,6 +9,7 @@ internal sealed class EnteredAnswers
 {
     private readonly Dictionary<(DateTime? Instance, string Guest), string> _entered = [];
     private readonly Dictionary<EventPart, AnswerMark> _marks = [];
+    private readonly HashSet<EventPart> _delivered = [];
     private readonly ScheduledEvent? _stored;
     private readonly bool _hasReadStored;
 
@@ -20,13 +21,14 @@ internal sealed class EnteredAnswers
         (_stored, _hasReadStored) = (stored, hasReadStored);
         if (stored?.Organizer is null || uploaded is null)
             return;
+        _delivered.UnionWith(stored.Parts.Where(part => ReceivedVersion.OfCopy(part) is not null));
 
         // Clients shift the overrides of a series that they move, so those no longer match the stored ones.
         var isMoved = uploaded.Master is not null && stored.Master is not null && uploaded.Master.Meaning.Time.Start != stored.Master.Meaning.Time.Start;
         foreach (var part in uploaded.Parts.Where(part => part.Key is null || !isMoved))
         {
             if (stored.PartAt(part.Key) is { } old)
-                Compare(part, old, MarkOf(AnswerMark.IsIn(part) ? part : uploaded.Master ?? part));
+                Compare(uploaded, part, old, MarkOf(AnswerMark.IsIn(part) ? part : uploaded.Master ?? part));
         }
 
         // An answer for the series also holds for an instance that the writer has not seen apart, unless the guest has answered differently for it.
@@ -74,27 +76,36 @@ internal sealed class EnteredAnswers
 
     private AnswerMark MarkOf(EventPart part) => _marks.TryGetValue(part, out var mark) ? mark : _marks[part] = new AnswerMark(part);
 
-    private void Compare(EventPart part, EventPart old, AnswerMark read)
+    private void Compare(ScheduledEvent uploaded, EventPart part, EventPart old, AnswerMark read)
     {
+        var hasStatusMark = StatusMark.IsIn(part);
         foreach (var guest in part.Guests.DistinctBy(guest => guest.Key).Where(guest => guest.Key != _stored!.OwnAddress))
         {
             var known = old.Find(guest.Key);
             var isSame = guest.Answer == (known?.Answer ?? Guest.NeedsAction);
-            if (isSame && !RepeatsUnseenReply(guest, part, old, read))
+            if (isSame && !RepeatsUnseenReply(guest, old, read, hasStatusMark))
                 continue;
             var difference = isSame ? Difference.Entered
                 : known is not null ? Classify(guest, known, read, old)
                 : read.AnswerOf(guest) == guest.Answer ? Difference.Stale
                 : Difference.Entered;
+
+            // Some clients reset the answers for a new time themselves, which costs no reply that would have stayed.
+            if (difference == Difference.Conflict && guest.Answer == Guest.NeedsAction && _stored!.IsOrganizedByOwn && IsRescheduled())
+                difference = Difference.Entered;
             HasConflict |= difference == Difference.Conflict;
             if (difference == Difference.Entered)
                 _entered[(part.Key, guest.Key)] = guest.Answer;
         }
+
+        bool IsRescheduled() => uploaded.MeaningAt(part.Key).Time != _stored!.MeaningAt(part.Key).Time;
     }
 
     // This matters only with a new time, which resets the reply. An upload with the status mark comes from a client that returns properties.
-    private bool RepeatsUnseenReply(Guest guest, EventPart part, EventPart old, AnswerMark read) => guest.Answer != Guest.NeedsAction
-        && (!read.IsMissing || StatusMark.IsIn(part)) && read.AnswerOf(guest) != guest.Answer && MarkOf(old).AnswerOf(guest) == guest.Answer;
+    // A stamp without the answer mark is that of a reply which a version before 0.6.0 recorded, and which the writer has read.
+    private bool RepeatsUnseenReply(Guest guest, EventPart old, AnswerMark read, bool hasStatusMark) => guest.Answer != Guest.NeedsAction
+        && (!read.IsMissing || (hasStatusMark && guest.Line.Parameter(Guest.RepliedParameter) is null))
+        && read.AnswerOf(guest) != guest.Answer && MarkOf(old).AnswerOf(guest) == guest.Answer;
 
     /// <param name="guest">The uploaded line.</param>
     /// <param name="known">The stored line, which has another answer.</param>
@@ -102,6 +113,10 @@ internal sealed class EnteredAnswers
     /// <param name="old">The stored component.</param>
     private Difference Classify(Guest guest, Guest known, AnswerMark read, EventPart old)
     {
+        // Android omits an answer that it cannot store, such as DELEGATED. That takes nothing back.
+        if (guest.Line.Parameter("PARTSTAT") is null)
+            return Difference.Stale;
+
         // Versions before 0.6.0 neither write nor update the mark.
         var (seen, isMarked, stamp) = (read.AnswerOf(guest), MarkOf(old).AnswerOf(known) == known.Answer, known.Line.Parameter(Guest.RepliedParameter));
 
@@ -114,7 +129,7 @@ internal sealed class EnteredAnswers
             return Difference.Entered;
         if (seen == guest.Answer)
             return Difference.Stale;
-        var getsNoAnswers = !_stored.IsOrganizedByOwn && !AnswerMark.IsIn(old) && ReceivedVersion.OfCopy(old) is null;
+        var getsNoAnswers = !_stored.IsOrganizedByOwn && MarkOf(old).IsMissing && !_delivered.Contains(old);
         return seen == known.Answer || getsNoAnswers || (_hasReadStored && read.IsMissing) ? Difference.Entered : Difference.Conflict;
     }
 }

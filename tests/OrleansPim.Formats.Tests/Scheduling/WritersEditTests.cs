@@ -73,6 +73,34 @@ public sealed partial class WritersEditTests
         Assert.Equal(answer, Put(stored, keepsParameters ? upload : AsAndroid(upload)) is { } result ? Answers(result, Bob) : null);
     }
 
+    [Theory, InlineData("DELEGATED", true), InlineData("DELEGATED", false), InlineData("ACCEPTED", true)]
+    public void Line_that_returns_without_an_answer_erases_no_reply(string reply, bool hasTag)
+    {
+        var stored = Reply(Event(Series), Bob, reply);
+        var upload = Replace(Replace(AsAndroid(stored), $";PARTSTAT={reply}", string.Empty), "Hall", "Roof");
+
+        Assert.Contains($"PARTSTAT={reply}", Text(Put(stored, upload, hasTag: hasTag)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void New_time_whose_client_resets_the_answers_is_stored_although_it_crosses_a_reply()
+    {
+        var read = Reply(Event(Series), Bob, "ACCEPTED");
+        var upload = Replace(ScheduleEdit.Answer(read, Bob, "NEEDS-ACTION", null), "T200000", "T210000");
+
+        var result = Put(Reply(read, Bob, "DECLINED", second: 1), upload);
+
+        Assert.Equal(("N", "20310317T210000"), (Answers(Assert.IsType<byte[]>(result), Bob), Values(result, "DTEND")));
+    }
+
+    [Fact]
+    public void New_time_resets_a_reply_that_an_older_version_recorded()
+    {
+        var read = Event($"{Weekly} {Mark} {ToCat} ATTENDEE;PARTSTAT=ACCEPTED;SCHEDULE-STATUS=2.0;X-PIM-REPLIED=20310101T000000Z:mailto:bob@x.org");
+
+        Assert.Equal("N", Answers(Put(Reply(read, Cat, "ACCEPTED"), Replace(read, "T200000", "T210000")), Bob));
+    }
+
     private static void Run(int first, int count, bool isGuestsCopy)
     {
         var outcomes = Enumerable.Range(first, count).SelectMany(seed => new Trial(seed, isGuestsCopy ? Bob : Ann).Run(rounds: 8)).ToList();
@@ -165,8 +193,13 @@ public sealed partial class WritersEditTests
                 Assert.True(reached.All(one => FactOf(result, one, name) == value), $"The edit of {name} is lost: {context}");
             }
 
-            foreach (var guest in Guests.Where(guest => !moves && !edits.Exists(one => one.Name == guest.Address)))
-                Assert.True(Instances.All(one => FactOf(result, one, guest.Address) == FactOf(_stored, one, guest.Address)), $"A reply is lost: {context}");
+            foreach (var guest in Guests.Select(guest => guest.Address).Where(guest => !edits.Exists(one => one.Name == guest)))
+            {
+                if (moves)
+                    Assert.True(FactOf(result, null, guest) == "NEEDS-ACTION", $"An answer for the old time stays: {context}");
+                else
+                    Assert.True(Instances.All(one => FactOf(result, one, guest) == FactOf(_stored, one, guest)), $"A reply is lost: {context}");
+            }
         }
 
         private (string? Instance, string Name, string Value) NewEdit(string? instance) => _random.Next(4) switch
