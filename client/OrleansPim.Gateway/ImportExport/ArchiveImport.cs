@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text;
 using System.Text.Json;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Resources;
@@ -206,7 +207,8 @@ internal sealed class ArchiveImport(
     // An archive that was packed again may have lost the folder that tells a Takeout, and a browser's logins have a name, a URL and a note.
     private async Task<bool> MayBeContactTableAsync(ArchiveFile file) => Path.GetExtension(file.Path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
         && file.Length <= CalendarFile.MaximumLength
-        && (await file.ReadStartAsync(LoginHeaderLength, call.Cancellation)).AsSpan().IndexOf("url,username,password"u8) < 0;
+        && !Encoding.ASCII.GetString(await file.ReadStartAsync(LoginHeaderLength, call.Cancellation)).Replace("\"", string.Empty, StringComparison.Ordinal)
+            .Contains("url,username,password", StringComparison.OrdinalIgnoreCase);
 
     private async Task<bool> IsGoogleTasksAsync(ArchiveFile file) => Path.GetFileName(file.Path) == "Tasks.json"
         || (Path.GetExtension(file.Path).ToUpperInvariant() is ".JSON" or ".TASKS"

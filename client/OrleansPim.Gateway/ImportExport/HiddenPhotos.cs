@@ -5,6 +5,7 @@ namespace OrleansPim.Gateway.ImportExport;
 internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken cancellationToken)
 {
     private readonly Dictionary<ArchiveFile, SkipReason> _photos = [];
+    private readonly Dictionary<string, ArchiveFile> _byPath = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SkipReason> _directories = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SkipReason> _longTitles = new(StringComparer.OrdinalIgnoreCase);
 
@@ -13,10 +14,11 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
     /// <param name="isOfGooglePhotos">Whether a path belongs to Google Photos.</param>
     public async Task ReadAsync(IReadOnlyList<ArchiveFile> photos, Func<string, bool> isOfGooglePhotos)
     {
-        foreach (var directory in sidecars.Files.Where(file => isOfGooglePhotos(file.Path)).GroupBy(file => TakeoutLayout.DirectoryOf(file.Path)))
+        foreach (var directory in sidecars.Files.Where(file => isOfGooglePhotos(file.Path)).GroupBy(file => DirectoryOf(file.Path)))
             await ReadAsync(directory.Key, directory);
         foreach (var photo in photos)
         {
+            _byPath[photo.Path] = photo;
             if (await FindOwnAsync(photo.Path) is { } reason)
                 _photos[photo] = reason;
         }
@@ -29,20 +31,20 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
     /// <returns><see langword="null"/> for a photo that may be shown.</returns>
     public SkipReason? Find(ArchiveFile photo) => _photos.TryGetValue(photo, out var reason) ? reason : null;
 
-    /// <summary>What the folder and the sidecars say about a path, whose photo may be in another part of the archive.</summary>
-    public async Task<SkipReason?> FindOwnAsync(string path)
+    /// <summary>Whether the archive shows that a stored photo is hidden. The name of its folder alone does not, as the photo may have another source.</summary>
+    /// <param name="paths">The paths that the photo would have in the archive.</param>
+    /// <param name="length">Its length.</param>
+    public async Task<bool> HidesStoredAsync(IReadOnlyList<string> paths, long length)
     {
-        if (TakeoutLayout.FindHiding(path) is { } ofFolder)
-            return ofFolder;
-        var file = sidecars.Find(path) ?? sidecars.Find(TakeoutLayout.WithoutEditSuffix(path));
-        var sidecar = file is null ? null : await sidecars.ReadAsync(file, cancellationToken);
-        if (sidecar?.Hiding is { } ofSidecar)
-            return ofSidecar;
-        var directory = TakeoutLayout.DirectoryOf(path);
-        return _directories.TryGetValue(directory, out var reason)
-            || (LongKeyOf(directory, path[directory.Length..]) is { } key && _longTitles.TryGetValue(key, out reason))
-            ? reason
-            : null;
+        if (paths.Select(path => _byPath.GetValueOrDefault(path)).OfType<ArchiveFile>().ToList() is [_, ..] files)
+            return files.Exists(file => file.Length == length && _photos.ContainsKey(file));
+        foreach (var path in paths.Where(path => SidecarOf(path) is not null))
+        {
+            if (await FindOwnAsync(path) is not null)
+                return true;
+        }
+
+        return false;
     }
 
     // Long names that begin alike get sidecars whose counters the photos lack. Only the title then tells them apart.
@@ -51,7 +53,26 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
         ? directory + stem[..Math.Min(stem.Length, TakeoutSidecars.CutLength + 1)]
         : null;
 
-    private static string StemOf(string path) => path[..^Path.GetExtension(path).Length];
+    private static string DirectoryOf(string path) => TakeoutLayout.DirectoryOf(TakeoutLayout.OriginalPathOf(path));
+
+    private static string StemOf(string path) => TakeoutLayout.OriginalPathOf(path)[..^Path.GetExtension(path).Length];
+
+    private ArchiveFile? SidecarOf(string path) =>
+        sidecars.Find(path) ?? (TakeoutLayout.WithoutEditSuffix(path) is var original && original != path ? sidecars.Find(original) : null);
+
+    /// <summary>What the folder and the sidecars say about a path, whose photo may be in another part of the archive.</summary>
+    private async Task<SkipReason?> FindOwnAsync(string path)
+    {
+        if (TakeoutLayout.FindHiding(path) is { } ofFolder)
+            return ofFolder;
+        if (SidecarOf(path) is { } file && await sidecars.ReadAsync(file, cancellationToken) is { Hiding: { } ofSidecar })
+            return ofSidecar;
+        var directory = DirectoryOf(path);
+        return _directories.TryGetValue(directory, out var reason)
+            || (LongKeyOf(directory, Path.GetFileName(path)) is { } key && _longTitles.TryGetValue(key, out reason))
+            ? reason
+            : null;
+    }
 
     private async Task ReadAsync(string directory, IEnumerable<ArchiveFile> files)
     {

@@ -50,13 +50,10 @@ internal sealed class StoredPhotos(ImportCall call, ImportBatch batch, ImportTal
     {
         await tally.CheckpointAsync();
         var paths = directories.Select(directory => directory + photo.Name.Value).ToList();
-        foreach (var path in paths)
+        if (await hidden.HidesStoredAsync(paths, photo.Length))
         {
-            if (await hidden.FindOwnAsync(path) is not null)
-            {
-                _shown.Add(NameOf);
-                return;
-            }
+            _shown.Add(NameOf);
+            return;
         }
 
         foreach (var path in paths.Where(_ => photo.TakenAt is null))

@@ -13,11 +13,22 @@ internal static partial class TakeoutLayout
     /// <returns><see langword="null"/> if the file is not part of a Takeout.</returns>
     public static string[]? FoldersOf(string path)
     {
-        // A user who unpacks the parts and packs them again gets "Takeout 2", or one more folder around them.
-        var parts = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        var root = Array.FindIndex(parts, 0, Math.Clamp(parts.Length - 1, 0, 2), Root().IsMatch);
+        // A user who unpacks the parts and packs them again gets "Takeout 2", or more folders around them, which may be called "Takeout" too.
+        var (parts, root) = (path.Split('/', StringSplitOptions.RemoveEmptyEntries), -1);
+        for (var index = 0; index < parts.Length - 1; index++)
+        {
+            if (Root().IsMatch(parts[index]) && (root >= 0 || index < 2 || Download().IsMatch(parts[index - 1])))
+                root = index;
+            else if (root >= 0 && !Download().IsMatch(parts[index]))
+                break;
+        }
+
         return root < 0 ? null : parts[(root + 1)..^1];
     }
+
+    /// <summary>The path that a file had in its download. It is the same for all parts that were unpacked and packed together.</summary>
+    public static string OriginalPathOf(string path) =>
+        FoldersOf(path) is { } folders ? string.Join('/', ["Takeout", .. folders, path[DirectoryOf(path).Length..]]) : path;
 
     /// <summary>The path up to and including its last slash.</summary>
     public static string DirectoryOf(string path) => path[..(path.LastIndexOf('/') + 1)];
@@ -55,6 +66,9 @@ internal static partial class TakeoutLayout
 
     [GeneratedRegex(@"^Takeout(?:[ -]\(?[0-9]+\)?)?$")]
     private static partial Regex Root();
+
+    [GeneratedRegex("^takeout-[0-9]")]
+    private static partial Regex Download();
 
     [GeneratedRegex(
         @"^(?:Google\s)?(?:Conta[ct]|Kontak|Контакт|Επαφ|Yhteystiedot|Kişiler|Névjegy|連絡先|通讯录|聯絡人|주소록|연락처|"

@@ -5,7 +5,7 @@ namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Finds and reads the JSON file (the sidecar) that Google Takeout puts beside a photo.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
-internal sealed partial class TakeoutSidecars(IEnumerable<ArchiveFile> files)
+internal sealed partial class TakeoutSidecars(IReadOnlyList<ArchiveFile> files)
 {
     /// <summary>Takeout cuts the name of a JSON file to this many characters, before the counter and the extension.</summary>
     public const int CutLength = 46;
@@ -17,14 +17,17 @@ internal sealed partial class TakeoutSidecars(IEnumerable<ArchiveFile> files)
     private const int MaximumCutLength = 64;
 
     private readonly Dictionary<ArchiveFile, Sidecar> _read = [];
-    private readonly Dictionary<string, ArchiveFile> _descriptions = files.Where(file => file.Path.EndsWith(Extension, StringComparison.OrdinalIgnoreCase))
-        .DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase).ToDictionary(file => file.Path[..^Extension.Length], StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, ArchiveFile> _descriptions = Index(files, file => file.Path);
+    private readonly Dictionary<string, ArchiveFile> _ofAnyPart = Index(files, file => TakeoutLayout.OriginalPathOf(file.Path));
+    private readonly ILookup<string, string> _directories = files.Where(IsJson).DistinctBy(file => TakeoutLayout.DirectoryOf(file.Path))
+        .ToLookup(file => TakeoutLayout.DirectoryOf(TakeoutLayout.OriginalPathOf(file.Path)), file => TakeoutLayout.DirectoryOf(file.Path));
 
     /// <summary>All JSON files, whether their photos are in the archive or not.</summary>
     public IEnumerable<ArchiveFile> Files => _descriptions.Values;
 
     /// <summary>Whether a photo has a JSON file that is named after it with its extension, as in Google Photos.</summary>
-    public bool IsDescribed(string path) => Find(path)?.Path.StartsWith(path, StringComparison.OrdinalIgnoreCase) == true;
+    public bool IsDescribed(string path) =>
+        Find(path) is { } file && Path.GetFileName(file.Path).StartsWith(Path.GetFileName(path), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Reads a photo's sidecar; <see langword="null"/> if it has none.</summary>
     public async Task<Sidecar?> FindAsync(string path, CancellationToken cancellationToken) =>
@@ -46,12 +49,20 @@ internal sealed partial class TakeoutSidecars(IEnumerable<ArchiveFile> files)
         }
     }
 
-    /// <summary>The sidecar of a photo, or of its original.</summary>
+    /// <summary>The sidecar of a photo, or of its original: beside it, or else in the same folder of another part in the archive.</summary>
     public ArchiveFile? Find(string path)
     {
-        var folder = TakeoutLayout.DirectoryOf(path);
-        return NamesOf(path[folder.Length..]).Select(name => _descriptions.GetValueOrDefault(folder + name)).FirstOrDefault(found => found is not null);
+        var (folder, original) = (TakeoutLayout.DirectoryOf(path), TakeoutLayout.DirectoryOf(TakeoutLayout.OriginalPathOf(path)));
+        return Search(_descriptions, folder) ?? (_directories[original].Any(other => other != folder) ? Search(_ofAnyPart, original) : null);
+
+        ArchiveFile? Search(Dictionary<string, ArchiveFile> index, string directory) =>
+            NamesOf(path[folder.Length..]).Select(name => index.GetValueOrDefault(directory + name)).FirstOrDefault(found => found is not null);
     }
+
+    private static bool IsJson(ArchiveFile file) => file.Path.EndsWith(Extension, StringComparison.OrdinalIgnoreCase);
+
+    private static Dictionary<string, ArchiveFile> Index(IEnumerable<ArchiveFile> files, Func<ArchiveFile, string> pathOf) => files.Where(IsJson)
+        .DistinctBy(pathOf, StringComparer.OrdinalIgnoreCase).ToDictionary(file => pathOf(file)[..^Extension.Length], StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The names that the JSON file of a photo may have, without the extension, the most exact first.</summary>
     private static IEnumerable<string> NamesOf(string photo)

@@ -43,12 +43,30 @@ public sealed class TakeoutExposureTests(GatewayHost host)
         Assert.All([preview, result], answer => Assert.Equal(expected, Skipped(answer, "Google product").ToHashSet()));
     }
 
-    [Fact]
-    public async Task Saved_passwords_are_no_contacts_in_a_repacked_archive_either()
+    [Theory]
+    [InlineData("Takeout/Takeout"), InlineData("Takeout/Takeout 2"), InlineData("Takeout/takeout-20260101T080000Z-1-001/Takeout")]
+    [InlineData("Backup/Google/takeout-20260101T080000Z-001/Takeout")]
+    public async Task Products_are_found_in_a_Takeout_that_was_unpacked_into_other_folders(string root)
     {
         var phone = await host.NewPhoneAsync();
 
-        var result = await phone.ImportAsync(Imports.Archive(("Chrome/Passwords.csv", Logins), ("Club.csv", "Name,Phone\nPat,070-1234567\n")));
+        var result = await phone.ImportAsync(Imports.Archive(
+            ($"{root}/Contacts/All/All.vcf", Samples.Card("real")), ($"{root}/Calendar/Mine.ics", Samples.Event("real")),
+            ($"{root}/Google Photos/Lake/a.jpg", "a"), ($"{root}/Drive/Takeout/Contacts/Old.vcf", Samples.Card("old"))));
+
+        Assert.Equal((3, 0, 0), result.Tally());
+        Assert.Equal(["Lake/a.jpg"], await ListAsync(phone));
+        Assert.Equal([$"{root}/Drive/Takeout/Contacts/Old.vcf"], Skipped(result, "Google product"));
+    }
+
+    [Theory]
+    [InlineData(Logins), InlineData("Title,URL,Username,Password,Notes,OTPAuth\nbank.example,https://bank.example/,nora,invented,Card PIN 0000,\n")]
+    [InlineData("\"name\",\"url\",\"username\",\"password\",\"note\"\nbank.example,https://bank.example/,nora,invented,Card PIN 0000\n")]
+    public async Task Saved_passwords_are_no_contacts_in_a_repacked_archive_either(string logins)
+    {
+        var phone = await host.NewPhoneAsync();
+
+        var result = await phone.ImportAsync(Imports.Archive(("Chrome/Passwords.csv", logins), ("Club.csv", "Name,Phone\nPat,070-1234567\n")));
 
         Assert.Equal((1, 0, 0), result.Tally());
     }
@@ -65,6 +83,8 @@ public sealed class TakeoutExposureTests(GatewayHost host)
     [InlineData("archived", Year + "a-imehaririwa(2).jpg", Year + "a.jpg(2).json", Archived)]
     [InlineData("archived", Year + "a.MP4", Year + "a.HEIC.json", Archived)]
     [InlineData("archived", Year + "a.jpg", Year + "a.jpg.json", """{"photoTakenTime":{"timestamp":"soon"},"archived":true,"url":"cut o""")]
+    [InlineData("archived", Year + "a.jpg", "Takeout 2/Google Photos/Photos from 2021/a.jpg" + Sidecar, Archived)]
+    [InlineData("trash", Photos + "Takataka/a.jpg", "takeout-002/Takeout/Google Photos/Takataka/other.jpg.json", Trashed)]
     [InlineData("archived", "Repacked/a.jpg", "Repacked/a.jpg.json", Archived)]
     [InlineData("locked", Photos + "Locked Folder/a.jpg", "x.txt", "")]
     [InlineData("locked", "Google Fotos/Carpeta privada/a.jpg", "x.txt", "")]
@@ -117,6 +137,30 @@ public sealed class TakeoutExposureTests(GatewayHost host)
         var result = await phone.ImportAsync(Imports.Archive((Year + "a.jpg" + Sidecar, Archived), (Year + "b.jpg" + Sidecar, Plain)));
 
         Assert.Contains("already in the account: 1, such as Photos from 2021/a.jpg.", $"{result["notes"]![0]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Sidecar_beside_a_photo_outranks_its_namesake_in_another_Takeout()
+    {
+        var (phone, other) = (await host.NewPhoneAsync(), "Takeout 2/Google Photos/Photos from 2021/");
+
+        var result = await phone.ImportAsync(
+            Imports.Archive((Year + "a.jpg", "a"), (Year + "a.jpg.json", Plain), (other + "a.jpg", "other"), (other + "a.jpg" + Sidecar, Archived)));
+
+        Assert.Equal(["Photos from 2021/a.jpg"], await ListAsync(phone));
+        Assert.Equal([other + "a.jpg"], Skipped(result, "archived"));
+        Assert.DoesNotContain("already in the account", $"{result["notes"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Photo_is_not_called_hidden_only_because_its_folder_has_the_name_of_a_hidden_one()
+    {
+        var phone = await host.NewPhoneAsync();
+        await phone.ImportAsync(Imports.Archive(("Archive/a.jpg", "a"), ("Archive/grandmother.jpg", "scan")));
+
+        var result = await phone.ImportAsync(Imports.Archive((Photos + "Archive/a.jpg", "a"), ("Takeout/Drive/Archive/c.jpg", "c")));
+
+        Assert.Contains("already in the account: 1, such as Archive/a.jpg.", $"{result["notes"]![0]}", StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Skipped(JsonNode answer, string reason) => answer["skippedFiles"]!.AsArray()
