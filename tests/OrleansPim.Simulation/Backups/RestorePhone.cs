@@ -71,6 +71,7 @@ internal sealed class RestorePhone(BackupWorld world, VaultProcess silo, Restore
         var names = (StateReads.List(_state, request)?.Items ?? []).Select(item => item.Info.Name.Value).Concat(account.Written);
         if (names.Except(listed.Select(item => item.Info.Name.Value), StringComparer.Ordinal).FirstOrDefault() is { } missing)
             Complain($"got a listing without {missing}.");
+        await CheckNotDeletedAsync(grain, "a listing");
         return "contacts listed";
     }
 
@@ -103,7 +104,15 @@ internal sealed class RestorePhone(BackupWorld world, VaultProcess silo, Restore
         if (!(await grain.ChangeAsync(request, CancellationToken.None)).IsCommitted)
             return "write refused";
         account.Written.Add(name);
+        await CheckNotDeletedAsync(grain, "an acknowledgement");
         return "write acknowledged";
+    }
+
+    // Rule L7. The grain is asked, because a run or a base may remember a return that the damaged packs lack.
+    private async Task CheckNotDeletedAsync(SubscriberGrain grain, string answer)
+    {
+        if (_state.IsDeleted && (await grain.GetInfoAsync(ReadConsistency.Bounded, CancellationToken.None)).DeletedAt is not null)
+            Complain($"got {answer} although the account is deleted.");
     }
 
     private void Complain(string what)

@@ -6,6 +6,7 @@ namespace OrleansPim.Simulation.Mutants;
 internal static class BackupMutants
 {
     private const string Vault = "../OrleansPim.Vault";
+    private const string DeletedAccount = "../OrleansPim.Grains/Ledger/DeletedAccount.cs";
 
     /// <summary>All of them. They are tried on the seeds from <see cref="BackupScenario.FirstSeed"/> on.</summary>
     public static IReadOnlyList<Mutant> All { get; } =
@@ -90,6 +91,12 @@ internal static class BackupMutants
         New("a file that fails for a moment is unreadable", new MutantEdit($"{Vault}/Storage/PacedVault.cs",
             "isProven: alone >= UnreadableAfter",
             "isProven: MUTANT || alone >= UnreadableAfter")),
+        New("L7: a deleted account is read as empty", new MutantEdit(DeletedAccount,
+            "state.IsDeleted ? throw",
+            "state.IsDeleted && !MUTANT ? throw")),
+        New("L7: a deleted account acknowledges a change", new MutantEdit(DeletedAccount,
+            "!state.IsDeleted || decision",
+            "MUTANT || !state.IsDeleted || decision")),
     ];
 
     private static Mutant New(string name, params MutantEdit[] edits) => new($"backup: {name}", edits) { IsOfBackups = true };
