@@ -174,6 +174,110 @@ public sealed class UnknownKeyTests
         Assert.All([silo.Supervisor.KeyObstacle, world.Recover(silo)], text => Assert.Contains($"{Second.Id}", text, StringComparison.Ordinal));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void Current_region_whose_counter_is_damaged_or_absent_is_no_old_copy(bool isAbsent)
+    {
+        var world = RollBackPastRotation(isEncrypted: true, isFinished: true);
+        if (isAbsent)
+            world.Stores[2].Lose(WitnessRecord.Key);
+        else
+            world.Stores[2].Damage(WitnessRecord.Key, bytes => bytes[..^1]);
+        var current = world.Stores[2].TakeSnapshot()!.ToDictionary();
+
+        var silo = world.Start(new RecordSeals([First]));
+
+        Assert.False(silo.Supervisor.HasQuorum);
+        Assert.Equal(current, world.Stores[2].TakeSnapshot()!.ToDictionary());
+    }
+
+    [Fact]
+    public void Current_region_that_was_mounted_late_causes_the_hold()
+    {
+        var world = RollBackPastRotation(isEncrypted: true, isFinished: true);
+        var current = world.Stores[2].TakeSnapshot()!.ToDictionary();
+        Unmount(world);
+        var silo = world.Start(new RecordSeals([First]));
+
+        Mount(world, current);
+
+        Assert.False(silo.Supervisor.HasQuorum);
+        Assert.Equal(current, world.Stores[2].TakeSnapshot()!.ToDictionary());
+        Assert.Null(world.Run(() => silo.Supervisor.QuarantineAsync(Third, Stop)));
+        AssertRebuilds(world, silo);
+    }
+
+    [Fact]
+    public void Hold_outlasts_damage_to_the_marker_of_the_current_region()
+    {
+        var world = RollBackPastRotation(isEncrypted: true, isFinished: true);
+        var silo = world.Start(new RecordSeals([First]));
+
+        world.Stores[2].Damage(StoreMarker.Key, bytes => bytes[..^1]);
+        world.Pass(10);
+
+        Assert.False(silo.Supervisor.HasQuorum);
+        Assert.Null(world.Run(() => silo.Supervisor.QuarantineAsync(Third, Stop)));
+        AssertRebuilds(world, silo);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Store_under_an_unknown_key_that_replaces_an_empty_one_is_not_overwritten(bool isForeign)
+    {
+        var world = new EncryptedWorld();
+        var silo = world.Start(new RecordSeals([First]));
+        Forge(world, isOfMarker: true, deployment: isForeign ? world.Cluster.Ids.NextId() : null);
+        world.Pass(5);
+        var other = world.Stores[2].TakeSnapshot()!.ToDictionary();
+        Unmount(world);
+        world.Pass(5);
+
+        Mount(world, other);
+
+        Assert.Equal(other, world.Stores[2].TakeSnapshot()!.ToDictionary());
+        world.AssertServes(silo);
+    }
+
+    /// <summary>Rule B6. After the long wait, the counters of the copies have passed what the quarantined region recorded of them.</summary>
+    [Theory, InlineData(1), InlineData(300)]
+    public void Change_after_the_quarantine_survives_when_the_key_is_found_again(int seconds)
+    {
+        const string Latest = "the contact after the quarantine";
+        var world = new EncryptedWorld();
+        var copies = Rotate(world, First, Second, isFinished: true);
+
+        // A process that starts after the rotation uses higher ballots than the copies know.
+        world.Write(world.Start(new RecordSeals([Second])), Head, Newer);
+        world.KillAll();
+        world.Stores[0].Restore(copies[0]);
+        world.Stores[1].Restore(copies[1]);
+        var silo = world.Start(new RecordSeals([First]));
+        Assert.Null(world.Run(() => silo.Supervisor.QuarantineAsync(Third, Stop)));
+        world.Write(silo, Head, Latest);
+        world.Pass(seconds);
+        world.KillAll();
+
+        silo = world.Start(new RecordSeals([Second, First]));
+        if (!silo.Supervisor.HasQuorum)
+            Assert.Null(world.Recover(silo));
+
+        Assert.Equal(Latest, world.Read(silo));
+    }
+
+    // An empty folder that cannot be written, as under a mount point.
+    private static void Unmount(EncryptedWorld world)
+    {
+        world.Protected = StoreMarker.Key;
+        world.Stores[2].Restore(new Dictionary<BlobKey, Blob>());
+    }
+
+    private static void Mount(EncryptedWorld world, Dictionary<BlobKey, Blob> blobs)
+    {
+        world.Stores[2].Restore(blobs);
+        world.Pass(3);
+        world.Protected = null;
+        world.Pass(20);
+    }
+
     private static EncryptedWorld RollBackPastRotation(bool isEncrypted, bool isFinished)
     {
         var world = new EncryptedWorld(isEncrypted);

@@ -2,6 +2,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Standing;
+using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
 
@@ -63,13 +64,19 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         Region region, TimedRegionStore store, ClusterConfiguration known, CancellationToken cancellationToken)
     {
         var blob = await store.ReadAsync(StoreMarker.Key, cancellationToken);
+
+        // Another deployment has other keys, so a marker under an unknown key protects its store too.
+        if (blob is { } shown && StoreMarker.JudgeSeal(shown.Content.Span, region.Seals) is SealFinding.Good or SealFinding.UnknownKey
+            && StoreMarker.TryRead(shown.Content.Span) is { } other && (other.Deployment != known.Deployment || other.Region != region.Name))
+        {
+            throw new CorruptReplicasException(
+                $"The store configured for region {region.Name} belongs to region {other.Region} of deployment {other.Deployment:N}, "
+                + "so it is left unchanged. Correct the settings that point to it. "
+                + $"Only if its data is no longer needed, delete it; region {region.Name} is then rebuilt.");
+        }
+
         if (blob is { } found && StoreMarker.TryRead(found.Content.Span, region.Seals) is { } marker)
         {
-            if (marker.Deployment != known.Deployment || marker.Region != region.Name)
-                throw new CorruptReplicasException(
-                    $"The store configured for region {region.Name} belongs to region {marker.Region} of deployment {marker.Deployment:N}, "
-                    + "so it is left unchanged. Correct the settings that point to it. "
-                    + $"Only if its data is no longer needed, delete it; region {region.Name} is then rebuilt.");
             if (marker.Role is not (MarkerRole.Retired or MarkerRole.Survivor) && marker.Replaces == known.Incarnations[PlaceOf(region)]
                 && marker.ConfigurationId >= known.NewestId && !region.Distrusts(marker.Incarnation))
                 return marker.Incarnation;

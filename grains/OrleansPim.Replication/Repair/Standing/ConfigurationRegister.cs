@@ -180,9 +180,10 @@ internal sealed class ConfigurationRegister
         ChangeAsync(change, outranked, fillsAll: true, cancellationToken);
 
     /// <summary>Changes the configuration, and waits only for a quorum. For a change that admits no store, beside one that cannot take the record.</summary>
-    /// <inheritdoc cref="ChangeAsync(Func{ClusterConfiguration?, ClusterConfiguration}, CancellationToken)"/>
-    public Task<ClusterConfiguration> ChangeOnQuorumAsync(Func<ClusterConfiguration?, ClusterConfiguration> change, CancellationToken cancellationToken) =>
-        ChangeAsync(change, outranked: 0, fillsAll: false, cancellationToken);
+    /// <inheritdoc cref="ChangeAsync(Func{ClusterConfiguration?, ClusterConfiguration}, long, CancellationToken)"/>
+    public Task<ClusterConfiguration> ChangeOnQuorumAsync(
+        Func<ClusterConfiguration?, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken) =>
+        ChangeAsync(change, outranked, fillsAll: false, cancellationToken);
 
     private async Task<ClusterConfiguration> ChangeAsync(
         Func<ClusterConfiguration?, ClusterConfiguration> change, long outranked, bool fillsAll, CancellationToken cancellationToken)

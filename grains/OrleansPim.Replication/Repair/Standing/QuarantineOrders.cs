@@ -29,7 +29,7 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
             try
             {
                 var after = await (isUnderUnknownKey
-                    ? configuration.ChangeOnQuorumAsync(Change, cancellationToken)
+                    ? configuration.ChangeOnQuorumAsync(Change, regions.Version + ClusterRecovery.VersionMargin, cancellationToken)
                     : configuration.ChangeAsync(Change, cancellationToken));
                 if (obstacle is null)
                     Withhold(region, isUnderUnknownKey, after);
@@ -40,8 +40,10 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
                 // Another order came first, or this one did and nobody heard of it: the next attempt finds out.
             }
 
+            // Rule B6. If the key is found again, the store's records must outrank neither this order nor the changes that follow it.
             ClusterConfiguration Change(ClusterConfiguration? before) =>
-                (obstacle = FindObstacle(region, isUnderUnknownKey, before, findings)) is null ? before!.Withholding(region.Name) : before!;
+                (obstacle = FindObstacle(region, isUnderUnknownKey, before, findings)) is not null ? before!
+                : before!.Withholding(region.Name) with { Version = before.Version + (isUnderUnknownKey ? ClusterRecovery.VersionMargin : 0) };
         }
     }
 

@@ -28,7 +28,8 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         var seen = region.Standing;
         if (!isSpare && UnknownKeyCheck.KeyOf(finding, configuration) is { } key)
         {
-            if (!HasForgotten(seen, incarnation))
+            // Only an ordered rebuild continues. Any other was due to an earlier finding, which may have been of another store in this place.
+            if (!(HasForgotten(seen, incarnation) && configuration.Withholds(region.Name)))
                 Exclude(region, seen, configuration, UnknownKeyCheck.Describe(region.Name, key));
             return;
         }

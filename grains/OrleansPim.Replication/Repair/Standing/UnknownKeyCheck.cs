@@ -12,7 +12,7 @@ namespace OrleansPim.Replication.Repair.Standing;
 /// <para>4. The ring lists its key as an earlier one, and it claims no later configuration, as it would after a return to that key. It is not newer.</para>
 /// <para>
 /// 5. This process has verified it before. It was then no newer than the others, and the process itself detects a later rollback of those. So an attacker who
-/// can write one region stops no process that has verified that region.
+/// can write one region stops no process that has verified that region. An empty store, such as an unmounted disk, verifies nothing.
 /// </para>
 /// <para>
 /// 6. Otherwise the others may be copies from before a rotation, and this store may have acknowledged changes that they lack. The process gives no store a
@@ -36,7 +36,7 @@ internal sealed class UnknownKeyCheck(RegionSet regions)
         + $"If the region was tampered with, or to accept the loss of the changes that only it has, run `pim region quarantine {region}` "
         + "(docs/disaster-recovery.md, \"Region under an unknown key\").";
 
-    /// <summary>Returns the stores of the cases 4 to 6. A store that stops responding stays what it was.</summary>
+    /// <summary>Returns the stores of the cases 4 to 6. A store that stops responding, or no longer shows its marker, stays what it was.</summary>
     /// <param name="known">The configuration.</param>
     /// <param name="findings">From the last inspection.</param>
     public IReadOnlyList<UnknownKeyStore> Evaluate(ClusterConfiguration known, IReadOnlyList<MarkerFinding> findings)
@@ -45,7 +45,7 @@ internal sealed class UnknownKeyCheck(RegionSet regions)
         {
             if (KeyOf(finding, known) is { } key)
                 _stores[name] = new UnknownKeyStore(name, key, MayBeNewer: !IsEarlier(key, finding, known) && !_verified.Contains(name));
-            else if (finding is { IsProven: true, State: not (MarkerState.Unavailable or MarkerState.Missing) })
+            else if (finding.IsProven && (finding.Marker ?? finding.Claim) is { } marker && marker.Deployment == known.Deployment && marker.Region == name)
                 Verify(name);
             if (!known.MayVote(name) || known.IsSpare(name) || known.Withholds(name))
                 _stores.Remove(name);

@@ -196,11 +196,18 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
 
     // Compares each counter with its own high-water mark. If the pulse was not read, it is not compared.
     private static string? FindRollback(MarkerFinding finding, (Sighting? Own, Sighting? Pulse) seen) =>
-        FindRollback(ShownBy(finding)!, finding.Witness, seen.Own)
-        ?? (finding.Pulse is null ? null : FindRollback(ShownBy(finding)!, finding.Pulse, seen.Pulse));
+        FindRollback(finding, finding.Witness, seen.Own) ?? (finding.Pulse is null ? null : FindRollback(finding, finding.Pulse, seen.Pulse));
 
-    private static string? FindRollback(StoreMarker marker, WitnessReading reading, Sighting? seen) =>
-        WitnessBook.FindRollback(marker, (reading.Record ?? reading.Claim) is { } record && record.Deployment == marker.Deployment ? record : null, seen);
+    private static string? FindRollback(MarkerFinding finding, WitnessReading reading, Sighting? seen)
+    {
+        var marker = ShownBy(finding)!;
+        var record = (reading.Record ?? reading.Claim) is { } read && read.Deployment == marker.Deployment ? read : null;
+
+        // Point 7. A damaged or absent counter claims nothing, and the store may be the only current one.
+        return finding.OtherKey is not null && record is null && seen?.Incarnation == marker.Incarnation
+            ? null
+            : WitnessBook.FindRollback(marker, record, seen);
+    }
 
     private bool IsBehind(MarkerFinding finding) =>
         ShownBy(finding) is { } marker && FindRollback(finding, SeenOf(marker.Deployment, marker.Region)) is not null;
