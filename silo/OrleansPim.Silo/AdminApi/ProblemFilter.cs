@@ -14,13 +14,16 @@ internal sealed partial class ProblemFilter(Readiness readiness, ILogger<Problem
     /// <summary>What a caller is asked to wait before it tries again, in seconds.</summary>
     public const int RetryAfterSeconds = 2;
 
+    /// <summary>The refusal before the start has finished.</summary>
+    public const string NotStarted = "The node is starting or stopping.";
+
     private const string NoResponse = "A call inside the cluster failed or timed out, for example because a silo is joining or leaving.";
 
     /// <inheritdoc/>
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         if (!readiness.IsStarted && context.HttpContext.GetEndpoint()?.Metadata.GetMetadata<AnsweredBeforeStart>() is null)
-            return Unavailable(context.HttpContext, "The node is starting or stopping.");
+            return Unavailable(context.HttpContext, NotStarted);
         try
         {
             return await next(context);

@@ -7,6 +7,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Monitoring;
+using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.StatusPage;
@@ -24,7 +25,7 @@ internal static class RegionEndpoints
     /// <summary>What repairs them, where ledgers are held.</summary>
     public static void MapRepair(this IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/regions/{name}/quarantine", QuarantineAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/regions/{name}/quarantine", QuarantineAsync).WithMetadata(AnsweredBeforeStart.Mark).NeedsToAct(OperatorRole.Operator);
         routes.MapPost("/regions/{name}/rebuild", RebuildAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPost("/regions/{name}/admit", AdmitAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPost("/seals", SealAsync).NeedsToAct(OperatorRole.Operator);
@@ -37,10 +38,19 @@ internal static class RegionEndpoints
     }
 
     private static Task<IResult> QuarantineAsync(
-        string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken)
+        string name,
+        RegionSet regions,
+        RegionSupervisor supervisor,
+        RegionReporter reporter,
+        Readiness readiness,
+        AdminRequest admin,
+        CancellationToken cancellationToken)
     {
-        // While this region keeps all subscribers on hold, nothing has a vote, so no approval can be stored.
-        var approval = Find(regions, name) is { } held && supervisor.CausesKeyHold(held.Name) ? ApprovalRule.Never : ApprovalRule.Always;
+        // While this region keeps all subscribers on hold, nothing has a vote. So no approval can be stored, and a silo cannot finish its start.
+        var endsHold = Find(regions, name) is { } held && supervisor.CausesKeyHold(held.Name);
+        if (!endsHold && !readiness.IsStarted)
+            throw new UnavailableException(ProblemFilter.NotStarted);
+        var approval = endsHold ? ApprovalRule.Never : ApprovalRule.Always;
         return admin.RunAsync(new ActionKind($"take the vote of region {name} away", Approval: approval), async () =>
         {
             if (Find(regions, name) is not { } region)

@@ -1,4 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Seals;
+using OrleansPim.Silo.Hosting;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
@@ -70,6 +73,34 @@ public sealed class UnknownKeyHoldTests : IAsyncLifetime
         Assert.Equal(["a.vcf"], await AwaitContactsAsync(_restored));
         Assert.Equal(0, (await CommandLine.RunAsync(_restored, "region", "rebuild", "gamma")).ExitCode);
         await _restored.AwaitHealthyAsync();
+    }
+
+    [Fact]
+    public async Task Silo_of_a_cluster_takes_the_quarantine_while_it_waits_for_its_regions()
+    {
+        await _restored.StopAsync();
+        string[] arguments = [.. _restored.Arguments, "--Pim:Role=silo", $"--Pim:Admin:Token={_restored.Token}"];
+        await using var silo = PimNode.Build(arguments, TextWriter.Null);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        var start = silo.StartAsync(stop.Token);
+        var supervisor = silo.Services.GetRequiredService<RegionSupervisor>();
+        await Eventually.HoldsAsync("the silo is on hold", () => start.IsCompleted || supervisor.KeyObstacle is not null);
+        Task<CommandLine> QuarantineAsync(string region) => CommandLine.RunInAsync(
+            _restored.Folder, new() { ["PIM_ADMIN_URL"] = silo.AdministrationAddress.ToString() }, "region", "quarantine", region);
+
+        try
+        {
+            Assert.Contains("The node is starting", (await QuarantineAsync("alpha")).Error, StringComparison.Ordinal);
+            (await QuarantineAsync("gamma")).Succeeded();
+            await start;
+            Assert.True(supervisor.HasQuorum);
+            await silo.StopAsync(stop.Token);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
     }
 
     private Task<Answer> ListAsync(RunningNode node) => _phone.At(node.Gateway).PropfindAsync(_phone.Contacts, 1, "<getetag/>");
