@@ -77,6 +77,13 @@ internal sealed class ContactTable
         return last.Length == 0 || last.Length >= fewest || _text.EndsWith('\n') ? null : new TableCard(_header, new DayOrder()).Write(last);
     }
 
+    /// <summary>The memory that a file takes while it is read, in bytes: itself, its text and the parser's copies, and the words of one row.</summary>
+    public static long CostOf(int length)
+    {
+        const long Copies = 8, PerRowCharacter = 32;
+        return (Copies * length) + (PerRowCharacter * Math.Min(length, MaximumRowLength));
+    }
+
     /// <summary>Finds out how a text is laid out.</summary>
     /// <returns><see langword="null"/> if no row near its beginning names a contact's columns.</returns>
     public static ContactTable? Find(string text)

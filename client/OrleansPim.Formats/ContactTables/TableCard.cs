@@ -129,6 +129,10 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
         // A contact has one name and one company; what other columns call so is kept as well.
         notes.AddRange(cells.Where(cell => Single.Contains(cell.Column.Field) && cell.Text != Find(cells, cell.Column.Field)).Select(cell => $"{Clean(cell.Column.Name)}: {cell.Text}"));
 
+        // Each value repeats its label, so a long label is cut there, and kept whole here.
+        notes.AddRange(cells.Where(cell => (cell.Column.Field == TableField.Label ? cell.Text : cell.Column.Label).Length > GroupLabels.MaximumLength)
+            .Select(cell => $"{Clean(cell.Column.Name)}: {cell.Text}"));
+
         if (notes.Count > 0)
             Write(output, "NOTE", Escape(string.Join('\n', notes)));
 
@@ -141,7 +145,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
 
     private static void WriteNumbers(ArrayBufferWriter<byte> output, TableColumn column, string[] values, string label, ref int items)
     {
-        var words = ColumnWords.Split(label = ItemTitle.Cut(label, GroupLabels.MaximumLength));
+        var words = ColumnWords.Split(label);
         var types = string.Join(',', new[] { column.Types, LabelWords.TypesOf(words) }.Where(type => type.Length > 0).Distinct());
         var name = (column.Field == TableField.Email ? "EMAIL" : "TEL") + (types.Length > 0 ? $";TYPE={types}" : string.Empty);
         var own = Escape(LabelWords.IsPlain(words) ? ItemTitle.Cut(column.Label, GroupLabels.MaximumLength) : label);
@@ -175,7 +179,9 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
     }
 
     private static string LabelOf(List<(TableColumn Column, string Text)> cells, string group) =>
-        cells.FirstOrDefault(cell => cell.Column.Field == TableField.Label && cell.Column.Group == group).Text?.TrimStart('*', ' ') ?? string.Empty;
+        cells.FirstOrDefault(cell => cell.Column.Field == TableField.Label && cell.Column.Group == group).Text is { } label
+            ? ItemTitle.Cut(label, GroupLabels.MaximumLength).TrimStart('*', ' ')
+            : string.Empty;
 
     private static string Find(List<(TableColumn Column, string Text)> cells, TableField field) =>
         cells.FirstOrDefault(cell => cell.Column.Field == field).Text ?? string.Empty;

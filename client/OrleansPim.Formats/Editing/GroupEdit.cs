@@ -65,5 +65,19 @@ internal static class GroupEdit
         bool IsKept(string part) => !removed.Contains(NameOf(part), StringComparer.OrdinalIgnoreCase);
     }
 
+    /// <summary>Adds the categories of another contact. If it has more than are read, its lines are copied whole, so that none is lost.</summary>
+    public static byte[] AddCategoriesOf(byte[] body, Component other)
+    {
+        if (ContactFields.Of(other).Categories is { Count: < ContactFields.MaximumCategories } all)
+            return SetCategories(body, all, []);
+        var (card, edit) = (ComponentReader.Read(body), new BodyEdit(body));
+        foreach (var line in LinesOf(other).Except(LinesOf(card), StringComparer.Ordinal))
+            edit.Add(card, line);
+        return edit.ToArray();
+
+        static IEnumerable<string> LinesOf(Component contact) =>
+            contact.Lines.Where(line => line.Name == "CATEGORIES").Select(line => $"{LineHeader.Of(line)}:{line.Value}");
+    }
+
     private static string NameOf(string written) => ItemTitle.Shorten(EscapedText.Resolve(written).Trim());
 }

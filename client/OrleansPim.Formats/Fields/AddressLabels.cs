@@ -46,8 +46,12 @@ internal static class AddressLabels
         }
     }
 
+    /// <summary>Whether two lines are known to have the same types. That is unknown if they have more than are read.</summary>
+    public static bool HaveSameTypes(ContentLine label, ContentLine address) =>
+        LineText.TypesOf(label).Count() < LineText.MaximumTypes && TypesOf(label) == TypesOf(address);
+
     /// <summary>The types of a label or an address in a comparable form.</summary>
-    public static string TypesOf(ContentLine line) => string.Join(',', LineText.TypesOf(line).Where(type => type != "PREF").Order(StringComparer.Ordinal));
+    private static string TypesOf(ContentLine line) => string.Join(',', LineText.TypesOf(line).Where(type => type != "PREF").Order(StringComparer.Ordinal));
 
     private static ContentLine? FindByText(ContentLine label, List<ContentLine> addresses, HashSet<ContentLine> taken)
     {

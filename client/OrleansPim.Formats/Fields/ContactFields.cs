@@ -10,7 +10,7 @@ internal sealed record ContactFields
     public const string UidPrefix = "urn:uuid:";
 
     /// <summary>The most categories that are read: a card may have millions.</summary>
-    private const int MaximumCategories = 10_000;
+    public const int MaximumCategories = 10_000;
 
     // What is among the fields, and what is about the card and not about the person.
     private static readonly HashSet<string> Known =

@@ -10,7 +10,7 @@ internal static class LineText
     private const int MaximumParts = 32;
 
     /// <summary>More types than the standards define for one property.</summary>
-    private const int MaximumTypes = 32;
+    public const int MaximumTypes = 32;
 
     /// <summary>Without escapes and the space around it; empty if there is no such line.</summary>
     public static string Of(ContentLine? line) => line is null ? string.Empty : EscapedText.Resolve(WrittenOf(line)).Trim();

@@ -41,6 +41,21 @@ internal static class CalendarFile
         }
     }
 
+    /// <summary>The memory that a file takes while it is converted and split, in bytes.</summary>
+    /// <param name="file">The file, as it was saved.</param>
+    /// <param name="old">Its character set, where it is not UTF-8.</param>
+    public static long CostOf(ReadOnlyMemory<byte> file, Encoding old)
+    {
+        // The file and the corrected copies of its events; or also the buffers in which its version or character set is converted.
+        const long Copies = 2, ConvertedCopies = 8, PerComponent = 512, PerZone = 64;
+        var copies = LegacyText.IsUtf8(file.Span, old) && !LegacyLines.Say(file.Span, "VERSION:1.0"u8) ? Copies : ConvertedCopies;
+        var components = Math.Min(Lines(file).Count(line => IsNamed(file[line.Start..line.End], "BEGIN:"u8)), MaximumComponents);
+
+        // Each event remembers its TZID parameters, whose name ends like this in either case.
+        var zones = file.Span.Count("D="u8) + file.Span.Count("d="u8);
+        return (copies * file.Length) + (PerComponent * components) + (PerZone * zones) + ParseCost.Of(file.Span);
+    }
+
     /// <summary>Makes a text safe as the name of a calendar. A property value that begins with a bracket would be read as XML.</summary>
     /// <returns><see langword="null"/> if nothing is left.</returns>
     public static string? CleanName(string? text)

@@ -28,6 +28,13 @@ internal static class GoogleTasks
     /// <summary>Whether a file begins like this format. Its name and folder depend on the account's language.</summary>
     public static bool IsStart(ReadOnlySpan<byte> start) => start.TrimStart("\uFEFF \t\r\n"u8) is [(byte)'{', ..] && start.IndexOf("\"tasks#task"u8) >= 0;
 
+    /// <summary>The memory that a file takes while it is read, in bytes: itself, the titles and ids of its series, and the position of each task.</summary>
+    public static long CostOf(int length)
+    {
+        const long Copies = 3, PerTask = 256;
+        return (Copies * length) + (PerTask * Math.Min(length / "{},".Length, CalendarFile.MaximumComponents));
+    }
+
     /// <param name="file">The whole file, in UTF-8.</param>
     /// <param name="reportLostRepetition">Gets the title of each series that cannot be continued.</param>
     /// <param name="zone">The subscriber's zone, if it is known. Only the schedules of repeating tasks name one.</param>

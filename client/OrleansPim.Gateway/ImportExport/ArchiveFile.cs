@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>One file of an archive. The archive's directory may lie about it, so what is read is counted and checked.</summary>
-internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowance allowance)
+internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowance allowance, ImportMemory memory)
 {
     private string? _tag;
 
@@ -46,12 +46,16 @@ internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowan
     }
 
     /// <summary>All its bytes.</summary>
-    public Task<byte[]> ReadAllAsync(long limit, Func<HttpRefusal>? refusal, CancellationToken cancellationToken) => ReadAsync(limit, refusal, async bytes =>
+    public Task<byte[]> ReadAllAsync(long limit, Func<HttpRefusal>? refusal, CancellationToken cancellationToken) =>
+        ReadAsync(limit, refusal, bytes => memory.ReadAllAsync(bytes, cancellationToken), cancellationToken);
+
+    /// <summary>All its bytes, for a caller that parses them as one contact or calendar object.</summary>
+    public async Task<byte[]> ReadItemAsync(long limit, Func<HttpRefusal>? refusal, CancellationToken cancellationToken)
     {
-        using var body = new MemoryStream();
-        await bytes.CopyToAsync(body, cancellationToken);
-        return body.ToArray();
-    }, cancellationToken);
+        var body = await ReadAllAsync(limit, refusal, cancellationToken);
+        memory.ReserveItem(body);
+        return body;
+    }
 }
 
 /// <summary>A file of an archive, whose end is only reached if its checksum holds: the archive's own reader never looks.</summary>

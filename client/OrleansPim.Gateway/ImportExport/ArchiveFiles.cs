@@ -64,7 +64,8 @@ internal sealed class ArchiveFiles
 /// <summary>An archive whose directory is read under a limit: all of it stays in memory, and only then it is known how many files there are.</summary>
 /// <param name="file">The archive; it is left open.</param>
 /// <param name="limit">The longest directory, in bytes.</param>
-internal sealed class ArchiveDirectoryLimit(Stream file, long limit) : Stream
+/// <param name="reserve">Gets the length of each piece of the directory before it is parsed.</param>
+internal sealed class ArchiveDirectoryLimit(Stream file, long limit, Action<int>? reserve = null) : Stream
 {
     private long _read;
 
@@ -108,6 +109,8 @@ internal sealed class ArchiveDirectoryLimit(Stream file, long limit) : Stream
     private int Count(int read)
     {
         _read += read;
+        if (!IsLifted)
+            reserve?.Invoke(read);
         return IsLifted || _read <= limit ? read : throw HttpRefusal.BadRequest($"The directory of an archive is limited to {limit} bytes.");
     }
 }

@@ -10,7 +10,7 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>Stores what an archive holds: our own, or one with the files of other programs.</summary>
 internal sealed class ArchiveImport(
     ImportCall call, ImportCollections collections, ImportBatch batch, ForeignImport foreign, ImportTally tally, ImportAllowance allowance,
-    GatewayOptions options)
+    ImportMemory memory, GatewayOptions options)
 {
     private const string Damaged = "The file is damaged or is compressed in an unsupported format.";
     private const int LoginHeaderLength = 64;
@@ -57,7 +57,7 @@ internal sealed class ArchiveImport(
     /// <exception cref="HttpRefusal">It has too many files, no readable one, or a list of them that is not ours.</exception>
     public async Task ImportAsync(FileStream file)
     {
-        await using var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes);
+        await using var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes, KeepDirectory);
         await using var archive = await TryOpenAsync(limited);
         limited.IsLifted = true;
         if (archive?.Entries.Count > ImportLimits.ArchiveEntries)
@@ -67,6 +67,8 @@ internal sealed class ArchiveImport(
         // The last contacts still read their pictures from the archive.
         await foreign.FinishAsync();
     }
+
+    private void KeepDirectory(int length) => memory.Keep((long)ImportMemory.PerDirectoryByte * length);
 
     /// <returns><see langword="null"/> if the archive's directory is missing or damaged.</returns>
     private async Task<ZipArchive?> TryOpenAsync(Stream file)
@@ -89,7 +91,7 @@ internal sealed class ArchiveImport(
     private async Task<List<ArchiveEntry>> SalvageAsync(FileStream file)
     {
         const string Reason = "The archive is damaged or incomplete. Only the files before this point could be read. Download it again to import the rest.";
-        var (entries, cutOff) = await new DamagedArchive(file, call.Cancellation).ReadAsync();
+        var (entries, cutOff) = await new DamagedArchive(file, KeepDirectory, call.Cancellation).ReadAsync();
         if (entries.Count == 0)
             throw HttpRefusal.BadRequest("The archive is damaged or incomplete.");
         var path = ArchiveFiles.Clean(cutOff ?? $"{entries[^1].FullName} …");
@@ -108,7 +110,7 @@ internal sealed class ArchiveImport(
         {
             missing.Remove(path);
             if (listed.ContainsKey(path) || !ArchiveFiles.IsHidden(path))
-                files.Add(new ArchiveFile(path, entry, allowance));
+                files.Add(new ArchiveFile(path, entry, allowance, memory));
             else
                 tally.Skip(path, SkipReason.Hidden);
         }
@@ -128,6 +130,7 @@ internal sealed class ArchiveImport(
         {
             await tally.CheckpointAsync();
             await ImportAsync(file, listed.GetValueOrDefault(file.Path), photos);
+            memory.EndFile();
             call.Progress.Finish(file);
         }
 
@@ -219,7 +222,7 @@ internal sealed class ArchiveImport(
     {
         if (ArchivePath.Read(file.Path)?.Collection.Kind != kind || file.Length > options.MaximumItemLength)
             return false;
-        var body = await file.ReadAllAsync(options.MaximumItemLength, null, call.Cancellation);
+        var body = await file.ReadItemAsync(options.MaximumItemLength, null, call.Cancellation);
         try
         {
             UploadReader.Identify(body, kind);
@@ -266,7 +269,7 @@ internal sealed class ArchiveImport(
         try
         {
             var raw = await entry.OpenAsync(call.Cancellation);
-            var limited = new LimitedJsonStream(new LimitedStream(raw, ImportLimits.ManifestBytes), ImportLimits.ManifestValues);
+            var limited = new LimitedJsonStream(new LimitedStream(raw, ImportLimits.ManifestBytes), ImportLimits.ManifestValues, memory.Keep);
             await using (raw)
             await using (limited)
             {

@@ -6,7 +6,7 @@ namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Finds the files of a ZIP archive without its directory, which is at the end and so is the first thing that a truncated download lacks.</summary>
 /// <remarks>Reads the local headers (APPNOTE.TXT 4.3.7 and 4.3.9) in one pass. Checksums are verified later, as for any archive. Not thread-safe.</remarks>
-internal sealed class DamagedArchive(FileStream file, CancellationToken cancellationToken)
+internal sealed class DamagedArchive(FileStream file, Action<int> reserve, CancellationToken cancellationToken)
 {
     private const uint HeaderSignature = 0x04034b50, DescriptorSignature = 0x08074b50;
     private const int HeaderLength = 30, DescriptorLength = 24, SignatureLength = 4;
@@ -28,6 +28,7 @@ internal sealed class DamagedArchive(FileStream file, CancellationToken cancella
             var (nameLength, extraLength) = (ShortAt(header, 26), ShortAt(header, 28));
             if (entries.Count == ImportLimits.ArchiveEntries || (names += nameLength) > ImportLimits.ArchiveDirectoryBytes)
                 throw HttpRefusal.BadRequest($"An archive is limited to {ImportLimits.ArchiveEntries} files, and its directory to 64 MiB.");
+            reserve(HeaderLength + nameLength);
             var name = encoding.GetString((await PeekAsync(start + HeaderLength, nameLength)).Span);
             var data = start + HeaderLength + nameLength + extraLength;
             var fromHeader = SizesOf(header, (await PeekAsync(data - extraLength, extraLength)).Span);

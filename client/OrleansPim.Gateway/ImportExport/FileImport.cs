@@ -5,6 +5,7 @@ using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.ImportExport;
 
@@ -31,13 +32,13 @@ internal sealed record ImportChoices(bool Replaces, bool IsPreview, Encoding? Ch
 }
 
 /// <summary>Stores what is in one file: an archive, or what another program made. Deletes nothing; what is there already stays, unless the caller asks to replace it.</summary>
-internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, IOptions<GatewayOptions> options)
+internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, GatewayLimits limits, IOptions<GatewayOptions> options)
 {
     /// <param name="call">Whose file.</param>
     /// <param name="file">The file.</param>
     /// <param name="choices">How.</param>
     /// <param name="report">Is told what a person wants to know; a preview then compares the file with what is there.</param>
-    /// <exception cref="HttpRefusal">The file is none of what is taken.</exception>
+    /// <exception cref="HttpRefusal">The file is none of what is taken; or 429 or 503: there is no memory for it.</exception>
     public async Task<ImportResultModel> ImportAsync(ImportCall call, FileStream file, ImportChoices choices, ImportReport? report = null)
     {
         var tally = new ImportTally(report, call.Progress);
@@ -45,14 +46,15 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, IOp
         var collections = new ImportCollections(call, tally, choices);
         await collections.ReadAsync();
         var (allowance, rereads) = (new ImportAllowance(), new RereadBudget());
+        using var memory = new ImportMemory(limits, call.Subscriber.Id);
         var photoReader = new ContactPhotoReader(call, tally, thumbnails, options.Value);
         var contacts = new ContactImport(call, collections, batch, tally, rereads, photoReader, options.Value, choices);
         var foreign = new ForeignImport(
-            call, new ForeignReader(call, tally, options.Value, choices.Zone), contacts,
-            new EventImport(call, collections, batch, tally, rereads, choices), tally, allowance, options.Value, choices);
+            call, new ForeignReader(call, tally, memory, options.Value, choices.Zone), contacts,
+            new EventImport(call, collections, batch, tally, rereads, choices), tally, allowance, memory, options.Value, choices);
         var start = await ReadStartAsync(file, call.Cancellation);
         if (start is [(byte)'P', (byte)'K', ..])
-            await new ArchiveImport(call, collections, batch, foreign, tally, allowance, options.Value).ImportAsync(file);
+            await new ArchiveImport(call, collections, batch, foreign, tally, allowance, memory, options.Value).ImportAsync(file);
         else
             await ImportTextAsync(foreign, file, start, call.Cancellation);
 

@@ -7,8 +7,8 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>Stores what the files of other programs hold: a whole address book or calendar in one file becomes an item for each contact, event and task.</summary>
 /// <remarks>What cannot be stored is told of with its number in the file and its name, and the others are stored without it.</remarks>
 internal sealed class ForeignImport(
-    ImportCall call, ForeignReader reader, ContactImport contacts, EventImport events, ImportTally tally, ImportAllowance allowance, GatewayOptions options,
-    ImportChoices choices)
+    ImportCall call, ForeignReader reader, ContactImport contacts, EventImport events, ImportTally tally, ImportAllowance allowance, ImportMemory memory,
+    GatewayOptions options, ImportChoices choices)
 {
     /// <summary>What reports call a file that is not part of an archive.</summary>
     public const string WholeBody = "the file";
@@ -149,7 +149,7 @@ internal sealed class ForeignImport(
                 await tally.CheckpointAsync();
             }
         }
-        catch (Exception refusal) when (refusal is HttpRefusal or ContentFormatException)
+        catch (Exception refusal) when (refusal is HttpRefusal or ContentFormatException && !ImportMemory.IsRefusal(refusal))
         {
             if (count == 0)
                 throw refusal as HttpRefusal ?? HttpRefusal.BadRequest(refusal.Message);
@@ -170,6 +170,7 @@ internal sealed class ForeignImport(
     {
         try
         {
+            memory.ReserveItem(read.Source);
             var body = read.Mend();
             if (body.Length > options.MaximumItemLength)
                 throw HttpRefusal.TooLarge(options.MaximumItemLength);
@@ -184,6 +185,7 @@ internal sealed class ForeignImport(
             {
                 if (!isLast && _waiting.Count < MaximumWaiting)
                 {
+                    memory.Keep(read.Source.Length);
                     _waiting.Add((path, target, read));
                     return;
                 }

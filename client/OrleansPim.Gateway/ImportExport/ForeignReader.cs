@@ -8,7 +8,7 @@ using OrleansPim.Gateway.Requests;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Splits the files of other programs into contacts, events and tasks.</summary>
-internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayOptions options, DateTimeZone? zone)
+internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMemory memory, GatewayOptions options, DateTimeZone? zone)
 {
     /// <summary>A malformed card throws only from its own <see cref="ForeignObject.Mend"/>, so the others can be read.</summary>
     public async IAsyncEnumerable<ForeignObject> ReadCardsAsync(Stream file, Encoding old, Action<string>? remark)
@@ -29,7 +29,7 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
     /// <param name="old">Its character set, where it is not UTF-8.</param>
     public async IAsyncEnumerable<ForeignObject> ReadCalendarAsync(string? path, Stream file, Encoding old)
     {
-        var text = SavedText.ToUtf8(LegacyCalendar.Modernize(await ReadAllAsync(file), old), old);
+        var text = SavedText.ToUtf8(LegacyCalendar.Modernize(await ReadAllAsync(file, bytes => CalendarFile.CostOf(bytes, old)), old), old);
         var method = EventMessage.MethodOf(text);
         var fallback = path is null ? null : NameOfFile(path, text);
         var counter = path is null || TakeoutLayout.FoldersOf(path) is null ? 0 : TakeoutLayout.SplitCounter(Path.GetFileNameWithoutExtension(path)).Counter;
@@ -42,7 +42,7 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
 
     public async IAsyncEnumerable<ForeignObject> ReadGoogleTasksAsync(string path, Stream file)
     {
-        foreach (var task in GoogleTasks.Read(await ReadAllAsync(file), ReportLostRepetition, zone))
+        foreach (var task in GoogleTasks.Read(await ReadAllAsync(file, bytes => GoogleTasks.CostOf(bytes.Length)), ReportLostRepetition, zone))
         {
             var source = task.Body ?? Encoding.UTF8.GetBytes($"SUMMARY:{LineText.Escape(task.Title)}");
             if (task is { Body: null, Error: null })
@@ -68,7 +68,7 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
 
     /// <returns><see langword="null"/> if the text is not a table of contacts.</returns>
     public async Task<ContactTable?> FindTableAsync(Stream text, Encoding old) =>
-        ContactTable.Find(LegacyText.Decode(await ReadAllAsync(text), null, old).TrimStart('\uFEFF'));
+        ContactTable.Find(LegacyText.Decode(await ReadAllAsync(text, bytes => ContactTable.CostOf(bytes.Length)), null, old).TrimStart('\uFEFF'));
 
     /// <summary>Passes each readable contact of a file to a caller that only looks ahead. Faults are reported when the file is imported.</summary>
     public async Task PeekContactsAsync(ArchiveFile file, Action<VCard> found)
@@ -77,10 +77,12 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
         {
             await file.ReadAsync(ImportLimits.ArchiveBytes, null, PeekAsync, call.Cancellation);
         }
-        catch (Exception exception) when (exception is HttpRefusal or ContentFormatException or InvalidDataException)
+        catch (Exception exception) when (exception is HttpRefusal or ContentFormatException or InvalidDataException && !ImportMemory.IsRefusal(exception))
         {
             // The contacts before the fault have been passed on.
         }
+
+        memory.EndFile();
 
         async Task<bool> PeekAsync(Stream bytes)
         {
@@ -89,6 +91,7 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
                 : (await FindTableAsync(text, CodePages.Usual) is { } table ? ReadTable(table) : []).ToAsyncEnumerable();
             await foreach (var contact in contacts)
             {
+                memory.ReserveItem(contact.Source);
                 if (TryRead(contact) is { } card)
                     found(card);
             }
@@ -114,12 +117,13 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
         ? CalendarFile.CleanName(Path.GetFileNameWithoutExtension(path))
         : null;
 
-    private async Task<byte[]> ReadAllAsync(Stream file)
+    /// <summary>Reads a file whole, and reserves what splitting it takes.</summary>
+    private async Task<byte[]> ReadAllAsync(Stream file, Func<byte[], long> costOf)
     {
-        using var buffer = new MemoryStream();
-        await using (var limited = new LimitedStream(file, CalendarFile.MaximumLength))
-            await limited.CopyToAsync(buffer, call.Cancellation);
-        return buffer.ToArray();
+        await using var limited = new LimitedStream(file, CalendarFile.MaximumLength);
+        var bytes = await memory.ReadAllAsync(limited, call.Cancellation);
+        memory.ReserveFile(costOf(bytes));
+        return bytes;
     }
 }
 

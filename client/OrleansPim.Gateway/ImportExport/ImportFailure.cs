@@ -6,7 +6,7 @@ namespace OrleansPim.Gateway.ImportExport;
 internal static class ImportFailure
 {
     /// <summary>Whether only one item or collection was refused, which the import reports and skips.</summary>
-    /// <remarks>A revoked credential or a deleted account ends the whole import.</remarks>
-    public static bool IsOfItem(Exception failure) =>
-        failure is HttpRefusal or InvalidException { Reason: not (InvalidReason.CredentialRevoked or InvalidReason.AccountDeleted) };
+    /// <remarks>A revoked credential, a deleted account or a lack of memory ends the whole import.</remarks>
+    public static bool IsOfItem(Exception failure) => !ImportMemory.IsRefusal(failure)
+        && failure is HttpRefusal or InvalidException { Reason: not (InvalidReason.CredentialRevoked or InvalidReason.AccountDeleted) };
 }

@@ -106,7 +106,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         var allowed = Math.Min(room.Length, limit);
         return isPhoto
             ? await file.ReadAsync(allowed, refusal, bytes => ReadPhotoAsync(bytes, collection, name, contentType), call.Cancellation)
-            : UploadReader.NewPut(collection, name, await file.ReadAllAsync(allowed, refusal, call.Cancellation), contentType);
+            : UploadReader.NewPut(collection, name, await file.ReadItemAsync(allowed, refusal, call.Cancellation), contentType);
     }
 
     private async Task<PutItem> ReadPhotoAsync(Stream bytes, CollectionId collection, ItemName name, string? contentType)

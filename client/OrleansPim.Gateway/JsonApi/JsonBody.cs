@@ -29,7 +29,7 @@ internal static class JsonBody
         var bytes = await BodyReader.ReadAsync(http, limit);
         var values = new JsonValueCounter(JsonApiLimits.Values);
         values.Add(bytes.Span);
-        RequestBudget.Of(http).ReserveParsed(((long)sizeof(char) * bytes.Length) + (JsonValueCounter.BytesPerValue * values.Count));
+        RequestBudget.Of(http).ReserveParsed(values.Cost);
         try
         {
             return JsonSerializer.Deserialize<T>(bytes.Span, Options) ?? throw HttpRefusal.BadRequest($"The {name} must be a JSON object.");

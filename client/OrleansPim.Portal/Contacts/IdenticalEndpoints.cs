@@ -60,7 +60,7 @@ internal sealed class IdenticalEndpoints(DigestCache digests, ItemWriter writer)
         {
             if (await batch.ReadAsync(copy.Collection, copy.Name) is not { } other || !IdenticalContacts.Are(item.Body, other.Body))
                 continue;
-            body = GroupEdit.SetCategories(body, ContactFields.Read(other.Body).Categories, []);
+            body = GroupEdit.AddCategoriesOf(body, other.Root);
             deletions.Add(new DeleteItem { Collection = copy.Collection, Name = copy.Name, IfMatch = other.Info.ETag });
             merged.Add(copy);
         }

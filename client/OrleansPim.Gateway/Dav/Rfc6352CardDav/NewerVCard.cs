@@ -82,7 +82,7 @@ internal sealed partial class NewerVCardLines
         _anniversaryGroup = _anniversary is { Name: "X-ABDATE", Group: var group } && lines.Count(line => IsIn(line, group)) == 2 ? group : null;
 
         // A label of other types stays a line of its own, because a parameter could not keep them.
-        foreach (var (label, address) in AddressLabels.Pair(lines).Where(pair => AddressLabels.TypesOf(pair.Label) == AddressLabels.TypesOf(pair.Address)))
+        foreach (var (label, address) in AddressLabels.Pair(lines).Where(pair => AddressLabels.HaveSameTypes(pair.Label, pair.Address)))
             _labels.TryAdd(address, label);
 
         _placed = new HashSet<ContentLine>(_labels.Values, ReferenceEqualityComparer.Instance);
@@ -139,10 +139,10 @@ internal sealed partial class NewerVCardLines
     private static string ParametersOf(ContentLine line, string? without = null)
     {
         var types = VCardHeader.TypesOf(line);
-        var isFirst = types.RemoveAll(type => type.Equals("PREF", StringComparison.OrdinalIgnoreCase)) > 0;
-        types.RemoveAll(type => Binary.Contains(line.Name) || (line.Name == "EMAIL" && type.Equals("INTERNET", StringComparison.OrdinalIgnoreCase)));
-        var text = new StringBuilder(types.Count > 0 ? $";TYPE={string.Join(',', types)}" : string.Empty);
-        if (isFirst)
+        var kept = types.Where(type => !type.Equals("PREF", StringComparison.OrdinalIgnoreCase)
+            && !(line.Name == "EMAIL" && type.Equals("INTERNET", StringComparison.OrdinalIgnoreCase)));
+        var text = new StringBuilder(Binary.Contains(line.Name) ? string.Empty : VCardHeader.ParameterOf(kept));
+        if (types.Contains("PREF", StringComparer.OrdinalIgnoreCase))
             text.Append(";PREF=1");
         foreach (var parameter in line.Parameters.Where(parameter => !Dropped.Contains(parameter.Name) && parameter.Name != without))
             text.Append(';').Append(parameter.Name).Append('=').AppendJoin(',', parameter.Values.Select(Quote));

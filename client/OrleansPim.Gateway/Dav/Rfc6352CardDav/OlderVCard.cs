@@ -153,9 +153,7 @@ internal sealed partial class OlderVCardLines(IReadOnlyList<ContentLine> lines)
     private static string ParametersOf(ContentLine line, string? without = null)
     {
         var types = VCardHeader.TypesOf(line);
-        if (line.Parameter("PREF") == "1")
-            types.Add("pref");
-        var text = new StringBuilder(types.Count > 0 ? $";TYPE={string.Join(',', types)}" : string.Empty);
+        var text = new StringBuilder(VCardHeader.ParameterOf(line.Parameter("PREF") == "1" ? types.Append("pref") : types));
         foreach (var parameter in line.Parameters.Where(parameter => !Dropped.Contains(parameter.Name) && parameter.Name != without))
             text.Append(';').Append(parameter.Name).Append('=').AppendJoin(',', parameter.Values.Select(value => LineHeader.Quote(Decode(value))));
         return text.ToString();

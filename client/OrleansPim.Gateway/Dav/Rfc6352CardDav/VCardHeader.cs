@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
@@ -5,6 +6,8 @@ namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
 /// <summary>What stands before the value of a property, for whoever writes it in another version.</summary>
 internal static class VCardHeader
 {
+    private static readonly SearchValues<char> TypeCharacters = SearchValues.Create("-0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz");
+
     /// <summary>Whether a card begins with its version, as nearly all do: then it need not be taken apart to know it.</summary>
     public static bool IsFirst(ReadOnlySpan<byte> card, ReadOnlySpan<byte> version)
     {
@@ -22,10 +25,14 @@ internal static class VCardHeader
             .Replace("\t", string.Empty, StringComparison.Ordinal);
     }
 
-    /// <summary>The types, however they were listed; as many as one parameter can hold beside <c>pref</c>.</summary>
-    public static List<string> TypesOf(ContentLine line) =>
-    [
-        .. line.ParametersNamed("TYPE").SelectMany(parameter => parameter.Values).SelectMany(types => TextList.Entries(types))
-            .Where(type => type.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_')).Take(ContentLineReader.MaximumValues - 1),
-    ];
+    /// <summary>All types, however they were listed. There may be millions, so do not keep them all.</summary>
+    public static IEnumerable<string> TypesOf(ContentLine line) => line.ParametersNamed("TYPE").SelectMany(parameter => parameter.Values)
+        .SelectMany(types => TextList.Entries(types)).Where(type => !type.AsSpan().ContainsAnyExcept(TypeCharacters));
+
+    /// <summary>The parameter that lists some types; empty if there are none. More than a parameter may have become one quoted value.</summary>
+    public static string ParameterOf(IEnumerable<string> types) => string.Join(',', types) switch
+    {
+        "" => string.Empty,
+        var list => list.AsSpan().Count(',') < ContentLineReader.MaximumValues ? $";TYPE={list}" : $";TYPE=\"{list}\"",
+    };
 }

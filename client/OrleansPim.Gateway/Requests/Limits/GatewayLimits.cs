@@ -26,6 +26,9 @@ internal sealed class GatewayLimits
     /// <summary>The name of the silos' limit on one subscriber's waiting history pages and previews.</summary>
     public const string HistoryReadsName = "history_reads";
 
+    /// <summary>The name of <see cref="ImportMemory"/>.</summary>
+    public const string ImportMemoryName = "import_memory";
+
     /// <summary>Bounds the search for a connection to close.</summary>
     private const int MostAnonymousConnections = 16_384;
 
@@ -49,6 +52,7 @@ internal sealed class GatewayLimits
         ListBytes = Math.Max(heap / 8, CacheBudget.Of(options.Value, heap).Digests);
         Lists = new("lists", total: 2 * ListBytes, share: ListBytes);
         Imports = new("imports", total: 16, share: 2);
+        ImportMemory = new(ImportMemoryName, heap / 4, heap / 8);
         TemporaryFiles = new("temporary_files", total: 6 * GiB, share: 2 * GiB);
         Thumbnails = new("thumbnails", total: 1_024, share: 128);
 
@@ -84,10 +88,13 @@ internal sealed class GatewayLimits
     /// <summary>The portal pages that wait for their turn to expand or search a calendar.</summary>
     public SharedLimit Pages { get; }
 
-    /// <summary>The imports and previews that have a temporary file. Each also holds its archive's directory in memory.</summary>
+    /// <summary>The imports and previews that have a temporary file.</summary>
     public SharedLimit Imports { get; }
 
-    /// <summary>Bytes in those files. The total fits the temporary volume of <c>k8s/base</c>.</summary>
+    /// <summary>Bytes of memory for what imports read and parse. An import may run for an hour, so it must not take the memory of phones' uploads.</summary>
+    public SharedLimit ImportMemory { get; }
+
+    /// <summary>Bytes in temporary files. The total fits the temporary volume of <c>k8s/base</c>.</summary>
     public SharedLimit TemporaryFiles { get; }
 
     /// <summary>The requests that wait for a thumbnail. A page of the history may ask for 100 at once.</summary>
@@ -125,7 +132,8 @@ internal sealed class GatewayLimits
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
         new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Responses, Pages, Lists, Imports, TemporaryFiles, Thumbnails }
-            .Append(BusySearches).SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions))
+            .Concat([BusySearches, ImportMemory]).SelectMany(limit => Read(limit.Name, limit.Refusals))
+            .Concat(Read(ConnectionTable.Name, Connections.Evictions))
             .Concat(Read("anonymous_forms", OverflowForms.Evictions))
             .Concat(new[] { DeviceRequests, EventStreams, HistoryReads, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
 }

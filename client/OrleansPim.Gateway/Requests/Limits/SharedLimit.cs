@@ -68,15 +68,16 @@ internal sealed class SharedLimit(string name, long total, long share)
         }
     }
 
-    private void Release(LimitHolder holder, ref long present)
+    private void Release(LimitHolder holder, ref long present, long kept)
     {
         lock (_lock)
         {
-            if (present == 0)
+            var less = present - kept;
+            if (less <= 0)
                 return;
-            if (_held.Remove(holder, out var held) && held > present)
-                _held[holder] = held - present;
-            (_used, present) = (_used - present, 0);
+            if (_held.Remove(holder, out var held) && held > less)
+                _held[holder] = held - less;
+            (_used, present) = (_used - less, kept);
         }
     }
 
@@ -110,7 +111,10 @@ internal sealed class SharedLimit(string name, long total, long share)
         /// <summary>Raises the reservation regardless of the limit, for work that cannot stop halfway. Later reservations find less room.</summary>
         public void ForceTo(long amount) => limit.Grow(holder, ref _amount, amount, isForced: true);
 
-        public void Dispose() => limit.Release(holder, ref _amount);
+        /// <summary>Lowers the reservation to an amount, unless it is that small already.</summary>
+        public void ShrinkTo(long amount) => limit.Release(holder, ref _amount, amount);
+
+        public void Dispose() => ShrinkTo(0);
     }
 }
 

@@ -91,6 +91,8 @@ public sealed class AllocationFuzzTests
         ["old card with many types"] = ("import of a card", 32, OldCard.Replace(";HOME", Fill(";a"))),
         ["old rule with many words"] = ("import of a calendar", 64, OldEvent.Replace(" MO", Fill(" MO"))),
         ["label for many numbers"] = ("table", 96, $"Name,Phone 1 - Label,Phone 1 - Value\nAnn,{Fill("label ")},{Repeat("1:::", 500)}\n"),
+        ["label for many columns"] = ("table", 96,
+            $"Name,Phone,Custom Field 1 - Label{Repeat(",Custom Field 1 - Value", 200)}\nAnn,1,{Fill("label ")}{Repeat(",a", 200)}\n"),
         ["row with many columns"] = ("table", 16, $"Name,Phone\nAnn,1\n{Repeat("a,", 8 * Length)}\n"),
     };
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Formats;
+using OrleansPim.Gateway.Dav.Rfc6352CardDav;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit.Phones;
@@ -119,6 +120,39 @@ public sealed class ParseLimitTests(GatewayHost host) : IClassFixture<GatewayHos
 
         Assert.Equal((2, 0, 1), answer.Tally());
         Assert.Contains("A row is limited to 16384 columns", answer.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("Phone 1 - Label,Phone 1 - Value"), InlineData("Custom Field 1 - Label,Custom Field 1 - Value")]
+    public async Task Long_label_of_a_table_is_stored_whole(string columns)
+    {
+        var (ann, label) = (await host.NewPhoneAsync(), $"{Repeat("word ", 200)}end");
+
+        await ann.ImportAsync($"Name,E-mail,{columns}\nAnn Lee,a@example.org,{label},1234567\n");
+
+        Assert.Contains(label, Assert.Single(await ann.BodiesAsync()).Replace("\r\n ", string.Empty, StringComparison.Ordinal), StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("3.0", 1_000), InlineData("3.0", 1_001), InlineData("4.0", 999), InlineData("4.0", 1_000), InlineData("4.0", 5_000)]
+    public void Conversion_keeps_all_types_and_stays_readable(string version, int count)
+    {
+        string[] types = [.. Enumerable.Range(0, count).Select(number => $"t{number}")];
+        var card = Encoding.UTF8.GetBytes($"BEGIN:VCARD\nVERSION:{version}\nUID:1\nFN:A\nTEL;PREF=1;TYPE=\"{string.Join(',', types)}\":1\nEND:VCARD\n");
+
+        var converted = version == "3.0" ? NewerVCard.Instance.Apply(card) : OlderVCard.Instance.Apply(card);
+
+        var line = VCard.Read(converted!.Value).Lines.Single(line => line.Name == "TEL");
+        Assert.Equal(version == "3.0" ? types : [.. types, "pref"], string.Join(',', line.ParametersNamed("TYPE").Single().Values).Split(','));
+    }
+
+    [Fact]
+    public void Conversion_keeps_a_label_that_differs_from_its_address_only_in_a_late_type()
+    {
+        var types = string.Join(',', Enumerable.Range(0, 40).Select(number => $"t{number}"));
+        var card = $"BEGIN:VCARD\nVERSION:3.0\nUID:1\nFN:A\nADR;TYPE={types}:;;b;;;;\nLABEL;TYPE={types},late:b\nEND:VCARD\n";
+
+        var converted = VCard.Read(NewerVCard.Instance.Apply(Encoding.UTF8.GetBytes(card))!.Value);
+
+        Assert.Contains("late", converted.Lines.SelectMany(line => line.Parameters).SelectMany(parameter => parameter.Values));
     }
 
     [Fact]

@@ -114,6 +114,22 @@ public sealed class ContactGroupTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Merging_all_keeps_more_categories_than_are_read()
+    {
+        using var owner = await Owner.NewAsync(host);
+        var common = string.Join(',', Enumerable.Range(0, 10_000));
+        foreach (var uid in (string[])["a", "b"])
+            await owner.PutCardAsync(uid, "FN:Ann", "TEL:1234567", $"CATEGORIES:{common}", $"CATEGORIES:only-{uid}");
+        await owner.PutCardAsync("c", "FN:Ann", "TEL:1234567", $"CATEGORIES:{common}", "CATEGORIES:only-c");
+
+        await owner.PressAsync("/contacts/same", "Merge all 2 identical duplicates");
+
+        var merged = Assert.Single(await owner.ReadAllAsync(owner.Phone.Contacts));
+        Assert.All("abc", uid => Assert.Contains($"only-{uid}", merged, StringComparison.Ordinal));
+        Assert.Equal(4, merged.Split("CATEGORIES:").Length - 1);
+    }
+
+    [Fact]
     public async Task Merging_all_spares_copies_that_differ_are_named_by_a_relative_or_are_declared_different()
     {
         using var owner = await Owner.NewAsync(host);
