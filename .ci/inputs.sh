@@ -2,7 +2,7 @@
 
 # The set of inputs of each part. All other parts have the set `code`.
 declare -A input_set=(
-    [tests]=all [packages]=packages [kubernetes]=kubernetes [models]=models [large-models]=models
+    [tests]=all [integration]=integration [packages]=packages [kubernetes]=kubernetes [models]=models [large-models]=models
     [simulation]=core [fuzz]=core [determinism]=core [mutants]=core [seeds]=core
 )
 
@@ -21,9 +21,11 @@ inputs_core() { inputs_code | without '^silo/|^tests/OrleansPim\.[^/]*Tests/'; }
 inputs_models() { files tests/models | without '\.md$'; }
 
 # These tests run the commands of some pages.
-inputs_packages() { inputs_code && files docs/library.md docs/tools.md; }
+inputs_integration() { inputs_code && files docs/internals/encryption.md; }
+inputs_packages() { inputs_code && files docs/library.md docs/tools.md docs/orleans-providers.md; }
 inputs_kubernetes() {
     files k8s tests/kubernetes 'tests/*/RealClusterTests.cs' | without '\.md$|^k8s/drills/' &&
+        files .ci/install.sh silo/OrleansPim.Silo/{Hosting,Settings} &&
         files docs/kubernetes.md docs/disaster-recovery.md docs/reference/kubernetes-upgrade.md
 }
 

@@ -23,6 +23,8 @@ public sealed class PreviousReleaseTests() : ReleaseUpgradeTests(Version)
         + "DTSTART:20990105T090000Z\r\nDTEND:20990105T100000Z\r\nSUMMARY:Lunch\r\nORGANIZER:mailto:ann@example.org\r\n"
         + $"ATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:ben@example.org\r\nATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:{Outsider}\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n";
 
+    private protected override IReadOnlyList<(string Name, string Value)> ClusterSettings => [("Pim__Replication__RecordKeys__0", new string('7', 64))];
+
     /// <summary>One invitation waits in the outbox for the mail server, and one in a subscriber's inbox, because its sender is a stranger.</summary>
     [Fact]
     public async Task Encrypted_node_keeps_its_tokens_and_waiting_invitations_through_an_upgrade_and_a_rollback()

@@ -22,6 +22,9 @@ public abstract class ReleaseUpgradeTests(string version)
 
     private protected static CancellationToken Stop => TestContext.Current.CancellationToken;
 
+    /// <summary>Settings of every process of the cluster.</summary>
+    private protected virtual IReadOnlyList<(string Name, string Value)> ClusterSettings => [];
+
     /// <summary>The command that runs the release.</summary>
     private protected string[] Release => ["dotnet", Checkout.RequireRelease(version)];
 
@@ -29,7 +32,7 @@ public abstract class ReleaseUpgradeTests(string version)
     public async Task Cluster_keeps_every_contact_through_a_rolling_upgrade_and_a_rollback()
     {
         var previous = Checkout.RequireRelease(version);
-        await using var cluster = new ClusterProcesses { Settings = [("Pim__Replication__RecordKeys__0", new string('7', 64))] };
+        await using var cluster = new ClusterProcesses { Settings = ClusterSettings };
         var init = cluster.NewOfProgram(previous, "init");
         init.Launch();
         Assert.Equal(0, await init.WaitForExitAsync());

@@ -5,6 +5,7 @@ using OrleansPim.Drills.Catalog;
 namespace OrleansPim.ClusterTests.Drills;
 
 /// <summary>Goal: the full run runs every drill of the catalogue. Method: find each name with a duration in the tests of this folder.</summary>
+/// <remarks>A drill that a test only begins, in order to interrupt it, does not count.</remarks>
 public sealed partial class DrillCoverageTests
 {
     [Fact]
@@ -17,6 +18,6 @@ public sealed partial class DrillCoverageTests
         Assert.Empty(DrillCatalog.All.Select(drill => drill.Name).Except(tested));
     }
 
-    [GeneratedRegex(@"""([a-z-]+)"", \d")]
+    [GeneratedRegex(@"(?:InlineData\(|RunVaultDrillAsync\(|(?<!Begin\(.*)ShortDrill\.Write\(folder, )""([a-z-]+)"", \d")]
     private static partial Regex NameAndDuration();
 }
