@@ -99,7 +99,8 @@ public sealed class ParseLimitTests(GatewayHost host) : IClassFixture<GatewayHos
     [Fact]
     public void Separators_in_json_strings_are_no_values_wherever_the_text_is_cut()
     {
-        var json = JsonSerializer.SerializeToUtf8Bytes(new[] { "a,[{", "\\", ",", "\\,\n," }).Concat("[\"\\\",\",1]"u8.ToArray()).ToArray();
+        string[] values = ["a,[{", "\\", ",", "\\,\n,"];
+        var json = JsonSerializer.SerializeToUtf8Bytes(values).Concat("[\"\\\",\",1]"u8.ToArray()).ToArray();
 
         Assert.All(Enumerable.Range(0, json.Length), cut =>
         {

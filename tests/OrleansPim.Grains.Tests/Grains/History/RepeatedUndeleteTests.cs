@@ -3,6 +3,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Grains.Scheduling;
 using OrleansPim.Tests.Grains.State;
@@ -34,7 +35,7 @@ public sealed class RepeatedUndeleteTests
 
     private static CancellationToken Stop => CancellationToken.None;
 
-    private ISubscriberGrain Ann => _world["ann"];
+    private SubscriberGrain Ann => _world["ann"];
 
     [Theory]
     [InlineData("restore undo-restores", 30)]
