@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Requests.Limits;
-using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using static OrleansPim.Tests.Gateway.Fuzz.Amplifier;
 
