@@ -231,17 +231,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             var committed = await changes.RunAsync(
                 identity.Id,
                 identity.Author,
-                (state, time) => FindRefusal(state, scope, identity) ?? Decide(step = decide(state, time), new StoredRestore
-                {
-                    BeforeSequence = before,
-                    SeenSequence = seen,
-                    Restored = restored + step.Restored,
-                    Removed = removed + step.Removed,
-                    AtUnixMs = time.ToUnixTimeMilliseconds(),
-                    Complete = step.IsLast,
-                    Collection = identity.Collection?.ToKey(),
-                    By = identity.By?.Value ?? string.Empty,
-                }) with { AppliesToDeletedAccount = scope.NeedsDeletedAccount },
+                (state, time) => FindRefusal(state, scope, identity) ?? DecideStep(step = decide(state, time), time),
                 subscriber.Settings.Time.GetTimestamp(),
                 condemnationsSeen,
                 cancellationToken);
@@ -251,7 +241,24 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             (last, restored, removed) = (committed, restored + step.Restored, removed + step.Removed);
             return step;
         }
+
+        Decision<long> DecideStep(RestoreStep step, DateTimeOffset time) =>
+            Decide(step, NewRecord(identity, step, time, before, seen, restored, removed)) with { AppliesToDeletedAccount = scope.NeedsDeletedAccount };
     }
+
+    // The counts are those before the step.
+    private static StoredRestore NewRecord(RestoreIdentity order, RestoreStep step, DateTimeOffset at, long before, long seen, int restored, int removed) =>
+        new()
+        {
+            BeforeSequence = before,
+            SeenSequence = seen,
+            Restored = restored + step.Restored,
+            Removed = removed + step.Removed,
+            AtUnixMs = at.ToUnixTimeMilliseconds(),
+            Complete = step.IsLast,
+            Collection = order.Collection?.ToKey(),
+            By = order.By?.Value ?? string.Empty,
+        };
 
     /// <summary>Returns the past with its bodies as they are to be written, and puts their content on a quorum.</summary>
     private async Task<SubscriberState> PrepareBodiesAsync(

@@ -11,11 +11,11 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
 
     private static readonly Mechanism[] Mechanisms =
     [
-        // The portal cannot reference the node.
-        new(IsTimer, "Implement IPeriodicJob.", ["PeriodicService", "DeletionMessenger"]),
+        // The portal cannot reference the node. ServiceWatch watches the periodic jobs, so it cannot be one.
+        new(IsTimer, "Implement IPeriodicJob.", ["PeriodicService", "DeletionMessenger", "ServiceWatch"]),
 
         // These wait for events, or run loops that have their own failure handling.
-        new(IsNodeService, "Implement IPeriodicJob.", ["PeriodicService", "RegionSupervision", "VaultMerging"]),
+        new(IsNodeService, "Implement IPeriodicJob.", ["PeriodicService", "RegionSupervision", "ServiceWatch", "VaultMerging"]),
 
         // SQLite writes these files itself.
         new(IsRename, "Use AtomicFile.", ["AtomicFile", "RegionCreation", "WriteAheadLog"]),

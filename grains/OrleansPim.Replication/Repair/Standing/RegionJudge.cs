@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
@@ -28,9 +29,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         var seen = region.Standing;
         if (!isSpare && UnknownKeyCheck.KeyOf(finding, configuration) is { } key)
         {
-            // Only an ordered rebuild continues. Any other was due to an earlier finding, which may have been of another store in this place.
-            if (!(HasForgotten(seen, incarnation) && configuration.Withholds(region.Name)))
-                Exclude(region, seen, configuration, UnknownKeyCheck.Describe(region.Name, key));
+            ExcludeUnderUnknownKey(region, seen, configuration, key);
             return;
         }
 
@@ -76,6 +75,13 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
     }
 
     private static bool HasForgotten(RegionStanding seen, StoreIncarnation incarnation) => seen is { IsQuarantined: true, IsWithheld: false } && seen.Incarnation == incarnation;
+
+    // Only an ordered rebuild continues. Any other was due to an earlier finding, which may have been of another store in this place.
+    private void ExcludeUnderUnknownKey(Region region, RegionStanding seen, ClusterConfiguration configuration, RecordKeyId key)
+    {
+        if (!(HasForgotten(seen, configuration.Incarnations[region.Name]) && configuration.Withholds(region.Name)))
+            Exclude(region, seen, configuration, UnknownKeyCheck.Describe(region.Name, key));
+    }
 
     private void Withhold(Region region, RegionStanding seen, StoreIncarnation incarnation)
     {
