@@ -20,4 +20,8 @@ public sealed class UnavailableException(string message, Exception? innerExcepti
     /// <summary>Gets a value indicating whether the subscriber is on hold. A silo before version 0.5.0 does not set it.</summary>
     [Id(2)]
     public bool IsOnHold { get; init; }
+
+    /// <summary>Gets a value indicating whether an independent check disagreed with a result, which was withheld. The cause is a bug of ours.</summary>
+    [Id(3)]
+    public bool IsFailedCheck { get; init; }
 }
