@@ -77,6 +77,8 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<IReadOnlyList<long>> ClaimDeletionsAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ClaimDeletionsAsync(requestId, deletions, cancellationToken));
 
+    public Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken) => CommitAsync(grain => grain.ResyncAsync(tags, cancellationToken));
+
     public Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ReissueLinkAsync(lifetime, cancellationToken));
 

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace OrleansPim.Client;
 
 /// <summary>
-/// Typed calls for access to one account: one-time links, recovery codes, signing devices out, and assigning who sends warnings to its owner.
+/// Typed calls for access to one account: one-time links, recovery codes, signing out and resyncing devices, and assigning who sends warnings to its owner.
 /// </summary>
 /// <remarks>Thread-safe. Throws and retries like <see cref="SubscriberClient"/>.</remarks>
 public sealed class SubscriberAccess
@@ -59,6 +59,10 @@ public sealed class SubscriberAccess
     /// <inheritdoc cref="ISubscriberGrain.ReissueLinkAsync"/>
     public Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ReissueLinkAsync(lifetime, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.ResyncAsync"/>
+    public Task<long> ResyncDevicesAsync(ResyncTags tags, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ResyncAsync(tags, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ClaimRollbackAsync"/>
     public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) =>

@@ -39,7 +39,7 @@ public static class FrontEnd
     {
         if (await caller.Subscriber.OpenItemAsync(collection, name, stop) is not { } item)
             return Results.NotFound();
-        var tag = new EntityTagHeaderValue($"\"{item.Info.ETag}\"");
+        var tag = new EntityTagHeaderValue($"\"{item.Info.FormatETag()}\"");
         return Results.Stream(item, item.Info.ContentType, name.Value, entityTag: tag, enableRangeProcessing: true);
     }
 

@@ -4,7 +4,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim subscriber add|show|list|find|restore|undelete|mass-deletions|accept-loss</c>.</summary>
+/// <summary><c>pim subscriber add|show|list|find|restore|undelete|mass-deletions|accept-loss|resync</c>.</summary>
 internal static class SubscriberCommands
 {
     public static Command Create(CommandContext context)
@@ -19,6 +19,7 @@ internal static class SubscriberCommands
         command.Subcommands.Add(Undelete(context));
         command.Subcommands.Add(MassDeletionsCommand.Create(context));
         command.Subcommands.Add(AcceptLoss(context));
+        command.Subcommands.Add(ResyncCommand.Create(context));
         AccountCommands.AddTo(command, context);
         return command;
     }

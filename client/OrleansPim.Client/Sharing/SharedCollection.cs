@@ -53,7 +53,10 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         // What has become private is removed. A first sync has nothing to remove; an unproven token has what changed after its position.
         var claimed = request.IsUnproven && request.Epoch == page.Epoch ? request.AtLeast : long.MaxValue;
         var shown = items.OfType<Item>().ToDictionary(item => item.Info.Name, item => item.Info);
-        var changes = page.Changes.Select(change => change with { Info = shown.GetValueOrDefault(change.Name) });
+
+        // A resync repeats items that the token has seen. The private ones among them stay unnamed.
+        var changes = page.Changes.Where(change => change.Sequence > request.Since || request.Epoch != page.Epoch || shown.ContainsKey(change.Name))
+            .Select(change => change with { Info = shown.GetValueOrDefault(change.Name) });
         return page with { Changes = [.. changes.Where(change => change.Info is not null || request.Since > 0 || change.Sequence > claimed)] };
     }
 

@@ -34,7 +34,7 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
         if (changes.Exists(change => change is DeleteItem or DeleteCollection))
             deletions.Note(call.Subscriber, call.Device);
         return TypedResults.Ok(new BatchResultModel(
-            result.Sequence, [.. result.Outcomes.Select(outcome => new OutcomeModel(outcome.Created, outcome.ETag?.Value))]));
+            result.Sequence, [.. result.Outcomes.Select(outcome => new OutcomeModel(outcome.Created, outcome.FormatETag()))]));
     }
 
     /// <summary>No commit covers two subscribers' ledgers.</summary>
@@ -65,7 +65,7 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
         if (!result.IsCommitted)
             return result;
         var moved = await receiver.GetItemAsync(move.Destination, move.DestinationName, call.Cancellation);
-        return result with { Outcomes = [new ChangeOutcome(Created: !move.Overwrite, moved?.Info.ETag)] };
+        return result with { Outcomes = [new ChangeOutcome(Created: !move.Overwrite, moved?.Info.ETag) { ResyncStamp = moved?.Info.ResyncStamp ?? 0 }] };
     }
 
     private Change Read(JsonCall call, ChangeModel? model, int index)

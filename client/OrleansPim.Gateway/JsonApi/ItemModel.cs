@@ -36,7 +36,7 @@ internal sealed record ItemModel
         Component = info.Component,
         ContentType = info.ContentType,
         Length = info.Length,
-        ETag = info.ETag.Value,
+        ETag = info.FormatETag(),
         ModifiedAt = info.ModifiedAt,
         TakenAt = PhotoDate.Of(info),
     };

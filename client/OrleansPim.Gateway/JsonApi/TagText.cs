@@ -9,13 +9,9 @@ internal static class TagText
     /// <param name="text">The ETag.</param>
     /// <param name="name">The member or header that contains it, for the error message.</param>
     /// <exception cref="HttpRefusal">400. A 412 would look like a conflict, and the client would read and retry forever.</exception>
-    public static ETag Read(string text, string name)
-    {
-        var bare = text is ['"', .., '"'] ? text[1..^1] : text;
-        return IsBare(bare)
-            ? new ETag(bare)
-            : throw HttpRefusal.BadRequest($"{name} must be one ETag: {ETag.Length} lower-case hexadecimal digits, with or without quotes.");
-    }
+    public static ETag Read(string text, string name) => ETag.TryParse(text, out var tag)
+        ? tag
+        : throw HttpRefusal.BadRequest($"{name} must be one ETag: {ETag.Length} lower-case hexadecimal digits and an optional stamp, with or without quotes.");
 
     /// <summary>Adds the quotes that HTTP requires to the conditions of a read.</summary>
     public static void Quote(IHeaderDictionary headers)
@@ -27,5 +23,5 @@ internal static class TagText
         }
     }
 
-    private static bool IsBare(string text) => text.Length == ETag.Length && text.All(char.IsAsciiHexDigitLower);
+    private static bool IsBare(string text) => !text.StartsWith('"') && ETag.TryParse(text, out _);
 }

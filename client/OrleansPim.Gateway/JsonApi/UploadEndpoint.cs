@@ -25,7 +25,7 @@ internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, Coll
         var result = await call.Subscriber.ChangeAsync(new ChangeRequest { RequestId = id, Device = call.Device, Changes = [put] }, call.Cancellation);
         return result.Refusal is { } refusal
             ? throw RefusedException.Of(refusal, call.Subscriber.Id, target, index: null)
-            : TypedResults.Ok(new UploadResultModel(result.Sequence, result.Outcomes[0].Created, result.Outcomes[0].ETag!.Value.Value));
+            : TypedResults.Ok(new UploadResultModel(result.Sequence, result.Outcomes[0].Created, result.Outcomes[0].FormatETag()!));
     }
 
     /// <summary>Accepts only the conditions that the grain checks with the commit. Only the grain can tell a conflict from a retry.</summary>

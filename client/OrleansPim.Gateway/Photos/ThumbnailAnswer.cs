@@ -42,7 +42,7 @@ internal sealed class ThumbnailAnswer(ThumbnailStore thumbnails)
 
     private static void WriteTag(HttpResponse response, ItemInfo info)
     {
-        response.Headers.ETag = $"\"{info.ETag.Value}\"";
+        response.Headers.ETag = EntityTags.Quote(info);
         response.Headers.CacheControl = "private, no-cache";
     }
 

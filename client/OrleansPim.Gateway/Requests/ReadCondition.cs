@@ -14,8 +14,11 @@ internal static class ReadCondition
         if (request.Headers.IfMatch.Count == 0 && IsModifiedSince(request, info))
             return StatusCodes.Status412PreconditionFailed;
         if (EntityTags.Parse(request.Headers.IfNoneMatch) is { } noneMatch)
-            return noneMatch.ContainsWeak(info.ETag) ? StatusCodes.Status304NotModified : null;
-        return TryParseDate(request.Headers.IfModifiedSince, out var since) && info.ModifiedAt.ToUnixTimeSeconds() <= since.ToUnixTimeSeconds()
+            return noneMatch.ContainsCurrent(info) ? StatusCodes.Status304NotModified : null;
+
+        // A date cannot tell a copy from before a resync from a later one.
+        return info.ResyncStamp == 0 && TryParseDate(request.Headers.IfModifiedSince, out var since)
+            && info.ModifiedAt.ToUnixTimeSeconds() <= since.ToUnixTimeSeconds()
             ? StatusCodes.Status304NotModified
             : null;
     }
@@ -29,6 +32,7 @@ internal static class ReadCondition
 }
 
 /// <summary>The tags of an <c>If-Match</c> or <c>If-None-Match</c> header (RFC 9110 section 13.1).</summary>
+/// <remarks>A condition that protects an item ignores the stamp of a resync, which does not change the body. One that validates a copy includes it.</remarks>
 /// <param name="IsAny">Whether it is <c>*</c>.</param>
 /// <param name="Tags">The tags, quotes and all.</param>
 internal sealed record EntityTags(bool IsAny, IReadOnlyList<EntityTagHeaderValue> Tags)
@@ -48,11 +52,17 @@ internal sealed record EntityTags(bool IsAny, IReadOnlyList<EntityTagHeaderValue
     }
 
     /// <summary>Whether the tag is among these, by strong comparison: a weak one never is.</summary>
-    public bool ContainsStrong(ETag tag) => IsAny || Tags.Any(candidate => !candidate.IsWeak && IsSame(candidate, tag));
+    public bool ContainsStrong(ETag tag) => IsAny || Tags.Any(candidate => !candidate.IsWeak && IsSame(candidate.Tag, tag));
 
     /// <summary>Whether the tag is among these, by weak comparison.</summary>
-    public bool ContainsWeak(ETag tag) => IsAny || Tags.Any(candidate => IsSame(candidate, tag));
+    public bool ContainsWeak(ETag tag) => IsAny || Tags.Any(candidate => IsSame(candidate.Tag, tag));
 
-    private static bool IsSame(EntityTagHeaderValue candidate, ETag tag) =>
-        candidate.Tag.Length == tag.Value.Length + 2 && candidate.Tag.AsSpan()[1..^1].SequenceEqual(tag.Value);
+    /// <summary>Whether the item's tag is among these with its current stamp, by weak comparison.</summary>
+    public bool ContainsCurrent(ItemInfo item) => IsAny || Tags.Any(candidate => candidate.Tag == Quote(item));
+
+    /// <summary>Returns the value of an item's <c>ETag</c> header.</summary>
+    public static string Quote(ItemInfo item) => $"\"{item.FormatETag()}\"";
+
+    /// <summary>Whether a quoted text is the tag, with any stamp or none.</summary>
+    public static bool IsSame(ReadOnlySpan<char> quoted, ETag tag) => quoted is ['"', .. var text, '"'] && ETag.WithoutStamp(text).SequenceEqual(tag.Value);
 }

@@ -55,7 +55,7 @@ internal sealed class CollectionDigests(
         for (var retries = 0; retries <= MaximumRetries;)
         {
             var page = await visit.SubscriberOf(id).SyncAsync(
-                _next with { Device = visit.Device, AtLeast = Math.Max(_next.AtLeast, atLeast) }, cancellationToken);
+                _next with { Device = visit.Device, AtLeast = Math.Max(Math.Max(_next.Since, _next.AtLeast), atLeast) }, cancellationToken);
             if (page?.Token == SyncTokenState.Ahead)
                 throw new UnavailableException("The portal has already shown newer data for this subscriber than the ledger now contains.");
             if (page?.Token != SyncTokenState.Valid)

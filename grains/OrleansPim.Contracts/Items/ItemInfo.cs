@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansPim.Contracts.Items;
 
 /// <summary>Describes an item, without its body.</summary>
@@ -76,5 +78,15 @@ public sealed record ItemInfo
     [Id(14)]
     public ETag? ScheduleTag { get; init; }
 
+    /// <summary>
+    /// Gets the number that an operator's resync has added to the ETag, or 0. A device whose copy has another stamp must download the item again.
+    /// Conditions of changes ignore it.
+    /// </summary>
+    [Id(15), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ResyncStamp { get; init; }
+
     private static readonly IReadOnlyDictionary<string, string> EmptyProperties = new Dictionary<string, string>();
+
+    /// <summary>Returns the ETag that devices get, without quotes. Unlike <see cref="ETag"/>, it changes with a resync.</summary>
+    public string FormatETag() => ETag.Format(ResyncStamp);
 }

@@ -89,6 +89,15 @@ public interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain
     [Alias("Release")]
     Task<SubscriberHold> ReleaseAsync(CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Makes the next sync of every device report all existing items, beside the removals since its token. Only an operator may call it, and a repeated call
+    /// resyncs again.
+    /// </summary>
+    /// <returns>The sequence number of the entry.</returns>
+    [Alias("Resync")]
+    Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation does not support a resync.");
+
     /// <summary>Creates an app password for an additional device.</summary>
     [Alias("AddDevice")]
     Task<AddDeviceResult> AddDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken);

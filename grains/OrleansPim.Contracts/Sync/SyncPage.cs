@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Sync;
 
-/// <summary>A page of the changes to a collection, ordered by sequence number.</summary>
+/// <summary>A page of the changes to a collection, ordered by sequence number. After a resync, the pages include the unchanged items too.</summary>
 [GenerateSerializer, Immutable, Alias("pim.SyncPage")]
 public sealed record SyncPage
 {
@@ -27,7 +27,10 @@ public sealed record SyncPage
     [Id(4)]
     public required Guid Epoch { get; init; }
 
-    /// <summary>Gets the ledger's sequence number when this page was read. Pass it as <see cref="SyncRequest.AtLeast"/> for the next page.</summary>
+    /// <summary>
+    /// Gets the ledger's sequence number when this page was read; during a resync, a lower one if more pages follow. Pass it unchanged as
+    /// <see cref="SyncRequest.AtLeast"/> for the next page.
+    /// </summary>
     [Id(5)]
     public long LedgerSequence { get; init; }
 

@@ -22,7 +22,7 @@ internal static class ChangeDecider
     {
         var before = state;
         if (state.Requests.Find(request.RequestId) is { } done)
-            return Decision<ChangeResult>.Nothing(Repeat(request, done.Sequence, done.Result));
+            return Decision<ChangeResult>.Nothing(Resyncs.Stamp(state, request, Repeat(request, done.Sequence, done.Result)));
 
         if (denial is { } denied)
             return Refuse(request, new StoredRefusal { Reason = (int)denied });
@@ -48,7 +48,7 @@ internal static class ChangeDecider
         if (amend?.Invoke(before, content) is { } objection)
             return Refuse(request, objection);
         content.Result.Targets = RequestTargets.Of(request.Changes);
-        return Decision<ChangeResult>.Commit(content, sequence => Answer(sequence, content.Result));
+        return Decision<ChangeResult>.Commit(content, sequence => Resyncs.Stamp(before, request, Answer(sequence, content.Result)));
     }
 
     private static ChangeResult Repeat(ChangeRequest request, long sequence, RequestResult result) => result.Kind == RequestKind.RefusedChange

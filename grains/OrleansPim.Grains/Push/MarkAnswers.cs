@@ -32,7 +32,7 @@ internal sealed class MarkAnswers(SubscriberLedger subscriber, ChangeWait wait)
             state = await subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
         }
 
-        var marks = state.Collections.ToDictionary(collection => collection.Key, collection => collection.Value.Stored.Sequence);
+        var marks = state.Collections.ToDictionary(collection => collection.Key, collection => Resyncs.SequenceOf(state, collection.Value));
         foreach (var link in StoredPush.Links(state))
             marks.TryAdd(link, _links.GetValueOrDefault(link));
         return new ChangeMarks(state.Sequence, _hints, state.FindDevice(device)?.Stamp, marks);

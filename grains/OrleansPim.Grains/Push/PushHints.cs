@@ -21,7 +21,7 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet)
             // A device has what it has sent, but not what a restore brings that it has ordered.
             var omission = after.Requests.Find(requestId)?.Result.Kind != RequestKind.Change ? null
                 : AnnouncedBy(subscriber) ?? new PushOmission(subscriber, author, string.Empty);
-            Send(after, id => before.FindCollection(id)?.Stored.Sequence != after.FindCollection(id)?.Stored.Sequence, omission, now);
+            Send(after, id => SequenceOf(before, id) != SequenceOf(after, id), omission, now);
         }
 
         if (before.Stored.Grants.Count > 0)
@@ -48,10 +48,12 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet)
         }
     }
 
+    private static long SequenceOf(SubscriberState state, CollectionId id) => state.FindCollection(id) is { } found ? Resyncs.SequenceOf(state, found) : 0;
+
     private static PushOmission? AnnouncedBy(SubscriberId who) => PushOmission.Announced is { } omission && omission.Subscriber == who ? omission : null;
 
     /// <summary>The newest entry that has changed what the other person is shown; 0 if that is nothing.</summary>
     private static long ViewOf(SubscriberState state, StoredGrant? grant) => grant is not null && StoredShares.Judge(state, grant) == ShareStanding.Open
-        ? Math.Max(state.FindCollection(grant.Key.ToId())!.Stored.Sequence, grant.ViewSequence)
+        ? Math.Max(SequenceOf(state, grant.Key.ToId()), grant.ViewSequence)
         : 0;
 }

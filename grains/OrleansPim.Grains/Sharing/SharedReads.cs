@@ -66,7 +66,10 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
         if (answer.Grant is null)
             return answer;
         var since = StoredShares.Find(state.Stored, pass)!.ViewSequence;
-        if (page is null || (page.Token == SyncTokenState.Valid && page.LedgerSequence < since))
+
+        // In the middle of a resync, a page understates the ledger's sequence. Bind then judges by the token alone.
+        var isResync = Resyncs.OwedThrough(state, FormerEpochs.Translate(state, request)) > 0 && !request.IsUnproven;
+        if (page is null || (page.Token == SyncTokenState.Valid && page.LedgerSequence < since && !isResync))
             throw new UnavailableException("The share changed while it was being read.");
         page = Bind(state, page, FormerEpochs.Translate(state, request), since);
         List<ItemName> changed = [.. page.Changes.Where(change => answer.Grant.IsFiltered && change.Info is not null).Select(change => change.Name)];
@@ -107,7 +110,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
             Standing = ShareStanding.Open,
             Grant = grant.ToInfo(state) with { Access = access },
             Offer = StoredShares.OfferOf(state, owner.Id, grant, state.Sequence) with { Access = access },
-            Collection = collection.ToInfo(Math.Max(collection.Stored.Sequence, grant.ViewSequence)),
+            Collection = collection.ToInfo(Math.Max(Resyncs.SequenceOf(state, collection), grant.ViewSequence)),
         };
     }
 }

@@ -27,10 +27,10 @@ internal static class FolderTree
     /// <summary>The name that a folder of a tree gets when the top of the tree gets another.</summary>
     public static CollectionId Renamed(CollectionId id, CollectionId top, CollectionId newTop) => newTop with { Name = newTop.Name + id.Name[top.Name.Length..] };
 
-    /// <summary>The newest entry that changed a collection or, for a folder of photos, anything below it.</summary>
+    /// <summary>The newest entry that changed or resynced a collection or, for a folder of photos, anything below it.</summary>
     public static long SequenceOf(SubscriberState state, CollectionState collection) => collection.Id.Kind == CollectionKind.Photos
-        ? Of(state, collection.Id).Max(one => one.Stored.Sequence)
-        : collection.Stored.Sequence;
+        ? Of(state, collection.Id).Max(one => Resyncs.SequenceOf(state, one))
+        : Resyncs.SequenceOf(state, collection);
 
     /// <summary><see cref="SequenceOf"/> of all collections at once.</summary>
     public static Dictionary<CollectionId, long> Sequences(SubscriberState state)
@@ -40,7 +40,7 @@ internal static class FolderTree
         // A folder comes before what is in it, so backwards all that is below it is known.
         foreach (var collection in state.Collections.Values.Reverse())
         {
-            var newest = Math.Max(collection.Stored.Sequence, sequences.GetValueOrDefault(collection.Id));
+            var newest = Math.Max(Resyncs.SequenceOf(state, collection), sequences.GetValueOrDefault(collection.Id));
             sequences[collection.Id] = newest;
             if (ParentOf(collection.Id) is { } parent)
                 sequences[parent] = Math.Max(newest, sequences.GetValueOrDefault(parent));

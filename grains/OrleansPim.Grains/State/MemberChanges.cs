@@ -36,7 +36,8 @@ internal static class MemberChanges
                 : null;
         }
 
-        return new MemberChange(change.Sequence, new ItemChange(new ItemName(change.Name), item?.ToInfo(collection.Id), change.Sequence), null);
+        var info = item?.ToInfo(collection.Id, Resyncs.StampOf(state, collection.Id));
+        return new MemberChange(change.Sequence, new ItemChange(new ItemName(change.Name), info, change.Sequence), null);
     }
 
     private static IEnumerable<FolderChange> FoldersIn(SubscriberState state, CollectionId parent, long sequence)

@@ -15,7 +15,7 @@ internal static class StateReads
             bytes += request.WithBodies ? ShortBody.LengthOf(item) : 0;
             if (items.Count == request.Limit || (bytes > ListRequest.MaximumPageBytes && items.Count > 0))
                 return new ItemPage { Items = items, After = items[^1].Info.Name, Collection = InfoOf(state, collection) };
-            items.Add(item.ToItem(collection.Id, request.WithBodies));
+            items.Add(item.ToItem(collection.Id, request.WithBodies, Resyncs.StampOf(state, collection.Id)));
         }
 
         return new ItemPage { Items = items, Collection = InfoOf(state, collection) };
@@ -33,7 +33,7 @@ internal static class StateReads
             bytes += item is null ? 0 : ShortBody.LengthOf(item);
             if (bytes > ListRequest.MaximumPageBytes && items.Count > 0)
                 break;
-            items.Add(item?.ToItem(id, withBody: true));
+            items.Add(item?.ToItem(id, withBody: true, Resyncs.StampOf(state, id)));
         }
 
         return items;
@@ -47,7 +47,7 @@ internal static class StateReads
     /// <summary>Whether a token is of this epoch and its collection has not changed since, so that a summary can answer.</summary>
     /// <remarks>A changed subfolder is reported with its properties, which an outline lacks.</remarks>
     public static bool IsUnchanged(SubscriberState state, SyncRequest request) =>
-        request.Epoch == state.Epoch && !request.IsUnproven && !IsAhead(state, request)
+        request.Epoch == state.Epoch && !request.IsUnproven && !IsAhead(state, request) && Resyncs.OwedThrough(state, request) == 0
         && state.FindCollection(request.Collection) is { } collection && !collection.MayHaveChangedSince(request.Since)
         && !(state.IsOutline && FolderTree.SequenceOf(state, collection) > request.Since);
 
@@ -74,7 +74,7 @@ internal static class StateReads
             if (change.IsRemoval && request.Since == 0 && change.Sequence <= removalsAfter)
                 continue;
             if (items.Count + folders.Count >= request.Limit && change.Sequence != last && last >= collection.Stored.SyncFloor)
-                return NewPage(state, items, folders, last, hasMore: true);
+                return Resyncs.AddOwed(state, collection, request, NewPage(state, items, folders, last, hasMore: true));
             last = change.Sequence;
             if (change.Item is { } item)
                 items.Add(item);
@@ -85,7 +85,7 @@ internal static class StateReads
         // The collection's own newest, as its properties tell it: a client that compares the two would sync once more for nothing.
         // A caller who has seen more of the ledger than that keeps what it has: a token never goes back, nor is it born too old.
         var newest = Math.Max(Math.Max(request.Since, collection.Stored.SyncFloor), FolderTree.SequenceOf(state, collection));
-        return NewPage(state, items, folders, newest, hasMore: false);
+        return Resyncs.AddOwed(state, collection, request, NewPage(state, items, folders, newest, hasMore: false));
     }
 
     /// <summary>That a token leads nowhere and the client has to begin anew; <see langword="null"/> if there is no such collection.</summary>

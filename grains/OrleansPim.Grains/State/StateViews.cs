@@ -25,7 +25,7 @@ internal static class StateViews
         CreatedSequence = collection.Stored.CreatedSequence,
     };
 
-    public static ItemInfo ToInfo(this StoredItem item, CollectionId collection) => new()
+    public static ItemInfo ToInfo(this StoredItem item, CollectionId collection, long resyncStamp = 0) => new()
     {
         Collection = collection,
         Name = new ItemName(item.Name),
@@ -42,11 +42,12 @@ internal static class StateViews
         TakenAt = item.TakenAt.Length == 0 ? null : item.TakenAt,
         FileModifiedAt = item.HasFileModifiedUnixMs ? ToTime(item.FileModifiedUnixMs) : null,
         ScheduleTag = item.HasOrganizer ? ItemTag.OfVersion(item).ToETag() : null,
+        ResyncStamp = resyncStamp,
     };
 
-    public static Item ToItem(this StoredItem item, CollectionId collection, bool withBody) => new()
+    public static Item ToItem(this StoredItem item, CollectionId collection, bool withBody, long resyncStamp = 0) => new()
     {
-        Info = item.ToInfo(collection),
+        Info = item.ToInfo(collection, resyncStamp),
         Body = withBody && item.Content is null ? ToArray(item) : null,
     };
 

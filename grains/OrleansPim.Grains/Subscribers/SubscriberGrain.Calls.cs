@@ -24,6 +24,9 @@ internal sealed partial class SubscriberGrain
         return request.Wait == TimeSpan.Zero ? _syncs.AnswerAsync(request, cancellationToken) : _wait.RunAsync(request, _syncs.AnswerAsync, cancellationToken);
     }
 
+    public Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken) =>
+        RunAndDeactivateAsync(() => ResyncDecider.RunAsync(_ledger, _changes, tags, cancellationToken));
+
     public Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken) => _reads.GetCollectionsAsync(cancellationToken);
 
     public Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken) => _reads.ListAsync(request, cancellationToken);

@@ -127,7 +127,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
 
     private WebApplication Complete(WebApplicationBuilder builder, SharedServices shared)
     {
-        shared.Share<TimeProvider>().Share<IIdSource>().Share<RegionReporter>().Share<StatusReader>().Share<DebugRelay>();
+        shared.Share<TimeProvider>().Share<IIdSource>().Share<RegionReporter>().Share<StatusReader>().Share<DebugRelay>().Share<NodeSettings>();
         shared.ShareSecurity();
         shared.ShareSubscribers(Role);
         if (settings.KeepsVault)
@@ -197,6 +197,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         administration.MapSearch();
         administration.MapAccounts();
         administration.MapSubscriberLists();
+        administration.MapResync();
         administration.MapRegions();
         administration.MapImpact();
         administration.MapReleases();

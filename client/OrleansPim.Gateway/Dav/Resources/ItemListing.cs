@@ -61,7 +61,7 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
                     Collection = collection,
                     Since = _seen,
                     Epoch = last.Collection.Origin?.Epoch ?? info.Epoch,
-                    AtLeast = last.Collection.Sequence,
+                    AtLeast = Math.Max(_seen, last.Collection.Sequence),
                 },
                 call.Cancellation);
             if (sync is not { Token: SyncTokenState.Valid })

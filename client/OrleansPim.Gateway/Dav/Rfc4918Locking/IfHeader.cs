@@ -100,7 +100,7 @@ internal readonly record struct IfCondition(bool IsNegated, string? Token, strin
 /// <remarks>For one request; not thread-safe.</remarks>
 internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks, SyncTokenCodec syncTokens)
 {
-    private readonly Dictionary<(CollectionId Collection, ItemName Item), string?> _tags = [];
+    private readonly Dictionary<(CollectionId Collection, ItemName Item), ETag?> _tags = [];
     private SubscriberInfo? _info;
 
     public async ValueTask<bool> HoldsAsync(IfHeader header)
@@ -125,7 +125,7 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
         if (path is { } own && own == call.Path && list.Conditions.Any(condition => condition.ETag is not null)
             && _tags.GetValueOrDefault((own.Collection, own.Item)) is { } tag)
         {
-            call.JudgedTag = new ETag(tag[1..^1]);
+            call.JudgedTag = tag;
         }
     }
 
@@ -139,16 +139,16 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
                 || (path.Kind == DavPathKind.Collection && await IsStateAsync(path.Collection, token));
         }
         return path.Kind == DavPathKind.Item && path.Owner == call.Subscriber.Id
-            && await TagOfAsync(path) is { } tag && condition.ETag == tag;
+            && await TagOfAsync(path) is { } tag && EntityTags.IsSame(condition.ETag, tag);
     }
 
     /// <returns><see langword="null"/> if there is no such item.</returns>
-    private async ValueTask<string?> TagOfAsync(DavPath path)
+    private async ValueTask<ETag?> TagOfAsync(DavPath path)
     {
         if (_tags.TryGetValue((path.Collection, path.Item), out var known))
             return known;
         var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation);
-        var tag = item is null ? null : $"\"{item.Info.ETag.Value}\"";
+        var tag = item?.Info.ETag;
         _tags.Add((path.Collection, path.Item), tag);
         return tag;
     }

@@ -21,7 +21,7 @@ internal static class WebDavProperties
         OfItem("getetag", static (item, output) =>
         {
             output.Raw("\""u8);
-            output.Raw(item.ETag.Value);
+            output.Raw(item.FormatETag());
             output.Raw("\""u8);
         }),
         OfItem("getcontenttype", static (item, output) => output.Text(ContentTypes.Of(item))),

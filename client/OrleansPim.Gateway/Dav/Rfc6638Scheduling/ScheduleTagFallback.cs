@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
@@ -20,7 +21,8 @@ internal static class ScheduleTagFallback
     }
 
     /// <summary>Whether the tag is the item's schedule tag, and comes from <c>If-Match</c> rather than from another condition.</summary>
-    public static bool Matches(DavCall call, ItemInfo item, ETag tag) => item.ScheduleTag == tag && call.Http.Request.Headers.IfMatch == $"\"{tag.Value}\"";
+    public static bool Matches(DavCall call, ItemInfo item, ETag tag) =>
+        item.ScheduleTag == tag && EntityTags.IsSame(call.Http.Request.Headers.IfMatch.ToString(), tag);
 
     private static (ETag Tag, Change Change)? UnderScheduleTag(Change change) => change switch
     {

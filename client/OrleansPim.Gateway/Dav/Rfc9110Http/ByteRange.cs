@@ -52,8 +52,8 @@ internal readonly record struct ByteRange(long Start, long Length)
         if (condition is null)
             return true;
         return condition.StartsWith('"')
-            ? condition == $"\"{info.ETag.Value}\""
-            : ReadCondition.TryParseDate(condition, out var date) && date.ToUnixTimeSeconds() == info.ModifiedAt.ToUnixTimeSeconds();
+            ? condition == EntityTags.Quote(info)
+            : info.ResyncStamp == 0 && ReadCondition.TryParseDate(condition, out var date) && date.ToUnixTimeSeconds() == info.ModifiedAt.ToUnixTimeSeconds();
     }
 }
 

@@ -84,7 +84,7 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
     private static void WriteHeaders(HttpResponse response, ItemInfo info)
     {
         response.ContentType = ContentTypes.Of(info);
-        response.Headers.ETag = $"\"{info.ETag.Value}\"";
+        response.Headers.ETag = EntityTags.Quote(info);
         response.Headers.LastModified = info.ModifiedAt.ToString("R", System.Globalization.CultureInfo.InvariantCulture);
         response.Headers.AcceptRanges = "bytes";
 

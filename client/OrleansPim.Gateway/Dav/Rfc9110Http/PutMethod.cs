@@ -43,7 +43,7 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
 
         // A share keeps the owner's alarms, and scheduling edits answers. Without an ETag, the client fetches the stored bytes (RFC 4791 section 5.3.4).
         if (path.Collection.Kind != CollectionKind.Calendar || upload.HasTag(tag))
-            call.Http.Response.Headers.ETag = $"\"{tag.Value}\"";
+            call.Http.Response.Headers.ETag = $"\"{outcome.FormatETag()}\"";
         if (await scheduling.HasScheduleTagAsync(call, upload))
             ScheduleHeaders.WriteTag(call.Http.Response, tag);
         if (modified is not null)

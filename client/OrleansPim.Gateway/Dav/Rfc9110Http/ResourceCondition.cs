@@ -74,8 +74,8 @@ internal readonly record struct WriteCondition(ETag? IfMatch, bool MustNotExist,
             return new WriteCondition(null, MustNotExist: true, MustExist: false);
         if (noneMatch is null && match!.IsAny)
             return new WriteCondition(null, MustNotExist: false, MustExist: true);
-        if (noneMatch is null && match!.Tags is [{ IsWeak: false } only] && only.Tag.Length == ETag.Length + 2)
-            return new WriteCondition(new ETag(only.Tag.AsSpan()[1..^1].ToString()), MustNotExist: false, MustExist: false);
+        if (noneMatch is null && match!.Tags is [{ IsWeak: false } only] && ETag.WithoutStamp(only.Tag.AsSpan()[1..^1]) is { Length: ETag.Length } tag)
+            return new WriteCondition(new ETag(tag.ToString()), MustNotExist: false, MustExist: false);
         return await ResolveAsync(call, match, noneMatch);
     }
 

@@ -10,6 +10,7 @@ using OrleansPim.Contracts.Push;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Contracts.Sync;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Grains.State;
 using static OrleansPim.Tests.Grains.Access.CredentialWorld;
@@ -42,6 +43,7 @@ public sealed class ChangingCallsTests
         ["Release"] = (grain, _) => grain.ReleaseAsync(Stop),
         ["ReturnAccount"] = (grain, _) => grain.ReturnAccountAsync(Stop),
         ["RevertRelease"] = (grain, _) => grain.RevertReleaseAsync(new RevertRequest { Release = "0.9" }, Stop),
+        ["Resync"] = (grain, _) => grain.ResyncAsync(ResyncTags.Renew, Stop),
         ["Deliver"] = (grain, _) => grain.DeliverAsync(0, Stop),
         ["Receive"] = (grain, id) => grain.ReceiveAsync(new IncomingMessage { Id = id.Value, From = Bob, Sender = "b@x", Recipient = "a@x", Body = [1] }, Stop),
     };

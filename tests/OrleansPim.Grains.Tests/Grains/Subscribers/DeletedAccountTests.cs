@@ -85,6 +85,7 @@ public sealed class DeletedAccountTests
         ["Undo"] = () => Ann.UndoAsync(Undo, Stop),
         ["PreviewUndo"] = () => Ann.PreviewUndoAsync(Undo, Stop),
         ["RevertRelease"] = () => Ann.RevertReleaseAsync(new RevertRequest { Release = "0.9" }, Stop),
+        ["Resync"] = () => Ann.ResyncAsync(ResyncTags.Renew, Stop),
         ["SettleDeletions"] = () => Ann.SettleDeletionsAsync(Id, Phone, [1], isOnPurpose: true, Stop),
         ["ClaimDeletions"] = () => Ann.ClaimDeletionsAsync(Id, [1], Stop),
         ["ClaimRollback"] = () => Ann.ClaimRollbackAsync(Id, Stop),
@@ -192,7 +193,7 @@ public sealed class DeletedAccountTests
         await ThrowsAsync(InvalidReason.AccountDeleted, Throwing[method]);
         var refusal = await CredentialWorld.RefusalAsync(_credential, Throwing[method]);
 
-        Assert.Equal(method == "RevertRelease" ? InvalidReason.NotAuthorized : InvalidReason.CredentialRevoked, refusal);
+        Assert.Equal(method is "RevertRelease" or "Resync" ? InvalidReason.NotAuthorized : InvalidReason.CredentialRevoked, refusal);
         Assert.Equal(sequence, await SequenceAsync());
     });
 

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using OrleansPim.Cli.Output;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Sync;
+
+namespace OrleansPim.Cli.Commands;
+
+/// <summary><c>pim subscriber resync</c>: repairs the copies on devices after a bad version gave them wrong responses.</summary>
+internal static class ResyncCommand
+{
+    public static Command Create(CommandContext context)
+    {
+        var all = new Option<bool>("--all") { Description = "Resync every subscriber." };
+        var photos = new Option<bool>("--photos") { Description = "Also download all photos and videos again. By default, only missing ones are downloaded." };
+        var plain = new Option<bool>("--plain-etags")
+        {
+            Description = "Use the ETags from before the first resync, which version 0.5.0 needs. Missing items return, but wrong copies may stay.",
+        };
+        var command = new Command(
+            "resync", "Make subscribers' devices download their contacts and calendars again at the next sync. Devices keep their unsent edits.")
+        {
+            all, photos, plain,
+        };
+        var subscribers = new SubscriberIds(command, context.Environment, isRequired: false);
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(all) == subscribers.IsGiven(result))
+                result.AddError("Specify subscriber ids, --from FILE or --all.");
+            if (result.GetValue(photos) && result.GetValue(plain))
+                result.AddError("--photos cannot be combined with --plain-etags.");
+        });
+        context.SetAction(
+            command,
+            ListRun<ResyncReport>.Timeout,
+            async (client, parsed, printer, cancellationToken) =>
+            {
+                var tags = parsed.GetValue(photos) ? ResyncTags.RenewWithPhotos : parsed.GetValue(plain) ? ResyncTags.Plain : ResyncTags.Renew;
+                var ids = parsed.GetValue(all) ? await ListAllAsync(client, cancellationToken).ConfigureAwait(false) : subscribers.Read(parsed);
+                return await ListRun<ResyncReport>.RunAsync(
+                    client, ids, isDryRun: false, (node, some, stop) => node.ResyncAsync(some, tags, stop), printer, cancellationToken).ConfigureAwait(false);
+            },
+            Print,
+            static run => run.Failures.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
+        return command;
+    }
+
+    private static async Task<IReadOnlyList<string>> ListAllAsync(AdministrationClient client, CancellationToken cancellationToken)
+    {
+        var ids = new List<string>();
+        await foreach (var page in Paging.ReadAsync(
+            (string? after) => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken), page => page.After))
+        {
+            ids.AddRange(page.Subscribers);
+        }
+
+        return ids;
+    }
+
+    private static void Print(Printer printer, ListRun<ResyncReport> run)
+    {
+        run.Print(printer, static (report, _) => $"{report.Id}: the devices fetch everything at their next sync.");
+        if (run.Done.Count > 0)
+            printer.Hint("Before a rollback to version 0.5.0, these subscribers need a resync with --plain-etags: see docs/disaster-recovery.md.");
+    }
+}

@@ -1,0 +1,85 @@
+using Microsoft.AspNetCore.Mvc;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Sync;
+using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Security.Actions;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Subscribers;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Lets operators make the devices of a list of subscribers fetch everything again.</summary>
+internal static class ResyncEndpoint
+{
+    private static readonly Version FirstWithStamps = new(0, 6, 0);
+
+    public static void MapResync(this IEndpointRouteBuilder routes) => routes.MapPost("/resync", ResyncAsync).NeedsToAct(OperatorRole.Operator);
+
+    private static Task<IResult> ResyncAsync(
+        [FromBody] string[] ids, bool? photos, bool? plainETags, SubscriberRound round, PimClient client, IGrainFactory grains, NodeSettings settings,
+        AdminRequest admin, CancellationToken cancellationToken)
+    {
+        var tags = (photos == true, plainETags == true) switch
+        {
+            (true, true) => throw new InvalidException(InvalidReason.Argument, "Photos cannot get new ETags and plain ETags at once."),
+            (true, _) => ResyncTags.RenewWithPhotos,
+            (_, true) => ResyncTags.Plain,
+            _ => ResyncTags.Renew,
+        };
+        return admin.RunAsync(KindOf(tags), ids, async () =>
+        {
+            if (tags != ResyncTags.Plain && await FindOlderAsync(grains, settings, cancellationToken) is { Count: > 0 } older)
+            {
+                return TypedResults.Problem(
+                    $"These processes run a version before {FirstWithStamps}, and would refuse the edits of resynced devices: {string.Join(", ", older)}. "
+                    + "Upgrade them first.",
+                    statusCode: StatusCodes.Status412PreconditionFailed);
+            }
+
+            return await SubscriberListEndpoints.TreatAsync(
+                ids, round, (id, stop) => ResyncOneAsync(client, id, tags, stop), SubscriberListEndpoints.MaximumParallel, cancellationToken);
+        });
+    }
+
+    private static ActionKind KindOf(ResyncTags tags) => AccountActions.Restore with
+    {
+        Description = tags switch
+        {
+            ResyncTags.Renew => "make all devices download contacts and calendars again",
+            ResyncTags.RenewWithPhotos => "make all devices download contacts, calendars and photos again",
+            _ => "make all devices sync everything again, with plain ETags",
+        },
+    };
+
+    private static async Task<List<string>> FindOlderAsync(IGrainFactory grains, NodeSettings settings, CancellationToken cancellationToken)
+    {
+        var list = grains.GetGrain<IProcessListGrain>(0);
+        var processes = settings.Node.Role == NodeRole.All
+            ? await list.GetAsync(cancellationToken)
+            : await list.GetCompleteAsync(cancellationToken)
+                ?? throw new UnavailableException("The list of processes was restarted a moment ago: wait ten seconds.");
+        return
+        [
+            .. from seen in processes
+               where !seen.HasEnded && seen.Silence.TotalSeconds <= ProcessFigures.MaximumSilence
+               where Version.TryParse(seen.Process.Release.Split('+', '-')[0], out var version) && version < FirstWithStamps
+               select $"{seen.Process.Host} ({seen.Process.Role})",
+        ];
+    }
+
+    private static async Task<ResyncReport?> ResyncOneAsync(PimClient client, string id, ResyncTags tags, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new ResyncReport(id, await client.Subscriber(SubscriberId.Parse(id)).Access.ResyncDevicesAsync(tags, cancellationToken));
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.AccountDeleted)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Silo.Processes;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Silo;
+
+namespace OrleansPim.Tests.Cli;
+
+/// <summary>Goal: <c>pim subscriber resync</c> reaches exactly the chosen subscribers, and no older gateway. Method: a real node.</summary>
+[Trait("Category", "Integration")]
+public sealed class ResyncCommandTests(RunningNode node) : IClassFixture<RunningNode>
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Only_the_named_subscribers_change_and_the_resync_survives_a_restart()
+    {
+        var (ann, bob) = (await CommandLine.AddPhoneAsync(node, "ann"), await CommandLine.AddPhoneAsync(node, "bob"));
+        var plain = (await ann.PutCardAsync("a.vcf", Samples.Card("a"))).ETag;
+        await bob.PutCardAsync("a.vcf", Samples.Card("a"));
+        var (ofAnn, ofBob) = ((await ann.SyncAsync(ann.Contacts, "")).SyncToken, (await bob.SyncAsync(bob.Contacts, "")).SyncToken);
+
+        var run = await CommandLine.RunAsync(node, "subscriber", "resync", "ann", "nobody");
+        await node.StopAsync();
+        await node.StartAsync();
+        await node.AwaitReadyAsync();
+        (ann, bob) = (ann.At(node.Gateway), bob.At(node.Gateway));
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("NOT DONE: nobody: No such subscriber", run.Output, StringComparison.Ordinal);
+        Assert.Equal([ann.Contacts + "a.vcf"], (await ann.SyncAsync(ann.Contacts, ofAnn)).Hrefs);
+        Assert.NotEqual(plain, (await ann.GetAsync(ann.Contacts + "a.vcf")).ETag);
+        Assert.Equal((ofBob, plain), ((await bob.SyncAsync(bob.Contacts, ofBob)).SyncToken, (await bob.GetAsync(bob.Contacts + "a.vcf")).ETag));
+
+        await CommandLine.AddPhoneAsync(node, "gone");
+        (await CommandLine.RunAsync(node, "subscriber", "delete", "gone")).Succeeded();
+        var all = await CommandLine.RunAsync(node, "subscriber", "resync", "--all", "--plain-etags");
+
+        all.Succeeded();
+        Assert.Contains("nothing to do: 1; not done: 0", all.Output, StringComparison.Ordinal);
+        Assert.Equal([bob.Contacts + "a.vcf"], (await bob.SyncAsync(bob.Contacts, ofBob)).Hrefs);
+        Assert.Equal(plain, (await ann.GetAsync(ann.Contacts + "a.vcf")).ETag);
+    }
+
+    [Fact]
+    public async Task Tags_get_no_stamp_while_an_older_gateway_runs()
+    {
+        await CommandLine.AddPhoneAsync(node, "eve");
+        var list = node.Node.Services.GetRequiredService<IGrainFactory>().GetGrain<IProcessListGrain>(0);
+        var older = new ProcessNote("gateway", "old-host", null, null, "0.5.0+abc", DateTimeOffset.UnixEpoch);
+        await list.NoteAsync(older, Stop);
+
+        var refused = await CommandLine.RunAsync(node, "subscriber", "resync", "eve");
+        var plain = await CommandLine.RunAsync(node, "subscriber", "resync", "eve", "--plain-etags");
+        await list.LeaveAsync(older, Stop);
+
+        Assert.Equal((1, 0), (refused.ExitCode, plain.ExitCode));
+        Assert.Contains("old-host (gateway)", refused.Output, StringComparison.Ordinal);
+        (await CommandLine.RunAsync(node, "subscriber", "resync", "eve", "--photos")).Succeeded();
+    }
+
+    [Theory, InlineData(""), InlineData("ann --all"), InlineData("ann --photos --plain-etags")]
+    public async Task Contradictory_arguments_are_refused(string arguments) =>
+        Assert.Equal(2, (await CommandLine.RunAsync(node, ["subscriber", "resync", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)])).ExitCode);
+}
