@@ -30,6 +30,26 @@ tests:
               summary: Stored data failed an integrity check (blob); none of it was served.
               runbook: runbooks/PimIntegrityViolation.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimIntegrityViolation.md
+  - name: PimIntegrityViolation fires while a check has stopped a job that deletes
+    interval: 1m
+    input_series:
+      - {series: 'pim_gc_check_failed{instance="a"}', values: 0 1 1 0}
+      - {series: 'pim_vault_pruning_check_failed{instance="b"}', values: 0 1 1 0}
+    alert_rule_test:
+      - alertname: PimIntegrityViolation
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: page, reason: gc}
+            exp_annotations:
+              summary: A check has stopped a faulty gc job.
+              runbook: runbooks/PimIntegrityViolation.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimIntegrityViolation.md
+          - exp_labels: {severity: page, reason: pruning}
+            exp_annotations:
+              summary: A check has stopped a faulty pruning job.
+              runbook: runbooks/PimIntegrityViolation.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimIntegrityViolation.md
+      - {alertname: PimIntegrityViolation, eval_time: 3m, exp_alerts: []}
   - name: PimIntegrityViolation is silent
     interval: 1m
     input_series:

@@ -16,6 +16,9 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
     /// <summary>Selects the files whose creation takes effect and is reported as failed.</summary>
     public Predicate<string> LosesResponse { get; set; } = _ => false;
 
+    /// <summary>Selects the files whose creation has no effect and is reported as done.</summary>
+    public Predicate<string> Discards { get; set; } = _ => false;
+
     public bool IsThrottling { get; init; }
 
     public Func<string, Task> BeforeRead { get; init; } = _ => Task.CompletedTask;
@@ -38,7 +41,7 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
 
     public async Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
-        var isCreated = await store.TryCreateAsync(name, content, cancellationToken);
+        var isCreated = Discards(name) || await store.TryCreateAsync(name, content, cancellationToken);
         return LosesResponse(name) ? throw new VaultUnavailableException($"The response for {name} was lost.") : isCreated;
     }
 

@@ -52,6 +52,9 @@ internal sealed record GarbageCursor
     /// <summary>The same for the pages that the newest run has handled.</summary>
     public DateTimeOffset? OldestDeletionSoFar { get; init; }
 
+    /// <summary>The subscriber at which a check stopped the collector, until a run has collected it. Versions before 0.6.0 drop it.</summary>
+    public string? FailedCheck { get; init; }
+
     /// <summary><see cref="Succeeded"/>, or the last complete run of an older version; <see langword="null"/> if there was neither.</summary>
     [JsonIgnore]
     public DateTimeOffset? LastSuccess => Succeeded ?? Since;
@@ -83,6 +86,9 @@ internal sealed record GarbageCursor
     /// <summary>What this run knows about a subscriber.</summary>
     public GarbageQuestion Ask(string id) => new(Unfinished.Contains(id) ? null : Since, Started, HistoryLimit, NearLimit.Contains(id));
 
+    /// <summary>This cursor after a check has stopped the collector. The subscriber is due in every run until it was collected.</summary>
+    public GarbageCursor StopAt(string id) => this with { FailedCheck = id, Unfinished = [.. Unfinished.Prepend(id).Distinct().Take(MaximumListed)] };
+
     /// <summary>This run with what monitoring needs to know about a page. Call it before <see cref="Advance"/>.</summary>
     /// <param name="failed">The page's subscribers whose collection failed. A single failure is normal among many subscribers, such as a lost race.</param>
     /// <param name="deletions">When each of the page's deleted accounts that still have data was deleted.</param>
@@ -109,6 +115,7 @@ internal sealed record GarbageCursor
             After = end,
             Unfinished = [.. again.Take(MaximumListed)],
             HasOverflowed = hasOverflowed,
+            FailedCheck = again.Contains(FailedCheck!) ? FailedCheck : null,
             NearLimit = [.. NearLimit.Where(IsOutsidePage).Concat(nearLimit).Take(MaximumListed)],
         };
 

@@ -19,10 +19,12 @@ internal static class LostHistory
     /// <param name="settings">The settings that all ledgers share.</param>
     /// <param name="id">The ledger.</param>
     /// <param name="before">The start of the retention window.</param>
+    /// <param name="check">Checks the truncation.</param>
     /// <param name="cancellationToken">Stops the call before anything has changed.</param>
     /// <returns>Whether the history was truncated.</returns>
     /// <exception cref="ReplicationException">The type of the exception says whether the head may have changed.</exception>
-    public static async Task<bool> TruncateAsync(LedgerSettings settings, LedgerId id, DateTimeOffset before, CancellationToken cancellationToken)
+    public static async Task<bool> TruncateAsync(
+        LedgerSettings settings, LedgerId id, DateTimeOffset before, GarbageCheck check, CancellationToken cancellationToken)
     {
         var blobs = settings.NewBlobs(id);
         if (await settings.ReadHeadAsync(id, cancellationToken) is not { } head)
@@ -30,7 +32,7 @@ internal static class LostHistory
         if (await PendingHistory.IsInAsync(blobs, head, cancellationToken))
         {
             return IsErasable(await new LedgerReplay<SubscriberState>(blobs, head, settings.Logger).RunAsync(cancellationToken), before)
-                ? await DropPendingAsync(settings, id, cancellationToken)
+                ? await DropPendingAsync(settings, id, check.RequireDueAsync, cancellationToken)
                 : throw new QuorumUnavailableException(
                     $"The history of {id} is not restored from the vault yet, so its garbage waits. See pim vault missing.");
         }
@@ -41,7 +43,7 @@ internal static class LostHistory
         var old = head.Snapshots.Where(snapshot => snapshot.TimeUnixMs < before.ToUnixTimeMilliseconds());
         if (remains.Lost.Count == 0 || old.FirstOrDefault(snapshot => snapshot.Sequence >= remains.Lost[^1].Last) is not { } first)
             return false;
-        return await HistoryThinning.RunAsync<SubscriberState>(settings, id, MarkOf(first), [], cancellationToken);
+        return await HistoryThinning.RunAsync<SubscriberState>(settings, id, MarkOf(first), [], check.RequireDueAsync, cancellationToken);
     }
 
     /// <summary>Whether an account was deleted before a time and has no item left, so that none of its past is needed.</summary>
@@ -51,11 +53,16 @@ internal static class LostHistory
     /// <summary>Gives up a pending history: the history then begins with the oldest snapshot after it.</summary>
     /// <returns>Whether a history was pending.</returns>
     /// <exception cref="ReplicationException">The type of the exception says whether the head may have changed.</exception>
-    public static async Task<bool> DropPendingAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken)
+    public static Task<bool> DropPendingAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken) =>
+        DropPendingAsync(settings, id, new GarbageCheck(settings).RequireSameDataAsync, cancellationToken);
+
+    private static async Task<bool> DropPendingAsync(
+        LedgerSettings settings, LedgerId id, Func<LedgerBlobs, LedgerHead, LedgerHead, CancellationToken, Task> checkAsync,
+        CancellationToken cancellationToken)
     {
         var blobs = settings.NewBlobs(id);
         return await settings.ReadHeadAsync(id, cancellationToken) is { } head && await PendingHistory.FindAsync(blobs, head, cancellationToken) is { } pending
-            && await HistoryThinning.RunAsync<SubscriberState>(settings, id, MarkOf(pending.FirstSnapshotOf(head)), [], cancellationToken);
+            && await HistoryThinning.RunAsync<SubscriberState>(settings, id, MarkOf(pending.FirstSnapshotOf(head)), [], checkAsync, cancellationToken);
     }
 
     private static HistoryMark MarkOf(SnapshotReference snapshot) =>

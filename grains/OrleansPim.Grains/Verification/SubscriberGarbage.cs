@@ -34,8 +34,10 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <summary>By how much the clocks of silos may differ.</summary>
     public static readonly TimeSpan ClockTolerance = TimeSpan.FromDays(1);
 
+    private readonly TimeSpan? _retention;
+
     /// <summary>How far back every state can be restored after a collection.</summary>
-    public TimeSpan Retention { get; init; } = DefaultRetention;
+    public TimeSpan Retention { get => _retention ?? DefaultRetention; init => _retention = value; }
 
     /// <summary>The size of the history above which a collection truncates it, in bytes; <see langword="null"/> for no limit.</summary>
     public long? HistoryLimit { get; init; }
@@ -70,26 +72,30 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <param name="grace">How long a blob stays condemned. Zero is safe, but a running upload may then have to be repeated.</param>
     /// <param name="cancellationToken">Stops the collection between two steps.</param>
     /// <exception cref="InvalidException">No such subscriber was ever provisioned.</exception>
-    /// <exception cref="UnavailableException">The history cannot be read to its end, or no quorum can be listed, so the garbage is unknown.</exception>
+    /// <exception cref="UnavailableException">
+    /// The history cannot be read to its end, or no quorum can be listed, so the garbage is unknown. With <see cref="UnavailableException.IsFailedCheck"/>,
+    /// the collector is faulty, and must collect no further subscriber.
+    /// </exception>
     /// <exception cref="ConflictException">Other writers won every race, or replaced the history; try again.</exception>
     public async Task<CollectedGarbage> CollectAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
     {
+        var check = NewCheck();
         try
         {
             // The collector reads the whole history again, so it runs only if there is work.
-            var (history, collector) = (NewHistory(), NewCollector(id));
+            var (history, collector) = (NewHistory(), NewCollector(id, check));
             var hasWork = await HasWorkAsync(id, seen, history, cancellationToken);
 
             // The grace period serves running uploads, and an account that is being erased has had none for a month. With it, a run would delete 100 blobs.
             if (history is { IsGone: true })
                 grace = TimeSpan.Zero;
-            var isTruncated = await TruncateAsync(id, history, cancellationToken);
+            var isTruncated = await TruncateAsync(id, history, check, cancellationToken);
             var collected = new CollectedGarbage();
             if (!isTruncated && history is { NeedsTruncation: true })
             {
                 // A steady writer leaves garbage for every run. If that were condemned first, the list would never be empty, and the history never truncated.
                 collected = await collector.DrainAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
-                hasWork = isTruncated = await TruncateAsync(id, history, cancellationToken);
+                hasWork = isTruncated = await TruncateAsync(id, history, check, cancellationToken);
             }
 
             if (isTruncated || hasWork)
@@ -102,8 +108,12 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
         catch (UnavailableException)
         {
-            if (!await TruncateAtGapAsync(id, cancellationToken))
+            if (!await TruncateAtGapAsync(id, check, cancellationToken))
                 throw;
+        }
+        catch (WrongDeletionException exception)
+        {
+            throw FailedCheck(exception);
         }
         catch (ReplicationException exception)
         {
@@ -120,7 +130,11 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     {
         try
         {
-            return await NewCollector(id).RunAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
+            return await NewCollector(id, NewCheck()).RunAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
+        }
+        catch (WrongDeletionException exception)
+        {
+            throw FailedCheck(exception);
         }
         catch (ReplicationException exception)
         {
@@ -157,15 +171,22 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     private HistoryLength? NewHistory() =>
         HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
 
-    private GarbageCollector<SubscriberState> NewCollector(SubscriberId id) => new(settings, new LedgerId(id.Value));
+    private GarbageCheck NewCheck() => new(settings, _retention, HistoryLimit);
+
+    private GarbageCollector<SubscriberState> NewCollector(SubscriberId id, GarbageCheck check) =>
+        new(settings, new LedgerId(id.Value)) { NewContentSearch = check.NewContentSearch };
 
     private Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> LiveOf(SubscriberId id, long seen) => token => FindLiveAsync(id, seen, token);
 
-    private async Task<bool> TruncateAtGapAsync(SubscriberId id, CancellationToken cancellationToken)
+    private async Task<bool> TruncateAtGapAsync(SubscriberId id, GarbageCheck check, CancellationToken cancellationToken)
     {
         try
         {
-            return await LostHistory.TruncateAsync(settings, new LedgerId(id.Value), settings.Time.GetUtcNow() - Retention, cancellationToken);
+            return await LostHistory.TruncateAsync(settings, new LedgerId(id.Value), settings.Time.GetUtcNow() - Retention, check, cancellationToken);
+        }
+        catch (WrongDeletionException exception)
+        {
+            throw FailedCheck(exception);
         }
         catch (ReplicationException exception)
         {
@@ -173,12 +194,14 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
     }
 
+    private static UnavailableException FailedCheck(WrongDeletionException exception) => new(exception.Message) { IsFailedCheck = true };
+
     private static InvalidException Unknown() => new(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
 
-    private async Task<bool> TruncateAsync(SubscriberId id, HistoryLength? history, CancellationToken cancellationToken) =>
+    private async Task<bool> TruncateAsync(SubscriberId id, HistoryLength? history, GarbageCheck check, CancellationToken cancellationToken) =>
         history?.Beginning is { } beginning
         && await HistoryThinning.RunAsync<SubscriberState>(
-            settings, new LedgerId(id.Value), beginning, history.IsGone ? null : history.Days, cancellationToken);
+            settings, new LedgerId(id.Value), beginning, history.IsGone ? null : history.Days, check.RequireDueAsync, cancellationToken);
 
     // The listing comes first. In the other order, a blob that is committed in between would be listed but not live.
     private async Task<Dictionary<BlobKey, long>> FindAsync(

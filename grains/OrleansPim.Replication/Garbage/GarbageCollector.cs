@@ -31,7 +31,7 @@ namespace OrleansPim.Replication.Garbage;
 /// specifies, and may arrive arbitrarily late. A listing omits no copy that exists throughout it.
 /// </item>
 /// </list>
-/// <para><b>Rules.</b> This class keeps G1 and G2; writers keep G3 and G4.</para>
+/// <para><b>Rules.</b> This class keeps G1 and G2; writers keep G3 and G4. The proof does not need G5, by which <see cref="DeletionCheck"/> stops a bug.</para>
 /// <list type="bullet">
 /// <item>
 /// G1. List, condemn, delete, in this order. The collector lists the regions with versions, and then commits a condemnation directly after a head H.
@@ -117,12 +117,16 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
 
     private readonly CollectedGarbage _result = new();
 
+    /// <summary>Creates, for one run, a second derivation of the content that a head references; <see langword="null"/> if entries name no content.</summary>
+    public Func<Func<LedgerBlobs, LedgerHead, CancellationToken, Task<IReadOnlySet<BlobHash>>>>? NewContentSearch { get; init; }
+
     /// <summary>Condemns the ledger's garbage, and deletes the condemned blobs once their grace period has passed.</summary>
     /// <param name="findReferencedAsync">Reads the head linearizably, and returns all blobs that it references.</param>
     /// <param name="grace">How long a blob stays condemned before it is deleted.</param>
     /// <param name="cancellationToken">Stops the run between two steps.</param>
     /// <returns>The totals of this instance's runs; <see langword="null"/> if the ledger has no head.</returns>
     /// <exception cref="ReplicationException">The run stopped early. Everything that it had deleted was garbage.</exception>
+    /// <exception cref="WrongDeletionException">The run failed a check.</exception>
     public Task<CollectedGarbage?> RunAsync(
         Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> findReferencedAsync, TimeSpan grace, CancellationToken cancellationToken) =>
         RunAsync(findReferencedAsync, grace, condemnsMore: true, cancellationToken);
@@ -144,7 +148,8 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         // The call reads the opened head or a later one. Every attempt to commit reads a head that is later still, and first adds its references.
         var referenced = new ReferencedBlobs<TState>(blobs, await findReferencedAsync(cancellationToken));
         var race = new HeadRace(settings, blobs, heads, opened) { OnAdvanceAsync = referenced.AdvanceAsync };
-        var regions = new GarbageRegions(settings, id, _result);
+        var check = new DeletionCheck(settings, blobs, NewContentSearch?.Invoke());
+        var regions = new GarbageRegions(settings, id, check, _result);
         IReadOnlyCollection<BlobKey>? candidates = condemnsMore ? null : [];
         for (var round = 1; round <= MaximumRounds; round++)
         {
@@ -153,7 +158,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
 
             // A fenced writer leaves new garbage. It waits for the next run, or this one would not end.
             candidates ??= [.. copies.Listing.Blobs.Keys.Order()];
-            if (!await RunRoundAsync(race, regions, new Round(copies, listedAfter, candidates, referenced, grace), cancellationToken))
+            if (!await RunRoundAsync(race, regions, check, new Round(copies, listedAfter, candidates, referenced, grace), cancellationToken))
                 break;
         }
 
@@ -161,14 +166,25 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
     }
 
     // Runs one round of G1. Returns whether another round is needed.
-    private async Task<bool> RunRoundAsync(HeadRace race, GarbageRegions regions, Round round, CancellationToken cancellationToken)
+    private async Task<bool> RunRoundAsync(HeadRace race, GarbageRegions regions, DeletionCheck check, Round round, CancellationToken cancellationToken)
     {
-        Step step = default;
-        if (!await race.CommitAsync(head => Task.FromResult((step = Decide(head, round)).Next), cancellationToken))
+        var (step, isFirst) = (default(Step), true);
+        if (!await race.CommitAsync(DeriveAsync, cancellationToken))
             return step.NeedsNewListing;
         _result.Condemned += step.Added;
         _result.Waiting += step.Added;
-        return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, deletable, cancellationToken);
+        return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, deletable, race.Head, cancellationToken);
+
+        // A retry must be quick to win against a writer, so only the first attempt is checked. The deletes are checked in any case.
+        async Task<LedgerHead?> DeriveAsync(LedgerHead head)
+        {
+            check.AfterDelete(head.Condemnations == round.ListedAfter ? round.Copies.Listing : null);
+            step = Decide(head, round);
+            if (isFirst && step.Next is { } next)
+                await check.RequireUnreferencedAsync(head, next.Condemned.Except(head.Condemned), cancellationToken);
+            isFirst = false;
+            return step.Next;
+        }
     }
 
     // Decides the condemnation that follows the given head, which is H.

@@ -7,7 +7,7 @@ namespace OrleansPim.Replication.Garbage;
 
 /// <summary>Sends the deletes of one ledger's collection, and finds the <i>weak</i> regions: those that cannot be listed, or do not delete.</summary>
 /// <remarks>Each weak region is named in the result's failures, so the ledger stays due. One call at a time.</remarks>
-internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, CollectedGarbage result)
+internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, DeletionCheck check, CollectedGarbage result)
 {
     private const int Concurrency = 16;
 
@@ -49,15 +49,19 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Colle
         return copies;
     }
 
-    /// <summary>Deletes the listed versions of the blobs in the regions that delete.</summary>
+    /// <summary>Deletes the listed versions of the blobs in the regions that delete, once the check has agreed (rule G5).</summary>
     /// <returns>Whether another round can take blobs off the list: a copy was removed, or a region that passed the probe turned out to be weak.</returns>
-    public async Task<bool> DeleteAsync(GarbageCopies copies, HashSet<BlobKey> deletable, CancellationToken cancellationToken)
+    /// <exception cref="WrongDeletionException">The check failed, and nothing was deleted.</exception>
+    public async Task<bool> DeleteAsync(GarbageCopies copies, HashSet<BlobKey> deletable, LedgerHead condemnation, CancellationToken cancellationToken)
     {
+        var plan = copies.Deleting
+            .Select(region => (Region: region, Copies: copies.Listing.Regions[region].Values.Where(blob => deletable.Contains(blob.Key)).ToList())).ToList();
+        var keys = plan.SelectMany(part => part.Copies).Select(copy => copy.Key).ToHashSet();
+        await check.BeforeDeleteAsync(condemnation, copies.Listing, keys, cancellationToken);
         var deleted = 0L;
-        foreach (var region in copies.Deleting)
+        foreach (var (region, listed) in plan)
         {
-            var listed = copies.Listing.Regions[region].Values;
-            foreach (var batch in listed.Where(blob => deletable.Contains(blob.Key)).OrderBy(blob => blob.Key).Chunk(Concurrency))
+            foreach (var batch in listed.OrderBy(blob => blob.Key).Chunk(Concurrency))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var outcomes = await Task.WhenAll(batch.Select(copy => DeleteAsync(region, copy)));

@@ -42,6 +42,8 @@ internal sealed class HeadRace(LedgerSettings settings, LedgerBlobs blobs, HeadR
                 continue;
             if (await AdvanceAsync(newest, deriveAsync, cancellationToken) is not { } next)
                 return false;
+            if (DeletionCheck.FindFault(newest, next) is { } fault)
+                throw WrongDeletionException.Report(settings, blobs.Keys.Id, fault);
             cancellationToken.ThrowIfCancellationRequested();
             if (!await TryWriteAsync(next))
                 continue;

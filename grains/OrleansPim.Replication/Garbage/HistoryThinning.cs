@@ -28,11 +28,13 @@ internal static class HistoryThinning
     /// Earlier entries after which the state is kept, oldest first. Those that an earlier truncation dropped are skipped. <see langword="null"/> keeps no past
     /// state, not even the moments of earlier truncations.
     /// </param>
+    /// <param name="checkAsync">Compares a head with its truncation before the first attempt to commit (rule G5). It throws to prevent the commit.</param>
     /// <param name="cancellationToken">Stops the truncation before it commits.</param>
     /// <returns><see langword="false"/> if there is nothing to drop, or if blobs are or were condemned, of which a new snapshot might consist.</returns>
     /// <exception cref="ReplicationException">The truncation may have committed or not.</exception>
     public static async Task<bool> RunAsync<TState>(
-        LedgerSettings settings, LedgerId id, HistoryMark beginning, IEnumerable<HistoryMark>? moments, CancellationToken cancellationToken)
+        LedgerSettings settings, LedgerId id, HistoryMark beginning, IEnumerable<HistoryMark>? moments,
+        Func<LedgerBlobs, LedgerHead, LedgerHead, CancellationToken, Task> checkAsync, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
         var blobs = settings.NewBlobs(id);
@@ -43,7 +45,7 @@ internal static class HistoryThinning
             return false;
         var wasPending = await PendingHistory.IsInAsync(blobs, opened, cancellationToken);
         var cut = new HistoryCut(blobs, await WriteKeptAsync<TState>(settings, blobs, opened, beginning, moments, cancellationToken));
-        var race = new HeadRace(settings, blobs, heads, opened);
+        var (race, isChecked) = (new HeadRace(settings, blobs, heads, opened), false);
         return await race.CommitAsync(DeriveAsync, cancellationToken) || race.Head.Beginning?.Sequence >= beginning.Entry.Sequence;
 
         async Task<LedgerHead?> DeriveAsync(LedgerHead head)
@@ -54,7 +56,13 @@ internal static class HistoryThinning
             // The caller decided to give up a history that was missing, not one that has just been restored.
             if (wasPending && !await PendingHistory.IsInAsync(blobs, head, cancellationToken))
                 throw HeadRace.Replaced(id);
-            return await cut.ApplyAsync(head, cancellationToken);
+            var next = await cut.ApplyAsync(head, cancellationToken);
+
+            // A retry must be quick to win against a writer. It reuses the blobs that were checked.
+            if (!isChecked)
+                await checkAsync(blobs, head, next, cancellationToken);
+            isChecked = true;
+            return next;
         }
     }
 

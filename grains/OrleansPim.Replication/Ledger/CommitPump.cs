@@ -314,8 +314,6 @@ internal sealed class CommitPump<TState>(
 
     private void Drop(ReplicationException reason)
     {
-        if (Dropped is null && reason is FencedException)
-            LedgerLog.Superseded(settings.Logger, blobs.Keys.Id, reason);
         Dropped ??= reason;
         RejectPending(reason);
         RejectReaders(long.MinValue, reason);

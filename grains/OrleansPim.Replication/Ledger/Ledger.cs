@@ -61,7 +61,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <see langword="null"/> if the instance is in use, or was dropped for another reason.
     /// </summary>
     public LedgerMemory<TState>? Superseded =>
-        _pump.Dropped is FencedException or OutcomeUnknownException ? new LedgerMemory<TState>(Committed, Head.Chain) : null;
+        _pump.Dropped is FencedException or OutcomeUnknownException ? new(Committed, Head.Chain) { Fence = _pump.Dropped as FencedException } : null;
 
     /// <summary>The time since a quorum last confirmed that the state is current, measured from the start of that round trip.</summary>
     public TimeSpan Age => _settings.Time.GetElapsedTime(_pump.ConfirmedAt);
@@ -96,6 +96,10 @@ internal sealed class Ledger<TState> : IAsyncDisposable
             var (found, known) = await PreloadAsync(settings, blobs, reading, opening, cancellationToken);
             if ((found ?? (opening.MayCreate ? LedgerHead.Empty(id) : null)) is not { } head)
                 return null;
+
+            // The garbage collector fences a writer too, but only another activation adds entries.
+            if (opening.Known is { Fence: { } fence } fenced && fenced.Chain != head.Chain)
+                LedgerLog.Superseded(settings.Logger, id, fence);
             if (opening is { Earlier: null, BeforeLoad: not null })
                 await opening.BeforeLoad(head);
             var state = await LoadAsync(settings, blobs, head, known, opening.MayBePartial, cancellationToken);

@@ -138,4 +138,8 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
 /// <typeparam name="TState">What the entries add up to.</typeparam>
 /// <param name="State">The state.</param>
 /// <param name="Chain">After which entry.</param>
-internal sealed record LedgerMemory<TState>(TState State, EntryChain Chain);
+internal sealed record LedgerMemory<TState>(TState State, EntryChain Chain)
+{
+    /// <summary>The fencing that ended the ledger in memory; <see langword="null"/> if something else did.</summary>
+    public FencedException? Fence { get; init; }
+}

@@ -56,7 +56,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round, PruningMarks prunings)
     {
         (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, NamesOf(round));
-        (_rehearsals, _prunings) = (new RehearsalRound(store, keys, cache.Scratch, settings.Time), prunings);
+        (_rehearsals, _prunings) = (new RehearsalRound(store, () => keys.Seals, cache.Scratch, settings.Time), prunings);
         _isThorough = _excluded.Count > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
     }
 

@@ -11,7 +11,9 @@ namespace OrleansPim.Vault.Keys;
 /// A lost key is a lost backup. So a key never takes another's place, none is used before two files have it, and as long as one process remembers them,
 /// sheets that are lost or rot are written anew. Thread-safe for those who only find keys.
 /// </remarks>
-internal sealed class KeyRing(IVaultStore store)
+/// <param name="store">The vault.</param>
+/// <param name="without">Key files that are read as if they were deleted.</param>
+internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without = null)
 {
     /// <summary>How often all keys are written together, without those of accounts that have ended.</summary>
     public static readonly TimeSpan RenewalInterval = TimeSpan.FromDays(7);
@@ -22,7 +24,7 @@ internal sealed class KeyRing(IVaultStore store)
     private static readonly TimeSpan VerificationInterval = TimeSpan.FromDays(1);
 
     private readonly AsyncLock _turn = new();
-    private readonly KeySheets _sheets = new(store);
+    private readonly KeySheets _sheets = new(store, without);
     private readonly ConcurrentDictionary<string, IReadOnlyList<string>> _keys = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyList<string>> _unsaved = new(StringComparer.Ordinal);
     private readonly HashSet<string> _ended = new(StringComparer.Ordinal);

@@ -11,7 +11,7 @@ namespace OrleansPim.Vault.Keys;
 /// A sheet that the vault's own process did not write gives nobody a key and makes up for no other sheet. But former releases may have written it beside a newer one, so its keys
 /// are kept for pieces that name them. Not thread-safe.
 /// </remarks>
-internal sealed class KeySheets(IVaultStore store)
+internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without)
 {
     /// <summary>The bytes of sheets that are read together. A renewed sheet has the keys of all subscribers, and takes five times its size in memory.</summary>
     private const int ReadLength = 4 * 1024 * 1024;
@@ -43,7 +43,7 @@ internal sealed class KeySheets(IVaultStore store)
     public async IAsyncEnumerable<KeySheet> ReadAsync(bool isThorough, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Seals ??= await VaultSeals.ReadAsync(store, cancellationToken);
-        var files = await store.ListAsync(KeySheet.Folder, cancellationToken);
+        var files = (await store.ListAsync(KeySheet.Folder, cancellationToken)).Where(file => without?.Contains(file.Name) != true).ToList();
         (_present, Failure) = (files.Select(file => file.Name).ToHashSet(StringComparer.Ordinal), null);
         var unread = files.Where(file => !_read.ContainsKey(file.Name) && !_strange.ContainsKey(file.Name) && (isThorough || !KeySheet.IsCopy(file)));
         foreach (var group in VaultFile.InGroups(unread.Reverse(), ReadLength))

@@ -19,30 +19,37 @@ internal sealed record PruningNote(int Format, DateTimeOffset StartedAt, IReadOn
     /// <summary>The format that this version writes.</summary>
     public const int CurrentFormat = 1;
 
+    /// <summary>The format of the note of a pruning that a check has stopped. Versions before 0.6.0 ignore it.</summary>
+    public const int FailedCheckFormat = 2;
+
     private const int MaximumLength = 64 * 1024 * 1024;
 
     /// <summary>By how much the pruner's clock may be ahead.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
 
-    /// <summary>Reads the newest note that has a valid MAC, and is not dated in the future.</summary>
-    /// <returns><see langword="null"/> if there is none.</returns>
+    /// <summary>Reads the newest note of a success that has a valid MAC, and is not dated in the future.</summary>
+    /// <returns>The note, or <see langword="null"/> if there is none; and whether a check has stopped a later pruning.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task<PruningNote?> ReadAsync(IVaultStore store, VaultSeals seals, DateTimeOffset now, CancellationToken cancellationToken)
+    public static async Task<(PruningNote? Success, bool HasFailedCheck)> ReadAsync(
+        IVaultStore store, VaultSeals seals, DateTimeOffset now, CancellationToken cancellationToken)
     {
+        var hasFailedCheck = false;
         foreach (var file in (await store.ListAsync(Folder, cancellationToken)).Reverse())
         {
             if (await store.ReadAsync(file.Name, 0, (int)Math.Min(file.Length, MaximumLength), cancellationToken) is { } bytes
                 && seals.HasSealed(file.Name, bytes)
-                && VaultJson.TryRead<PruningNote>(bytes) is { Format: CurrentFormat } note && note.StartedAt <= now + Tolerance)
+                && VaultJson.TryRead<PruningNote>(bytes) is { } note && note.StartedAt <= now + Tolerance)
             {
-                return note;
+                if (note.Format == CurrentFormat)
+                    return (note, hasFailedCheck);
+                hasFailedCheck |= note.Format == FailedCheckFormat;
             }
         }
 
-        return null;
+        return (null, hasFailedCheck);
     }
 
-    /// <summary>Adds the note to the vault, and deletes the earlier ones.</summary>
+    /// <summary>Adds the note to the vault. The note of a success deletes the earlier ones.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task WriteAsync(IPrunableVault vault, CancellationToken cancellationToken)
     {
@@ -50,7 +57,7 @@ internal sealed record PruningNote(int Format, DateTimeOffset StartedAt, IReadOn
         var bytes = (await VaultSeals.ReadAsync(vault, cancellationToken)).Seal(place, JsonSerializer.SerializeToUtf8Bytes(this, VaultJson.Options));
         var name = $"{place}-{BlobHash.Of(bytes)}.json";
         await vault.TryCreateAsync(name, [bytes], cancellationToken);
-        foreach (var file in earlier.Where(file => file.Name != name))
+        foreach (var file in earlier.Where(file => file.Name != name && Format == CurrentFormat))
             await vault.TryDeleteAsync(file.Name, cancellationToken);
     }
 }

@@ -25,6 +25,9 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
     /// <summary>The bytes of the new packs.</summary>
     public long Length { get; private set; }
 
+    /// <summary>The new packs, without their footers.</summary>
+    public List<Pack> Written { get; } = [];
+
     /// <summary>Adds the plans of a range.</summary>
     /// <returns>The packs that must stay, because a plan says so or a chunk has no intact copy.</returns>
     /// <exception cref="VaultRefusedException">A new pack is damaged.</exception>
@@ -115,6 +118,7 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
         }
 
         Length += _previous.Length;
+        Written.Add(_previous with { Footer = PackFooter.Omitted });
     }
 
     // Case 6 of VaultPruner. The next pack must not undo an end, an acceptance or a new life that another process has stored since the survey.

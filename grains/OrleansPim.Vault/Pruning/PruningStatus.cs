@@ -19,14 +19,17 @@ internal sealed record PruningStatus(DateTimeOffset Since, bool IsRecorded, int 
     /// </summary>
     public static readonly TimeSpan ErasureDeadline = TimeSpan.FromDays(110);
 
+    /// <summary>Whether a check has stopped a pruning, and none has succeeded since.</summary>
+    public bool HasFailedCheck { get; init; }
+
     /// <summary>Reads the newest note, and compares it with the ended accounts. An unreadable note counts as none, so it raises an alert.</summary>
     public static async Task<PruningStatus> ReadAsync(
         IVaultStore store, VaultSeals seals, VaultIndex index, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        PruningNote? note = null;
+        var (note, hasFailedCheck) = ((PruningNote?)null, false);
         try
         {
-            note = await PruningNote.ReadAsync(store, seals, now, cancellationToken);
+            (note, hasFailedCheck) = await PruningNote.ReadAsync(store, seals, now, cancellationToken);
         }
         catch (VaultUnavailableException)
         {
@@ -34,7 +37,10 @@ internal sealed record PruningStatus(DateTimeOffset Since, bool IsRecorded, int 
         }
 
         var kept = (note?.KeptKeys ?? []).ToHashSet(StringComparer.Ordinal);
-        return new PruningStatus(note?.StartedAt ?? index.Identity.CreatedAt, note is not null, index.Tips.Subscribers.Values.Count(IsOverdue));
+        return new PruningStatus(note?.StartedAt ?? index.Identity.CreatedAt, note is not null, index.Tips.Subscribers.Values.Count(IsOverdue))
+        {
+            HasFailedCheck = hasFailedCheck,
+        };
 
         // The time of a deletion is forgotten with its packs, which is long after the deadline. A pruning before the key could expire says nothing about it.
         bool IsOverdue(SubscriberTip tip) => tip is { IsEnded: true, EndedKeys.Count: > 0 } && !(now - tip.DeletedAt <= ErasureDeadline)

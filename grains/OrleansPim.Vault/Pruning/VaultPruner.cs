@@ -12,10 +12,11 @@ namespace OrleansPim.Vault.Pruning;
 /// <remarks>
 /// <para><b>Invariant.</b> At every instant, the packs and keys restore each moment since the horizon that they restored before the pruning.</para>
 /// <para>
-/// <b>Steps.</b> The rules P1 to P7 are in ARCHITECTURE.md. <see cref="PackSurvey"/> finds the old packs (P1). <see cref="SheetExpiry"/> chooses the key
+/// <b>Steps.</b> The rules P1 to P8 are in ARCHITECTURE.md. <see cref="PackSurvey"/> finds the old packs (P1). <see cref="SheetExpiry"/> chooses the key
 /// files (P6). <see cref="PackPlan"/> chooses the <i>going</i> packs and their order (P4). For one range of subscribers at a time,
 /// <see cref="RangePlanner"/> computes what replaces those packs (P2), and <see cref="PackReplacement"/> writes it, reads it back, and finally names the
-/// packs (P3). Only then does this class delete. A dry run computes the same plans. After the first plan, the set of going packs only shrinks.
+/// packs (P3). Only then does this class delete, through a <see cref="DeletionGuard"/> that checks the result (P8). A dry run computes the same plans, and
+/// checks nothing. After the first plan, the set of going packs only shrinks.
 /// </para>
 /// <para>
 /// <b>Assumptions.</b> A1. Files never change, and a file that was read back is durable. A2. A listing ascends by name, and omits no file that exists
@@ -65,6 +66,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     private const int DeleteConcurrency = 16;
 
     private IReadOnlyList<string> _keptKeys = [];
+    private DeletionGuard _guard = null!;
 
     /// <summary>Takes the names of the packs, the milestones, and the pieces of the packs that have no run.</summary>
     public ScratchSpace Scratch { get; init; } = ScratchSpace.In();
@@ -81,12 +83,38 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     /// <summary>Prunes the oldest packs, and repeats that if they are more than one step takes.</summary>
     /// <param name="isDryRun">Whether the plan is only computed. Nothing is written or deleted then.</param>
     /// <param name="cancellationToken">Stops it; it may be begun again.</param>
-    /// <exception cref="VaultRefusedException">A pack is damaged, and others may be needed in its place; or the clock is wrong.</exception>
+    /// <exception cref="VaultRefusedException">A pack is damaged, and others may be needed in its place; the clock is wrong; or a check failed.</exception>
     /// <exception cref="VaultUnavailableException">The storage or the scratch space failed, or another process changed the packs; begin it again.</exception>
     public async Task<PruningResult> RunAsync(bool isDryRun, CancellationToken cancellationToken)
     {
         Progress = new PruningResult(time.GetUtcNow() - retention);
+        _guard = new DeletionGuard(vault, time.GetUtcNow() - retention, Limits.SortLength);
+        try
+        {
+            return await RunStepsAsync(isDryRun, cancellationToken);
+        }
+        catch (VaultRefusedException failure) when (failure.IsFailedCheck)
+        {
+            await RecordAsync(failure, cancellationToken);
+            throw;
+        }
+    }
 
+    // The note makes the vault process report the failure, because a pruner ends with its job.
+    private async Task RecordAsync(VaultRefusedException failure, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new PruningNote(PruningNote.FailedCheckFormat, time.GetUtcNow(), []).WriteAsync(vault, cancellationToken);
+        }
+        catch (VaultUnavailableException exception)
+        {
+            throw new VaultRefusedException($"{failure.Message} No alert reports this failure: {exception.Message}") { IsFailedCheck = true };
+        }
+    }
+
+    private async Task<PruningResult> RunStepsAsync(bool isDryRun, CancellationToken cancellationToken)
+    {
         // These fail if a recovery key is missing.
         var keys = new KeyRing(vault);
         await VaultSeals.ReadAsync(vault, cancellationToken);
@@ -110,22 +138,24 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
                 await keys.SealAsync(now, VaultSealing.ListTrusted(Scratch), cancellationToken);
 
             // Keys go first, so that erasure depends on nothing that follows. The key of an end that arrives after the first step is not erased.
-            erasedKeys ??= [.. survey.EndedKeys.Except(await DeleteKeysAsync(keys.Seals, survey.EndedKeys, now, isDryRun, cancellationToken))];
+            erasedKeys ??= [.. survey.EndedKeys.Except(await DeleteKeysAsync(survey, keys.Seals, now, isDryRun, cancellationToken))];
             var liveKeys = survey.EndedKeys.Except(erasedKeys, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
             from = survey.Horizon;
             if (await PruneStepAsync(survey, keys, liveKeys, now, isDryRun, cancellationToken) && survey.Remaining > 0)
                 continue;
             if (!isDryRun)
-                await CacheExpiry.RunAsync(vault, keys.Seals, survey.IsUsable, hasPruned: Progress.Packs > 0, time.GetUtcNow(), cancellationToken);
+                await CacheExpiry.RunAsync(_guard, keys.Seals, survey.IsUsable, hasPruned: Progress.Packs > 0, time.GetUtcNow(), cancellationToken);
             return Progress;
         }
     }
 
     // Returns the ended keys that still exist.
     private async Task<IReadOnlySet<string>> DeleteKeysAsync(
-        VaultSeals seals, IReadOnlySet<string> endedKeys, DateTimeOffset now, bool isDryRun, CancellationToken cancellationToken)
+        PackSurvey survey, VaultSeals seals, DateTimeOffset now, bool isDryRun, CancellationToken cancellationToken)
     {
-        var plan = await SheetExpiry.PlanAsync(vault, seals, endedKeys, now, cancellationToken);
+        var plan = await SheetExpiry.PlanAsync(vault, seals, survey.EndedKeys, now, cancellationToken);
+        if (!isDryRun)
+            await _guard.ApproveKeysAsync(survey, plan.KeyFiles, cancellationToken);
         var (gone, before) = (new HashSet<string>(StringComparer.Ordinal), plan.EndedKeysWithout([]).Count);
         _keptKeys = [.. plan.EndedKeysWithout(plan.KeyFiles).Order(StringComparer.Ordinal)];
         try
@@ -138,6 +168,8 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
             Progress = Progress with { Sheets = gone.Count, ErasedKeys = before - plan.EndedKeysWithout(gone).Count };
         }
 
+        if (!isDryRun)
+            await _guard.ApproveSecretsAsync(seals, plan.SecretFiles, cancellationToken);
         foreach (var name in plan.SecretFiles)
             await DeleteAsync([name], isDryRun, _ => Progress = Progress with { Secrets = Progress.Secrets + 1 }, cancellationToken);
         return plan.EndedKeysWithout(gone);
@@ -150,14 +182,20 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         if (!IsDue(survey.Old) && !survey.Old.Any(survey.IsReplaced))
             return false;
         await survey.ConfirmAsync(cancellationToken);
-        await using var source = new PruningSource(survey, liveKeys, Limits.SortLength);
-        var possible = await PackPlan.ComputeAsync(survey, source, cancellationToken);
-        var due = IsDue(possible.Going.Where(IsFresh)) ? possible : possible.Without(IsFresh);
+        PackPlan possible, due, final;
+        PackReplacement replacement;
 
-        var (replacement, needed) = (new PackReplacement(survey, source.Packs, keys, now, isDryRun), new HashSet<PackName>());
-        await foreach (var range in new RangePlanner(survey, source, keys, due).PlanAsync(cancellationToken))
-            needed.UnionWith(await replacement.WriteAsync(range, cancellationToken));
-        var final = due.Without(pack => needed.Contains(pack.Name));
+        // The source frees its scratch space before the check takes as much.
+        await using (var source = new PruningSource(survey, liveKeys, Limits.SortLength))
+        {
+            possible = await PackPlan.ComputeAsync(survey, source, cancellationToken);
+            due = IsDue(possible.Going.Where(IsFresh)) ? possible : possible.Without(IsFresh);
+            (replacement, var needed) = (new PackReplacement(survey, source.Packs, keys, now, isDryRun), new HashSet<PackName>());
+            await foreach (var range in new RangePlanner(survey, source, keys, due).PlanAsync(cancellationToken))
+                needed.UnionWith(await replacement.WriteAsync(range, cancellationToken));
+            final = due.Without(pack => needed.Contains(pack.Name));
+        }
+
         await replacement.CompleteAsync(final.Going, Limits.FooterNames, cancellationToken);
         Progress = Progress with
         {
@@ -166,9 +204,11 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
             Unplanned = isDryRun && final.Going.Count > 0 ? survey.Remaining : 0,
         };
 
+        if (!isDryRun)
+            await _guard.ApprovePacksAsync(survey, replacement.Written, final.Going, cancellationToken);
         var deleted = await DeletePacksAsync(final, isDryRun, cancellationToken);
         if (deleted > 0 && !isDryRun)
-            await PruningMarks.WriteAsync(vault, keys.Seals, time.GetUtcNow(), deleted, cancellationToken);
+            await PruningMarks.WriteAsync(_guard, keys.Seals, time.GetUtcNow(), deleted, cancellationToken);
         return due.Going.Count == possible.Going.Count && final.Going.Count == (isDryRun ? 0 : deleted);
 
         bool IsFresh(Pack pack) => !survey.IsReplaced(pack);
@@ -199,7 +239,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     // Counts each file that is gone, even if the deletion of another fails.
     private async Task DeleteAsync(List<string> names, bool isDryRun, Action<int> count, CancellationToken cancellationToken)
     {
-        var deletions = names.ConvertAll(async name => isDryRun || await vault.TryDeleteAsync(name, cancellationToken));
+        var deletions = names.ConvertAll(async name => isDryRun || await _guard.TryDeleteAsync(name, cancellationToken));
         try
         {
             await Task.WhenAll(deletions);

@@ -30,6 +30,9 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     /// <summary>Whether entries are applied. Otherwise only their chain is checked, and <see cref="State"/> means nothing.</summary>
     public bool Applies { get; init; } = true;
 
+    /// <summary>Whether it ignores the states that only repeat what earlier pieces add up to, such as those of an unfinished pruning.</summary>
+    public bool SkipsSpareStates { get; init; }
+
     /// <summary>The packs of the pieces that could not be read.</summary>
     public List<Pack> Unreadable { get; } = [];
 
@@ -94,6 +97,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         {
             var piece = _pieces[index].Piece;
             if (piece is not { Kind: PieceKind.State or PieceKind.Accepted, LastHash: { } hash, LastTime: { } time } || !moment.Includes(piece.Last, time)
+                || (SkipsSpareStates && !history.Pieces.Contains(_pieces[index]))
                 || await TryReadAsync(_pieces[index], ReadState, cancellationToken) is not { } state)
             {
                 continue;

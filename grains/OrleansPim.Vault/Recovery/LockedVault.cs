@@ -58,6 +58,11 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
     /// <summary>Whether a recovery key that was given locks a file which was listed before.</summary>
     public static bool IsLocked(IVaultStore store, string name) => store is LockedVault locked && locked._names.ContainsKey(name);
 
+    /// <summary>Opens the same storage as an operator who has only the newest recovery key would. Do not dispose the result.</summary>
+    public static IVaultStore WithNewestKey(IVaultStore store) => store is LockedVault locked
+        ? new LockedVault(locked.Storage, locked.Key is { } key ? [key] : []) { IncludesUnsealed = locked.IncludesUnsealed }
+        : store;
+
     /// <summary>Goes on with other keys.</summary>
     public void Use(IReadOnlyList<RecoveryKey> keys) => _keys = keys;
 

@@ -87,7 +87,7 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
         {
             var result = await _rehearsal.RunAsync(backup, tip, cancellationToken);
             // Content alone is an interrupted first backup, which promised nothing.
-            if (result.History.HasData || tip is { IsEnded: false, Tip.Sequence: > 0 })
+            if (result.History.HasData || result is { Difference: not null, History.IsEnded: true } || tip is { IsEnded: false, Tip.Sequence: > 0 })
                 Tested.Add((id, result.Difference));
             if (result.IsMissing)
                 Missing.Add(backup.Subscriber);

@@ -1,5 +1,7 @@
+using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
@@ -46,10 +48,34 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
         if (living.State is null)
             return living.Failure;
         var (some, others) = (Digest(kept), Digest(living.State));
+        if (!some.SetEquals(others))
+            others = [.. WithFirstCreation(living.State, kept).Select(record => BlobHash.Of(record.Span))];
         var (lacking, surplus) = (others.Count(record => !some.Contains(record)), some.Count(record => !others.Contains(record)));
         return lacking + surplus == 0 ? null
             : $"differs from the regions when restored to change {kept.Sequence}: {lacking} records are only in the regions, "
                 + $"and {surplus} are only in the vault";
+    }
+
+    // If a faulty snapshot has lost an item, the entry that stores it again creates it in the regions, and replaces it in the complete history. So the regions
+    // keep a later creation time for good, which no repair changes. A restore has the true one.
+    private static IEnumerable<ReadOnlyMemory<byte>> WithFirstCreation(SubscriberState living, SubscriberState kept)
+    {
+        CollectionState? collection = null;
+        foreach (var bytes in living.ToRecords())
+        {
+            var record = StateRecord.Parser.ParseFrom(bytes.Span);
+            if (record.Collection is { } stored)
+                collection = kept.FindCollection(stored.Key.ToId());
+            if (record.Item is { } item && collection?.Items.Find(item.Name) is { } first && first.CreatedUnixMs < item.CreatedUnixMs)
+            {
+                item.CreatedUnixMs = first.CreatedUnixMs;
+                yield return record.ToByteArray();
+            }
+            else
+            {
+                yield return bytes;
+            }
+        }
     }
 
     private static HashSet<BlobHash> Digest(SubscriberState state) => [.. state.ToRecords().Select(record => BlobHash.Of(record.Span))];
@@ -58,7 +84,12 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
     {
         // Of an account that was deleted for good, nothing is to come back.
         if (history.IsEnded && !history.HasData && tip is not { IsEnded: false })
-            return new RehearsalResult(history, null);
+        {
+            return await ReadLivingAsync(history.Subscriber, history.Tip, cancellationToken) is { State.IsDeleted: false }
+                ? new RehearsalResult(history, "has ended in the vault, but its account is not deleted") { IsMissing = true }
+                : new RehearsalResult(history, null);
+        }
+
         var replay = new HistoryReplay(vault.Packs, history, SubscriberState.Empty)
         {
             Start = await BaseImage.TryOpenAsync(history, vault.Keys, mayBePartial: false, cancellationToken),

@@ -3,10 +3,11 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Files;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Index;
-using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Notes;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
@@ -14,7 +15,11 @@ namespace OrleansPim.Vault.Rehearsing;
 
 /// <summary>Tests the restore of all subscribers in turn, in the order of their positions, and keeps their bases recent.</summary>
 /// <remarks>A read budget bounds the cost by making the round longer, never a test shorter. Not thread-safe.</remarks>
-internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpace scratch, TimeProvider time) : IAsyncDisposable
+/// <param name="store">The vault. The tests read it only through an <see cref="IndependentReader"/>.</param>
+/// <param name="seals">Returns the writer's seals, which authenticate the notes.</param>
+/// <param name="scratch">Takes what the tests sort.</param>
+/// <param name="time">The clock.</param>
+internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, ScratchSpace scratch, TimeProvider time) : IAsyncDisposable
 {
     /// <summary>A range gets a new base once this many days with packs follow its base: in every second round.</summary>
     public const int BaseDays = 20;
@@ -37,16 +42,14 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpa
     /// <summary>How long a round takes if the budget allows. A subscriber who is added during a round may be tested only in the next.</summary>
     public static readonly TimeSpan Length = TimeSpan.FromDays(14);
 
-    private static readonly TimeSpan ListingAge = TimeSpan.FromHours(4);
     private static readonly TimeSpan NoteAge = TimeSpan.FromDays(1);
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromHours(1);
 
-    private readonly ReadBudget _budget = new(store);
+    private readonly ReadBudget _budget = new((store as LockedVault)?.Storage ?? store);
     private readonly RestoreEstimate _estimate = new();
     private readonly Queue<(long Position, SubscriberTip Tip)> _left = new();
-    private VaultReader? _reader;
-    private DateTimeOffset _listedAt = DateTimeOffset.MinValue;
-    private int _added;
+    private readonly RecentBackups _recent = new();
+    private string _retried = string.Empty;
     private RehearsalNote? _note;
     private DateTimeOffset _writtenAt;
 
@@ -56,15 +59,17 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpa
     /// <summary>The work of a full restore, as of the last step; <see langword="null"/> before the first.</summary>
     public RestoreWork? Work { get; private set; }
 
+    private IndependentReader Reader => field ??= new IndependentReader(store, _budget, scratch, time);
+
     /// <summary>Hears of a new pack.</summary>
     public void Add(Pack pack)
     {
-        _reader?.Add(pack);
-        _added++;
+        Reader.Announce(pack.Name);
+        _recent.Add(pack);
     }
 
     /// <summary>Has the vault listed again before the next test.</summary>
-    public void Forget() => _listedAt = DateTimeOffset.MinValue;
+    public void Forget() => Reader.Forget();
 
     /// <summary>Tests the subscribers whose turn it is.</summary>
     /// <param name="regions">What all ledgers share; only read.</param>
@@ -86,15 +91,17 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpa
             _left.Clear();
         }
 
-        _note ??= await RehearsalNote.ReadAsync(store, keys.Seals, now + ClockTolerance, cancellationToken)
+        _note ??= await RehearsalNote.ReadAsync(store, seals(), now + ClockTolerance, cancellationToken)
             ?? new RehearsalNote(VaultJson.PlainFormat, now, now);
         var before = _note.Differing;
         _budget.Grant(readsPerDay * interval.TotalDays);
-        var step = _budget.HasReads ? await TryStepAsync(regions, vault, postponed, interval, cancellationToken) : null;
+
+        // A new recovery key opens the vault only after the next backup run.
+        var step = _budget.HasReads && !seals().AreOutdated(store) ? await TryStepAsync(regions, vault, postponed, interval, cancellationToken) : null;
         if ((now - _writtenAt).Duration() > NoteAge || !before.Keys.SequenceEqual(_note.Differing.Keys))
         {
             _note = _note with { WrittenAt = now };
-            await _note.WriteAsync(store, keys.Seals, cancellationToken);
+            await _note.WriteAsync(store, seals(), cancellationToken);
             _writtenAt = now;
         }
 
@@ -102,13 +109,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpa
     }
 
     /// <summary>Deletes the scratch files.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        var reader = _reader;
-        _reader = null;
-        if (reader is not null)
-            await reader.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => Reader.DisposeAsync();
 
     private static IEnumerable<SubscriberTip> LivingOf(VaultIndex vault) => vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false });
 
@@ -126,27 +127,36 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpa
     private async Task<RangeRehearsal?> TryStepAsync(
         LedgerSettings regions, VaultIndex vault, IReadOnlySet<string> postponed, TimeSpan interval, CancellationToken cancellationToken)
     {
-        if (_reader is null || (time.GetUtcNow() - _listedAt).Duration() > ListingAge || _reader.View.Seals.Id != keys.Seals.Id)
+        try
         {
-            await DisposeAsync();
-            await keys.RefreshAsync(cancellationToken);
-            var listed = await VaultView.ReadAsync(store, _budget, scratch, based: null, cancellationToken);
-            (_reader, _listedAt, _added) = (VaultReader.Of(listed, keys, scratch), time.GetUtcNow(), 0);
+            return await TryStepAsync(regions, await Reader.OpenAsync(seals().Id, cancellationToken), vault, postponed, interval, cancellationToken);
         }
+        catch (VaultRefusedException refusal) when (LivingOf(vault).Any())
+        {
+            // The refusal concerns all subscribers. One stands for them, and is tested again in each step.
+            var differing = new SortedDictionary<string, string>(_note!.Differing.ToDictionary(), StringComparer.Ordinal);
+            differing[differing.Keys.FirstOrDefault() ?? LivingOf(vault).First().Subscriber.Value] = $"cannot be restored: {refusal.Message}";
+            _note = _note with { Differing = differing };
+            return null;
+        }
+    }
 
-        var (view, isDone) = (_reader.View, false);
+    private async Task<RangeRehearsal?> TryStepAsync(
+        LedgerSettings regions, VaultReader reader, VaultIndex vault, IReadOnlySet<string> postponed, TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var (view, isDone) = (reader.View, false);
         try
         {
             if (WaitsForRuns(view))
                 return null;
-            var step = new RangeRehearsal(regions, _reader, vault, _estimate) { Postponed = postponed };
+            var step = new RangeRehearsal(regions, reader, vault, _estimate) { Postponed = postponed };
             await StepAsync(step, view, vault, interval, cancellationToken);
             isDone = step.Suspects.Count == 0;
             return step;
         }
         finally
         {
-            Work = _estimate.Of(view, _added, LivingOf(vault).Count(), LivingOf(vault).Sum(tip => (long)tip.Pieces));
+            Work = _estimate.Of(view, Reader.Added, LivingOf(vault).Count(), LivingOf(vault).Sum(tip => (long)tip.Pieces));
             foreach (var manifest in view.Runs.Rejected)
                 OnUnusableRun?.Invoke(manifest);
             // A pack may have been pruned meanwhile, or have failed only once.
@@ -158,8 +168,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpa
     private async Task StepAsync(RangeRehearsal step, VaultView view, VaultIndex vault, TimeSpan interval, CancellationToken cancellationToken)
     {
         var (startedAt, known) = (time.GetTimestamp(), LivingOf(vault).Count());
-        foreach (var subscriber in _note!.Differing.Keys.Take(TriedAgain).ToList())
-            await RunAsync(step, IdRange.Of(subscriber), [subscriber], writesBase: false, cancellationToken);
+        await RunOutOfTurnAsync(step, vault, cancellationToken);
 
         var count = Math.Min(known, Math.Max(1, (int)Math.Ceiling(known * (interval / Length))));
         // Until a subscriber has a base, its restore takes ten times as long. So only the budget and the interval limit the first bases.
@@ -177,11 +186,30 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpa
             if (!step.AreRegionsReadable && batch.Count > 1)
                 break;
             batch.ForEach(_ => _left.Dequeue());
-            (_note, count) = (_note with { Reached = string.Create(CultureInfo.InvariantCulture, $"{PositionMark}{range.To:x9}") }, count - batch.Count);
+            (_note, count) = (_note! with { Reached = string.Create(CultureInfo.InvariantCulture, $"{PositionMark}{range.To:x9}") }, count - batch.Count);
             // The budget is checked after the test, so that the retries above cannot stall the round.
             if (!step.AreRegionsReadable || !_budget.HasReads)
                 break;
         }
+    }
+
+    // The subscribers that differed take turns, so that lasting differences do not keep a repaired subscriber listed.
+    private async Task RunOutOfTurnAsync(RangeRehearsal step, VaultIndex vault, CancellationToken cancellationToken)
+    {
+        var again = _note!.Differing.Keys.OrderBy(subscriber => string.CompareOrdinal(subscriber, _retried) <= 0).Take(TriedAgain).ToList();
+        foreach (var subscriber in again)
+            await RunAsync(step, IdRange.Of(_retried = subscriber), [subscriber], writesBase: false, cancellationToken);
+
+        // The sample says nothing about the round's progress, and waits while the regions cannot be read.
+        var (last, lastAt) = (_note.Last, _note.LastAt);
+        foreach (var subscriber in _recent.Subscribers.TakeWhile(_ => step.AreRegionsReadable))
+        {
+            if (!again.Contains(subscriber) && vault.Tips.Subscribers.GetValueOrDefault(subscriber) is { Tip.Sequence: > 0 } tip)
+                await RunAsync(step, IdRange.Of(subscriber), tip.IsEnded ? [] : [subscriber], writesBase: false, cancellationToken);
+            _recent.Remove(subscriber);
+        }
+
+        _note = _note with { Last = last, LastAt = lastAt };
     }
 
     private async Task RunAsync(RangeRehearsal step, IdRange range, List<string> expected, bool writesBase, CancellationToken cancellationToken)

@@ -75,7 +75,12 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { RequestAborted = cancellationToken, Request = { Method = HttpMethods.Get }, Response = { Body = body } };
         await Endpoints.OfType<RouteEndpoint>().First(route => route.RoutePattern.RawText == MetricsRoute).RequestDelegate!(http);
-        return Encoding.UTF8.GetString(body.GetBuffer(), 0, (int)body.Length);
+
+        // The exporter reports a failure only by its status.
+        return body.Length > 0
+            ? Encoding.UTF8.GetString(body.GetBuffer(), 0, (int)body.Length)
+            : $"# Not available. The metrics exporter answered with status {http.Response.StatusCode} and no content. It does that if collecting "
+                + $"the metrics fails or times out, as on a busy machine. Try again, or read {MetricsRoute}.\n";
     }
 
     /// <summary>All that it answers, once started.</summary>

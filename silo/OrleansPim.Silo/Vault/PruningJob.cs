@@ -21,7 +21,8 @@ internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keepe
             return;
 
         // A pruning knows only the forks that a backup has found, and only a backup checks that the vault belongs to this deployment.
-        if (keeper.State is not { Error: null, CompleteAt: not null, Pruning: { } status } || !_schedule.TryBegin(status.Since))
+        // After a failed check, only an operator prunes.
+        if (keeper.State is not { Error: null, CompleteAt: not null, Pruning: { HasFailedCheck: false } status } || !_schedule.TryBegin(status.Since))
             return;
         await using var output = new StringWriter(CultureInfo.InvariantCulture);
         try
@@ -41,6 +42,6 @@ internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keepe
     [LoggerMessage(5327, LogLevel.Information, "The scheduled pruning has finished. {Result}")]
     private partial void LogPruned(StringWriter result);
 
-    [LoggerMessage(5328, LogLevel.Error, "The scheduled pruning failed, and is retried in an hour. {Reason}")]
+    [LoggerMessage(5328, LogLevel.Error, "The scheduled pruning failed, and is retried in an hour unless it failed a check. {Reason}")]
     private partial void LogFailed(string reason);
 }

@@ -47,6 +47,10 @@ internal sealed class VaultGauges
             "pim.vault.erasures_overdue",
             () => Measure(pruning => pruning.OverdueErasures),
             description: "Accounts that were deleted over 110 days ago, and whose keys are still in the vault.");
+        meter.CreateObservableGauge(
+            "pim.vault.pruning.check_failed",
+            () => Measure(pruning => pruning.HasFailedCheck ? 1 : 0),
+            description: "Whether a check has stopped a pruning, and none has succeeded since.");
 
         IEnumerable<Measurement<double>> Measure(Func<PruningStatus, double> read) => keeper.State.Pruning is { } pruning ? [new(read(pruning))] : [];
     }

@@ -300,6 +300,8 @@ internal sealed partial class VaultKeeper(
             LogDamaged(state.Damaged.Count, state.Damaged[0]);
         if (state.Unsealed.Count > _state.Unsealed.Count)
             LogUnsealed(state.Unsealed.Count, state.Unsealed[0]);
+        if (state.Pruning is { HasFailedCheck: true } && _state.Pruning is not { HasFailedCheck: true })
+            LogPruningStopped();
         return state;
     }
 
@@ -364,6 +366,9 @@ internal sealed partial class VaultKeeper(
     [LoggerMessage(5320, LogLevel.Error, "{Count} files in the vault were not written by the vault process and are ignored. "
         + "Find out who can write to the vault. 'pim vault status' lists them all. First file: {File}")]
     private partial void LogUnsealed(int count, string file);
+
+    [LoggerMessage(5329, LogLevel.Error, "A check has stopped a pruning, whose output has the reason. See the runbook PimIntegrityViolation.")]
+    private partial void LogPruningStopped();
 
     [LoggerMessage(5306, LogLevel.Error, "For {Count} subscribers, a restore would not match the regions. 'pim vault status' lists them and the differences.")]
     private partial void LogDiffers(int count);

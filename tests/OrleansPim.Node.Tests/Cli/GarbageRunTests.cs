@@ -1,8 +1,14 @@
 using System.Net;
 using System.Text.Json;
+using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
@@ -65,6 +71,31 @@ public sealed class GarbageRunTests
 
             return count;
         }
+    }
+
+    /// <summary>Only a snapshot names Ann's chunk, so the collector, which follows the entries, takes it for garbage.</summary>
+    [Fact]
+    public async Task Failed_check_ends_the_run_and_is_reported_until_a_run_has_collected_that_subscriber()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Vault:Enabled=false"] };
+        await node.InitializeAsync();
+        var (phone, settings) = (await CommandLine.AddPhoneAsync(node, "ann"), node.Node.Services.GetRequiredService<LedgerSettings>());
+        await CommandLine.AddPhoneAsync(node, "bob");
+        (await phone.PutCardAsync("b.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:b\r\nFN:Bob\r\nEND:VCARD\r\n")).EnsureSuccess();
+        await node.Node.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>("ann").WriteChunkAsync(new([1, 2, 3]), Stop);
+        var hash = BlobHash.Of([1, 2, 3]).ToByteString();
+        await WrongSnapshot.WriteAsync(
+            settings, "ann", item => new StoredItem(item) { Body = ByteString.Empty, Length = 3, Content = new() { Sha256 = hash, Chunks = { hash } } });
+
+        var stopped = await CommandLine.RunAsync(node, "gc", "--grace", "0");
+
+        Assert.True(stopped.ExitCode != 0 && stopped.Error.Contains("failed a check", StringComparison.Ordinal), stopped.Output + stopped.Error);
+        Assert.True((await new GarbageCursorStore(settings).ReadAsync(Stop)).Cursor is { FailedCheck: "ann", Succeeded: null });
+        Assert.Contains("A check has stopped the garbage collector", (await CommandLine.RunAsync(node, "check")).Output, StringComparison.Ordinal);
+        Assert.Contains("unreferenced blobs: 1 ", (await CommandLine.RunAsync(node, "gc", "--dry-run")).Output, StringComparison.Ordinal);
+        (await phone.PutCardAsync("b.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:b\r\nFN:Rob\r\nEND:VCARD\r\n")).EnsureSuccess();
+        await RunAsync(node);
+        Assert.Null((await new GarbageCursorStore(settings).ReadAsync(Stop)).Cursor.FailedCheck);
     }
 
     private static async Task<(int Subscribers, int Examined)> RunAsync(RunningNode node, params string[] options)

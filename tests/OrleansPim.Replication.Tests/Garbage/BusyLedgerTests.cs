@@ -17,6 +17,8 @@ public sealed class BusyLedgerTests
     private static readonly byte[] Photo = [7, 7, 7];
     private static readonly BlobKey PhotoKey = Keys.Content(BlobHash.Of(Photo));
 
+    private static readonly Func<LedgerBlobs, LedgerHead, LedgerHead, CancellationToken, Task> NoCheck = static (_, _, _, _) => Task.CompletedTask;
+
     private readonly LedgerWorld _world = new(seed: 45);
     private readonly List<string> _contents = [];
     private readonly List<HistoryMark> _marks = [];
@@ -104,7 +106,7 @@ public sealed class BusyLedgerTests
         var interruptions = 0;
         var settings = HookAll(key => key != Keys.Head.Key && ++interruptions <= 4 ? WriteAsync(80) : Task.CompletedTask);
 
-        Assert.True(await _world.DriveAsync(HistoryThinning.RunAsync<TallyState>(settings, LedgerWorld.Id, _marks[given - 1], [], Stop)));
+        Assert.True(await _world.DriveAsync(HistoryThinning.RunAsync<TallyState>(settings, LedgerWorld.Id, _marks[given - 1], [], NoCheck, Stop)));
         await CollectAsync(_world.Settings, TimeSpan.Zero);
 
         Assert.True(_contents.Count > 300);
@@ -119,7 +121,7 @@ public sealed class BusyLedgerTests
             ? new GarbageCollector<TallyState>(_world.Settings, LedgerWorld.Id).RunAsync(FindReferencedAsync, TimeSpan.Zero, Stop)
             : Task.CompletedTask);
 
-        Assert.False(await _world.DriveAsync(HistoryThinning.RunAsync<TallyState>(settings, LedgerWorld.Id, _marks[^1], [], Stop)));
+        Assert.False(await _world.DriveAsync(HistoryThinning.RunAsync<TallyState>(settings, LedgerWorld.Id, _marks[^1], [], NoCheck, Stop)));
 
         Assert.Null((await AssertSoundAsync()).Beginning);
     });

@@ -148,7 +148,7 @@ public sealed class GarbageCollectorTests
     [Fact]
     public Task Collector_that_was_told_too_little_is_a_fault_and_condemns_nothing() => RunAsync(async world =>
     {
-        await Assert.ThrowsAsync<InvalidOperationException>(() => CollectNamingNothingAsync(world));
+        await Assert.ThrowsAsync<WrongDeletionException>(() => CollectNamingNothingAsync(world));
 
         await using var after = await world.OpenAsync();
         Assert.NotEmpty(after.Head.DirectNames());

@@ -110,7 +110,8 @@ public sealed class HistoryThinningTests
         await using var ledger = await world.OpenAsync();
         var hashes = new Dictionary<long, BlobHash>();
         await ledger.AggregateAsync(0, DateTimeOffset.MinValue, hashes, Add, Stop);
-        return await HistoryThinning.RunAsync<TallyState>(world.Settings, LedgerWorld.Id, MarkOf(given), moments.Select(MarkOf), Stop);
+        return await HistoryThinning.RunAsync<TallyState>(
+            world.Settings, LedgerWorld.Id, MarkOf(given), moments.Select(MarkOf), static (_, _, _, _) => Task.CompletedTask, Stop);
 
         HistoryMark MarkOf(int sequence) => new(new EntryChain(sequence, hashes.GetValueOrDefault(sequence)), DateTimeOffset.UnixEpoch.AddHours(sequence));
     }

@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Pacing;
+using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Subscribers;
 using OrleansPim.TestKit.Simulation;
@@ -72,6 +73,10 @@ internal sealed class VaultProcess
             await (IsDead ? Task.CompletedTask : running);
             _world.Reach($"{Role} {(IsDead ? "killed" : "finished")}");
             return !IsDead;
+        }
+        catch (VaultRefusedException exception) when (exception.IsFailedCheck)
+        {
+            throw new Violation("pruning check", MemoryVault.Mask(exception.Message));
         }
         catch (Exception exception) when (exception is VaultUnavailableException or VaultRefusedException or QuorumUnavailableException)
         {

@@ -124,7 +124,8 @@ internal sealed class CrowdedOperator(CrowdedBook book, SimulatedProcess process
         var head = await settings.ReadHeadAsync(id, CancellationToken.None) ?? throw new Violation("existence", $"{id} has no head.");
         var entries = await account.ArchiveAsync(settings.NewBlobs(id), head);
         var last = Math.Max(0, entries.Count - 1 - _random.Next(8));
-        if (await HistoryThinning.RunAsync<SubscriberState>(settings, id, MarkOf(last), [MarkOf(Math.Max(0, last - 2))], CancellationToken.None)
+        var (check, moment) = (new GarbageCheck(settings), MarkOf(Math.Max(0, last - 2)));
+        if (await HistoryThinning.RunAsync<SubscriberState>(settings, id, MarkOf(last), [moment], check.RequireSameDataAsync, CancellationToken.None)
             && !_world.IsHealing)
         {
             _world.Reach(CrowdedPaths.Truncated);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansPim.Replication.Garbage;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Simulation.Checks;
@@ -20,6 +21,8 @@ internal sealed class AccusationChecker(RegisterWorld world, ILogger? next) : IL
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         next?.Log(logLevel, eventId, state, exception, formatter);
+        if (eventId.Id == WrongDeletionException.StoppedId)
+            world.Scheduler.Post(_ => throw new Violation("garbage check", formatter(state, exception)), null);
         if (eventId.Id != RepairLog.WentBackId || state is not IReadOnlyList<KeyValuePair<string, object?>> values)
             return;
         var region = values.Select(value => value.Value).OfType<RegionName>().Single();

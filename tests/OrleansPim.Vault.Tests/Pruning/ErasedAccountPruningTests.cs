@@ -76,7 +76,10 @@ public sealed class ErasedAccountPruningTests : IDisposable
         await ann.World.ProvisionAsync();
         await _vault.CreateAsync();
         var (bob, state, tip) = (new LedgerId("bob"), PackWriter.RecordsOf(await ann.ReadAsync()), VaultSample.NewEntries("bob", 1)[0].Chain);
-        await AddAsync(pack => pack.Add(bob, tip, _cluster.Time.GetUtcNow(), state));
+        var account = (await ann.ReadAsync()).Stored.Clone();
+        account.Deletion = new() { AtUnixMs = _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() };
+        var deleted = PackWriter.RecordsOf(await ann.ReadAsync() with { Stored = account });
+        await AddAsync(pack => pack.Add(bob, tip, _cluster.Time.GetUtcNow(), deleted));
         var key = (await _vault.ReadIndexAsync()).Packs[0].Footer.Pieces[0].Key;
         _cluster.Time.Advance(TimeSpan.FromDays(40));
         await AddAsync(pack => pack.End(bob, tip, key));

@@ -92,10 +92,10 @@ public sealed class PruningPlanTests : IDisposable
 
         Assert.Equal(Days, (await pruner.RunAsync(isDryRun: false, Stop)).Packs);
 
-        // The survey reads a footer with up to two requests. Both passes read each pack for each of three ranges, or each run's table and blocks once.
+        // The survey reads a footer with up to two requests. Both plans and the check read each pack for each of three ranges, or each run once.
         var reads = store.Reads.ToLookup(name => name.Split('/')[0]);
-        Assert.InRange(reads[PackName.Folder].Count(old.Contains), hasRuns ? 0 : Days * 7, hasRuns ? 0 : Days * 8);
-        Assert.InRange(reads[RunManifest.FileFolder].Count(), 0, hasRuns ? Days * 5 : 0);
+        Assert.InRange(reads[PackName.Folder].Count(old.Contains), hasRuns ? 0 : Days * 10, hasRuns ? 0 : Days * 11);
+        Assert.InRange(reads[RunManifest.FileFolder].Count(), 0, hasRuns ? Days * 7 : 0);
         Assert.InRange(disk.Peak, hasRuns ? 0 : 1, hasRuns ? Total / 12 : Total / 2);
         Assert.Equal(Subscribers, (await _aged.Vault.ReadIndexAsync()).Subscribers.Values.Count(history => history.Subscriber.Value[0] == 's'));
     });

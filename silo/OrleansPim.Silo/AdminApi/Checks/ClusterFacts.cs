@@ -62,6 +62,7 @@ internal sealed record ClusterFacts(
     public CheckFinding CheckGarbage() => Collection switch
     {
         null => Unreadable,
+        { FailedCheck: not null } => Fail("A check has stopped the garbage collector.") with { Step = "See the runbook PimIntegrityViolation." },
         { Since: null, After: not null } when IsRecent(Collection.Started) => Unverified("A run that examines all subscribers has not finished."),
         { Since: null } => Fail("No complete run is recorded, so garbage and deleted accounts stay in the regions."),
         { Since: { } last } when !IsRecent(last) => Fail($"The last complete run began at {last.UtcDateTime:u}."),

@@ -27,6 +27,9 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
     /// <summary>The time since the last successful pruning; <see langword="null"/> if none is recorded.</summary>
     public TimeSpan? SincePruning { get; init; }
 
+    /// <inheritdoc cref="PruningStatus.HasFailedCheck"/>
+    public bool HasPruningFailedCheck { get; init; }
+
     // The limit of the alert PimVaultNotVerified, in seconds.
     private double VerificationDeadline => (1.1 * Vault.SecondsOfVerificationInterval) + (2 * Settings.Vault.Interval.TotalSeconds);
 
@@ -38,6 +41,7 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
         {
             HasUnlockedSecrets = keeper.HasUnlockedSecrets,
             SincePruning = state.Pruning is { IsRecorded: true } pruning ? view.Now - pruning.Since : null,
+            HasPruningFailedCheck = state.Pruning is { HasFailedCheck: true },
         };
     }
 
@@ -89,7 +93,9 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
             : Pass(detail);
     }
 
-    public CheckFinding CheckPruning() => OldestPackAge is { } age && age > Settings.Vault.Retention + VaultPruner.Batch + PruningDelay
+    public CheckFinding CheckPruning() => HasPruningFailedCheck
+        ? Fail("A check has stopped the last pruning.") with { Step = "See the runbook PimIntegrityViolation." }
+        : OldestPackAge is { } age && age > Settings.Vault.Retention + VaultPruner.Batch + PruningDelay
         ? Fail($"The oldest pack is {Ages.Duration(age)} old. No pruning ran, or a fork or damage keeps the pack.")
         : SincePruning > PruningDelay ? Fail($"The last successful pruning began {Ages.Duration(SincePruning.Value)} ago.")
         : Settings.Vault.IsFolder && SincePruning is { } since ? Pass($"The last successful pruning began {Ages.Duration(since)} ago.")

@@ -25,13 +25,13 @@ internal sealed partial class GarbageSweep(
 
     private readonly GarbageCursorStore _cursors = new(settings);
 
-    /// <summary>Handles the next page. A subscriber that fails does not stop the others, and is tried again by the next run.</summary>
+    /// <summary>Handles the next page. A subscriber that fails is tried again by the next run. Only a failed check stops the others.</summary>
     /// <param name="after">Where the caller's previous page ended; <see langword="null"/> to begin a run, or to resume an interrupted one.</param>
     /// <param name="limit">The most subscribers in the page.</param>
     /// <param name="examinesAll">Whether every subscriber is due.</param>
     /// <param name="grace">How long a blob stays condemned before it is deleted.</param>
     /// <param name="cancellationToken">Stops the page, which the next run then repeats.</param>
-    /// <exception cref="UnavailableException">The subscribers cannot be listed.</exception>
+    /// <exception cref="UnavailableException">The subscribers cannot be listed, or the collector failed a check.</exception>
     /// <exception cref="ReplicationException">Too few regions answer.</exception>
     public async Task<GarbagePage> RunPageAsync(string? after, int limit, bool examinesAll, TimeSpan grace, CancellationToken cancellationToken)
     {
@@ -42,12 +42,7 @@ internal sealed partial class GarbageSweep(
         var found = await round.AskAsync(
             page.Subscribers, Finding, (id, stop) => FindAsync(id, run.Ask(id), stop), static (_, _) => GarbageFinding.Everything, cancellationToken);
         var findings = page.Subscribers.Zip(found).ToDictionary(StringComparer.Ordinal);
-        var outcomes = await round.AskAsync(
-            page.Subscribers,
-            Collecting,
-            (id, stop) => HandleAsync(id, findings[id], grace, stop),
-            (id, failure) => new Outcome(id, new CollectedGarbage { IsNearLimit = findings[id].IsNearLimit }, [$"{id}: {failure}"]),
-            cancellationToken);
+        var outcomes = await HandleAllAsync(page.Subscribers, findings, grace, cancellationToken);
         var recorded = run.Record(
             outcomes.Where(outcome => outcome.Failures.Count > 0).Select(outcome => outcome.Id),
             outcomes.Where(outcome => findings[outcome.Id].AwaitsErasure(outcome.Collected, outcome.Failures.Count > 0, run.Started))
@@ -72,6 +67,67 @@ internal sealed partial class GarbageSweep(
     /// <summary>Collects the garbage of one subscriber, unless the subscriber is on hold.</summary>
     /// <exception cref="PimException">The collection is incomplete; whatever it deleted was garbage.</exception>
     public async Task<CollectedGarbage> CollectAsync(SubscriberId id, GarbageWork work, TimeSpan grace, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CollectOneAsync(id, work, grace, cancellationToken);
+        }
+        catch (UnavailableException exception) when (exception.IsFailedCheck)
+        {
+            throw await StopAsync(id.Value, exception, cancellationToken);
+        }
+    }
+
+    private async Task<Outcome[]> HandleAllAsync(
+        IReadOnlyList<string> ids, Dictionary<string, GarbageFinding> findings, TimeSpan grace, CancellationToken cancellationToken)
+    {
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var stopped = new TaskCompletionSource<(string Id, UnavailableException Failure)>();
+        var handling = round.AskAsync(
+            ids,
+            Collecting,
+            HandleOrStopAsync,
+            (id, failure) => new Outcome(id, new CollectedGarbage { IsNearLimit = findings[id].IsNearLimit }, [$"{id}: {failure}"]),
+            stopping.Token);
+        await ((Task)handling).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stopped.Task.IsCompleted)
+            return await handling;
+        var (subscriber, check) = await stopped.Task;
+        throw await StopAsync(subscriber, check, cancellationToken);
+
+        async Task<Outcome> HandleOrStopAsync(string id, CancellationToken stop)
+        {
+            try
+            {
+                return await HandleAsync(id, findings[id], grace, stop);
+            }
+            catch (UnavailableException exception) when (exception.IsFailedCheck && !stop.IsCancellationRequested)
+            {
+                if (stopped.TrySetResult((id, exception)))
+                    await stopping.CancelAsync();
+                throw;
+            }
+        }
+    }
+
+    // The cursor makes every silo report the failure, because the collector of a cluster ends with its job.
+    private async Task<UnavailableException> StopAsync(string id, UnavailableException failure, CancellationToken cancellationToken)
+    {
+        var message = $"{id}: {failure.Message} The run has ended. See the runbook PimIntegrityViolation.";
+        try
+        {
+            var (cursor, version) = await _cursors.ReadAsync(cancellationToken);
+            await _cursors.WriteAsync(cursor.StopAt(id), version, cancellationToken);
+        }
+        catch (ReplicationException exception)
+        {
+            message += $" The failure was not saved, so it raises no alert: {exception.Message}";
+        }
+
+        return new UnavailableException(message) { IsFailedCheck = true };
+    }
+
+    private async Task<CollectedGarbage> CollectOneAsync(SubscriberId id, GarbageWork work, TimeSpan grace, CancellationToken cancellationToken)
     {
         // Blobs that only lost changes reference look like garbage, but may be needed to recover those changes.
         var standing = await client.Subscriber(id).GetStandingAsync(cancellationToken);
@@ -109,7 +165,7 @@ internal sealed partial class GarbageSweep(
         {
             var collected = finding.Work == GarbageWork.None
                 ? new CollectedGarbage()
-                : await CollectAsync(SubscriberId.Parse(id), finding.Work, grace, cancellationToken);
+                : await CollectOneAsync(SubscriberId.Parse(id), finding.Work, grace, cancellationToken);
             collected.IsNearLimit |= finding.IsNearLimit;
             return new Outcome(id, collected, [.. collected.Failures.Select(failure => $"{failure.Key}: {failure.Value}")]);
         }

@@ -6,7 +6,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Subscribers.Garbage;
 
-/// <summary>Reports the last successful garbage collection, and an overdue erasure in the regions, from the cursor that every run stores.</summary>
+/// <summary>Reports the last successful garbage collection, an overdue erasure and a failed check, from the cursor that every run stores.</summary>
 /// <remarks>Every silo does this, because the collector of a cluster ends with its job. The gauges are absent before the first read. Thread-safe.</remarks>
 internal sealed class GarbageWatch : IPeriodicJob
 {
@@ -26,6 +26,10 @@ internal sealed class GarbageWatch : IPeriodicJob
             "pim.gc.erasure_overdue",
             () => Measure(cursor => cursor.IsErasureOverdue(settings.Time.GetUtcNow()) ? 1 : 0),
             description: "Whether the regions still have data of an account that was deleted over 35 days ago.");
+        meter.CreateObservableGauge(
+            "pim.gc.check_failed",
+            () => Measure(cursor => cursor.FailedCheck is null ? 0 : 1),
+            description: "Whether a check has stopped the garbage collector, and no run has collected that subscriber since.");
     }
 
     /// <summary>The cursor as it was last read; <see langword="null"/> before that.</summary>

@@ -122,7 +122,8 @@ public sealed class ColdWriteTests
         await other.Ledger.FinishAsync(Timeout);
         var (head, settings) = ((await other.Ledger.OpenAsync(Stop)).Head, other.Ledger.Settings);
         var end = new HistoryMark(head.Chain, _cluster.Time.GetUtcNow());
-        Assert.True(await HistoryThinning.RunAsync<SubscriberState>(settings, new LedgerId("ann"), end, moments: null, Stop));
+        Assert.True(await HistoryThinning.RunAsync<SubscriberState>(
+            settings, new LedgerId("ann"), end, moments: null, new GarbageCheck(settings).RequireSameDataAsync, Stop));
         await new SubscriberGarbage(settings).CollectAsync(SubscriberId.Parse("ann"), TimeSpan.Zero, Stop);
 
         var state = await stale.Ledger.ReadAsync(ReadConsistency.Bounded, Stop);

@@ -42,6 +42,14 @@ public sealed class DebugCommandTests(RunningNode node)
         Assert.Equal(6, (await CommandLine.RunAsync(node, "debug", "bundle", "--output", "audited.zip")).ExitCode);
     }
 
+    [Fact]
+    public async Task Metrics_that_the_exporter_does_not_deliver_are_replaced_by_the_reason()
+    {
+        var text = await node.Node.Services.GetRequiredService<IAdminListener>().ReadMetricsAsync(new CancellationToken(canceled: true));
+
+        Assert.StartsWith("# Not available. The metrics exporter answered with status", text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(2, "log-level none")]
     [InlineData(2, "log-level debug --minutes 0")]

@@ -41,6 +41,7 @@ public sealed partial class MetricsTests(RunningNode node)
     [InlineData("pim_items_deleted_total", "")]
     [InlineData("pim_gc_last_success_timestamp_seconds", "")]
     [InlineData("pim_gc_erasure_overdue", "")]
+    [InlineData("pim_gc_check_failed", "")]
     [InlineData("pim_held_subscribers", "")]
     [InlineData("pim_amnesia_guard_trips_total", "reason")]
     [InlineData("pim_client_changes_total", "outcome")]
