@@ -17,8 +17,10 @@ internal static class RolloutCommands
             static (client, _, cancellationToken) => client.GetRolloutAsync(cancellationToken),
             RolloutTable.Print,
             static report => report is { State: not RolloutState.Stopped, Problems.Count: 0 } ? ExitCode.Ok : ExitCode.Failed);
-        var advance = new Command("advance", "Go to the next step, or end the rollout after the last one.");
-        context.SetAction(advance, static (client, _, cancellationToken) => client.AdvanceRolloutAsync(cancellationToken), RolloutTable.PrintAdvance);
+        var force = new Option<bool>("--force") { Description = "Advance although too little of this step was compared with the old version." };
+        var advance = new Command("advance", "Go to the next step, or end the rollout after the last one. The step needs enough evidence.") { force };
+        context.SetAction(
+            advance, (client, parsed, cancellationToken) => client.AdvanceRolloutAsync(parsed.GetValue(force), cancellationToken), RolloutTable.PrintAdvance);
         return new Command("rollout", "Give a new version a growing share of a cluster's subscribers, while the old version checks it.")
         {
             Start(context), status, advance, Abort(context),

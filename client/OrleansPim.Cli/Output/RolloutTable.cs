@@ -20,6 +20,8 @@ internal static class RolloutTable
             printer.Line($"Silos of version {version}: {count}.");
         if (report.Evidence is { } evidence)
             Print(printer, evidence);
+        foreach (var missing in report.MissingEvidence)
+            printer.Line($"Not enough evidence yet: {missing}");
         foreach (var problem in report.Problems)
             printer.Line($"PROBLEM: {problem}");
         PrintDamage(printer, report);
@@ -31,7 +33,7 @@ internal static class RolloutTable
     {
         Print(printer, report);
         if (report.State == RolloutState.None)
-            printer.Hint("The rollout has ended. Next: stop the old silos one at a time. Then replace one gateway, and later the others.");
+            printer.Hint("The rollout has ended. Next: stop the old silos one at a time, and then the old gateways.");
     }
 
     private static void Print(Printer printer, RolloutEvidence evidence)
@@ -43,10 +45,22 @@ internal static class RolloutTable
             table.AddRow([name, .. new[] { calls.Calls, calls.Failed, calls.Slow, calls.Held }.Select(count => Text($"{count:N0}"))]);
         printer.Show(table);
         printer.Line(Text($"Changes of the cohort compared with their ledger entries: {evidence.Checked:N0}; not compared: {evidence.Unchecked:N0}."));
+        if (evidence.Reads is { } reads)
+            printer.Line(Text($"Reads of the cohort compared with an old silo's answer: {reads:N0}."));
+        if (evidence.GatewayRequests is { } requests)
+            printer.Line(Text($"Requests of new gateways compared with those of old ones: {requests:N0}."));
     }
 
     private static void PrintDamage(Printer printer, RolloutReport report)
     {
+        if (report.Affected.Count > 0)
+            printer.Line($"Affected subscribers: {string.Join(", ", report.Affected)}. Their changes are stored again as their devices sent them.");
+        if (report.Unrepaired.Count > 0)
+        {
+            printer.Line($"WARNING: a change of these subscribers could NOT be stored again: {string.Join(", ", report.Unrepaired)}. "
+                + "Their devices may have the only good copy, which the commands below can overwrite. Ask them to save their last edits first.");
+        }
+
         if (report.RevertCommands.Count > 0)
         {
             printer.Line(Text($"Damaged subscribers: {report.Damaged.Count:N0}. To restore their items, run:"));
@@ -57,14 +71,20 @@ internal static class RolloutTable
         {
             printer.Line("No damaged entry was found, so there is nothing to revert.");
         }
+
+        if (report.ResyncCommand is { } resync)
+        {
+            printer.Line("Devices may hold wrong copies. After any revert, make them fetch everything again:");
+            printer.Line($"  {resync}");
+        }
     }
 
     private static string? NextStep(RolloutReport report) => report switch
     {
         { State: RolloutState.Running, Evidence: null, Problems.Count: 0 } => $"Next: start a silo of version {report.Version}.",
         { State: RolloutState.Running, Problems.Count: 0 } => "Next: when the evidence is enough, run pim rollout advance.",
-        { State: RolloutState.Stopped } => "Next: stop the silos of the new version, and run pim rollout status a minute later for the final list. "
-            + "Then revert, and run pim rollout abort to end the alert.",
+        { State: RolloutState.Stopped } => "Next: stop the processes of the new version, and run pim rollout status a minute later for the final list. "
+            + "Then run the commands that it prints, and pim rollout abort to end the alert.",
         { State: RolloutState.Aborted } => $"Silos of version {report.Version} get no subscribers until the next pim rollout start.",
         _ => null,
     };

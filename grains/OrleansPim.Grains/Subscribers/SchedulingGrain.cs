@@ -3,7 +3,7 @@ using OrleansPim.Grains.Scheduling;
 namespace OrleansPim.Grains.Subscribers;
 
 /// <summary>The part of <see cref="SubscriberGrain"/> that forwards the calls of scheduling.</summary>
-internal abstract class SchedulingGrain : Grain, ISchedulingGrain
+internal abstract class SchedulingGrain : HostedGrain, ISchedulingGrain
 {
     /// <inheritdoc cref="SchedulingContext.Outlet"/>
     internal ISchedulingOutlet? SchedulingOutlet { get => Scheduler.Context.Outlet; set => Scheduler.Context.Outlet = value; }

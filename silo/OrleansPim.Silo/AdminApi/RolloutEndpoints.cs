@@ -29,8 +29,9 @@ internal static class RolloutEndpoints
             () => RunAsync(http, control => control.StartAsync(request, cancellationToken), cancellationToken));
     }
 
-    private static Task<IResult> AdvanceAsync(HttpContext http, AdminRequest admin, CancellationToken cancellationToken) =>
-        admin.RunAsync(new ActionKind("advance the rollout"), () => RunAsync(http, control => control.AdvanceAsync(cancellationToken), cancellationToken));
+    private static Task<IResult> AdvanceAsync(bool? force, HttpContext http, AdminRequest admin, CancellationToken cancellationToken) => admin.RunAsync(
+        new ActionKind(force == true ? "advance the rollout without evidence" : "advance the rollout"),
+        () => RunAsync(http, control => control.AdvanceAsync(force == true, cancellationToken), cancellationToken));
 
     private static Task<IResult> AbortAsync(bool? forget, HttpContext http, AdminRequest admin, CancellationToken cancellationToken) => admin.RunAsync(
         new ActionKind(forget == true ? "delete the rollout" : "abort the rollout"),

@@ -4,17 +4,23 @@ using OrleansPim.Gateway;
 
 namespace OrleansPim.Silo.Cluster;
 
-/// <summary>Answers phones with 503 as long as the gateway has not found its first silo.</summary>
+/// <summary>Answers phones with 503 as long as the gateway cannot serve, such as before it has found its first silo.</summary>
 internal static class SiloAbsence
 {
     /// <summary>Puts it before everything else.</summary>
     public static void UseSiloAbsence(this WebApplication application)
     {
         var started = application.Lifetime.ApplicationStarted;
+        application.RefuseWhile(() => !started.IsCancellationRequested);
+    }
+
+    /// <summary>Answers 503 while a condition holds.</summary>
+    public static void RefuseWhile(this WebApplication application, Func<bool> isUnavailable)
+    {
         var retryAfter = ((long)application.Services.GetRequiredService<IOptions<GatewayOptions>>().Value.RetryAfter.TotalSeconds).ToString(CultureInfo.InvariantCulture);
         application.Use(next => context =>
         {
-            if (started.IsCancellationRequested)
+            if (!isUnavailable())
                 return next(context);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             context.Response.Headers.RetryAfter = retryAfter;

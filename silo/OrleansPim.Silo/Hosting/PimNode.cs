@@ -8,6 +8,7 @@ using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
@@ -67,6 +68,12 @@ internal sealed class PimNode : IAsyncDisposable
         application.UseNamedProxies(settings.Gateway.Proxies);
         if (!settings.KnowsRegions)
             application.UseSiloAbsence();
+        if (application.Services.GetService<RequestObserver>() is { } requests)
+        {
+            application.RefuseWhile(() => requests.IsRefusing);
+            application.Use(requests.InvokeAsync);
+        }
+
         if (settings.Node.Role.ServesPhones())
         {
             application.MapPimGateway();

@@ -16,7 +16,7 @@ internal static class ProcessServiceCollectionExtensions
         if (role.HoldsLedgers())
             services.AddPeriodicJob<UpgradeWatch>();
         if (role is NodeRole.Silo)
-            services.AddPeriodicJob<GatewayWatch>();
+            services.AddSingleton<RestartHistory>().AddPeriodicJob<GatewayWatch>();
         if (role is not (NodeRole.Silo or NodeRole.Gateway))
             return;
         services.AddPeriodicJob<SiloWatch>();

@@ -11,14 +11,16 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     private readonly GatewayAttendance _attendance = new();
     private readonly IGrainFactory _grains;
     private readonly KnownProcesses _known;
+    private readonly RestartHistory _restarts;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private volatile GatewaysReport? _report;
     private volatile IReadOnlyList<string> _versions = [];
 
-    public GatewayWatch(IGrainFactory grains, KnownProcesses known, IMeterFactory meters, TimeProvider time, ILogger<GatewayWatch> logger)
+    public GatewayWatch(
+        IGrainFactory grains, KnownProcesses known, RestartHistory restarts, IMeterFactory meters, TimeProvider time, ILogger<GatewayWatch> logger)
     {
-        (_grains, _known, _time, _logger) = (grains, known, time, logger);
+        (_grains, _known, _restarts, _time, _logger) = (grains, known, restarts, time, logger);
         var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge(
             "pim.gateways.serving", () => _report?.Serving ?? 0, description: "Gateways of the cluster that this silo knows to be serving.");
@@ -47,6 +49,7 @@ internal sealed partial class GatewayWatch : IPeriodicJob
         answer.Ignore();
         var processes = await answer.WaitAsync(Period, _time, cancellationToken);
         _known.Add(processes);
+        _restarts.Add(processes);
         _versions = [.. processes.Where(seen => !seen.HasEnded).Select(seen => seen.Process.Release)];
         var report = _attendance.Hear(processes, _time.GetUtcNow());
         if (report.Missing.Count > (_report?.Missing.Count ?? 0))

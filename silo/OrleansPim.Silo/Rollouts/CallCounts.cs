@@ -1,17 +1,47 @@
 namespace OrleansPim.Silo.Rollouts;
 
 /// <summary>Counts of a gateway's calls, for the cohort and for the other subscribers. Each side is divided into groups by a hash of the subscriber.</summary>
-/// <param name="Values">The counts, at <see cref="IndexOf"/>.</param>
+/// <param name="Values">The counts that version 0.5.0 knows. It accepts no other length.</param>
 [GenerateSerializer, Immutable, Alias("pim.CallCounts")]
 internal sealed record CallCounts([property: Id(0)] int[] Values)
 {
     public const int Groups = 64;
 
+    /// <summary>The length of all counts, which are at <see cref="IndexOf"/>. A later version may only append signals.</summary>
     public const int Length = 2 * Signals * Groups;
 
-    private const int Signals = (int)CallSignal.Held + 1;
+    public const int Signals = (int)CallSignal.SlowChange + LatencyLevels;
 
-    public static int IndexOf(bool isCohort, CallSignal signal, int group) => ((((isCohort ? 0 : 1) * Signals) + (int)signal) * Groups) + group;
+    /// <summary>The number of latencies that reads and changes are compared with; see <see cref="LatencyOf"/>.</summary>
+    public const int LatencyLevels = 7;
+
+    private const int FirstSignals = (int)CallSignal.Held + 1, FirstLength = 2 * FirstSignals * Groups;
+
+    /// <summary>The counts that follow <see cref="Values"/>; <see langword="null"/> from version 0.5.0.</summary>
+    [Id(1)]
+    public int[]? Further { get; init; }
+
+    /// <summary>All counts of the gateway's HTTP requests, on the side of the cohort; <see langword="null"/> from version 0.5.0.</summary>
+    [Id(2)]
+    public int[]? Requests { get; init; }
+
+    public static CallCounts Of(int[] all) => new(all[..FirstLength]) { Further = all[FirstLength..] };
+
+    public static int IndexOf(bool isCohort, CallSignal signal, int group) => group + (Groups * ((int)signal < FirstSignals
+        ? ((isCohort ? 0 : 1) * FirstSignals) + (int)signal
+        : (2 * (int)signal) + (isCohort ? 0 : 1)));
+
+    /// <summary>The latency of a level: from 50 ms, each twice the one before.</summary>
+    public static TimeSpan LatencyOf(int level) => TimeSpan.FromMilliseconds(50 << level);
+
+    /// <summary>Returns the <see cref="Length"/> counts that this version knows, from those of any version.</summary>
+    public static int[] Fit(IEnumerable<int> counts) => [.. counts.Concat(Enumerable.Repeat(0, Length)).Take(Length)];
+
+    /// <summary>Whether all counts include a failed check on the side of the cohort.</summary>
+    public static bool HasFailedCheck(int[] all) => all.AsSpan(IndexOf(isCohort: true, CallSignal.FailedCheck, 0), Groups).ContainsAnyExcept(0);
+
+    /// <summary>Returns all counts of calls.</summary>
+    public int[] ReadCalls() => Fit(Values.Concat(Further ?? []));
 }
 
 /// <summary>What is counted about a call.</summary>
@@ -28,4 +58,37 @@ internal enum CallSignal
 
     /// <summary>It was refused because the subscriber is on hold.</summary>
     Held,
+
+    /// <summary>Its result was withheld, because a check disagreed with it.</summary>
+    FailedCheck,
+
+    /// <summary>Every read of items, collections or a password.</summary>
+    Read,
+
+    /// <summary>Every change of items or collections.</summary>
+    Change,
+
+    /// <summary>The password was refused.</summary>
+    Denied,
+
+    /// <summary>A read did not find its item or collection.</summary>
+    Missing,
+
+    /// <summary>A read was refused, for example because of its sync token.</summary>
+    RefusedRead,
+
+    /// <summary>A change failed its precondition.</summary>
+    PreconditionFailed,
+
+    /// <summary>A change exceeded a quota or a limit.</summary>
+    OverLimit,
+
+    /// <summary>A change was refused for another reason.</summary>
+    RefusedChange,
+
+    /// <summary>A read took longer than the first latency level. The signals of the other levels follow.</summary>
+    SlowRead,
+
+    /// <summary>The same for a change.</summary>
+    SlowChange = SlowRead + CallCounts.LatencyLevels,
 }

@@ -14,6 +14,18 @@ internal sealed record Cohort([property: Id(0)] Guid Rollout, [property: Id(1)] 
 {
     private const int Buckets = 1_000_000;
 
+    /// <summary>Tells a gateway to send samples of reads. A judge of version 0.5.0 does not know that call.</summary>
+    [Id(3)]
+    public bool ComparesReads { get; init; }
+
+    /// <summary>Tells a gateway that its version was stopped, and that an old gateway serves.</summary>
+    [Id(4)]
+    public bool RefusesRequests { get; init; }
+
+    /// <summary>Tells a gateway the subscribers that the revert will cover.</summary>
+    [Id(5)]
+    public string[]? Damaged { get; init; }
+
     public bool Contains(string subscriber) => Hash(subscriber) % Buckets < Share * (Buckets / 100) || Listed.Contains(subscriber);
 
     /// <summary>The subscriber's group in <see cref="CallCounts"/>, which is independent of its place in the cohort.</summary>

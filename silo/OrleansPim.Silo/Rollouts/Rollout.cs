@@ -17,6 +17,9 @@ internal sealed record Rollout(
     /// <summary>The most damaged subscribers that are listed. Their ids must fit on one command line.</summary>
     public const int MaximumDamaged = 1_000;
 
+    /// <summary>How much earlier than the first known damage another gateway may still report some.</summary>
+    private static readonly TimeSpan ReportLag = TimeSpan.FromSeconds(10);
+
     /// <summary>The record of a cluster that never had a rollout.</summary>
     public static Rollout None { get; } = new(Guid.Empty, RolloutState.None, "", "", [0], [], default);
 
@@ -29,33 +32,71 @@ internal sealed record Rollout(
     /// <inheritdoc cref="RolloutReport.Damaged"/>
     public IReadOnlyList<DamagedSubscriber> Damaged { get; init; } = [];
 
+    /// <summary>The subscribers that a fault has named. A record of version 0.5.0 has only <see cref="Damaged"/>.</summary>
+    public IReadOnlyList<string> Affected { get; init; } = [];
+
+    /// <inheritdoc cref="RolloutReport.Unrepaired"/>
+    public IReadOnlyList<string> Unrepaired { get; init; } = [];
+
+    /// <inheritdoc cref="RolloutFault.Misled"/>
+    public MisledDevices Misled { get; init; }
+
     /// <summary>Whether a gateway has dropped a receipt, so that <see cref="Damaged"/> may be incomplete.</summary>
     public bool HasUncheckedChanges { get; init; }
 
     /// <summary>Whether a record that was read has all its parts.</summary>
     public bool IsWellFormed() => this is { Version: not null, Previous: not null, Steps: not null, Subscribers: not null, Damaged: not null, Step: >= 0 }
+        && this is { Affected: not null, Unrepaired: not null }
         && Step < Steps.Count && Enum.IsDefined(State) && Damaged.All(one => one is { Id: not null, Version: not null });
 
     /// <summary>Whether a full version is the new one. <c>0.6.0</c> names every commit of that version, and <c>0.6.0+1a</c> those that start so.</summary>
     public bool IsNew(string version) => Version.Length > 0 && version.StartsWith(Version, StringComparison.Ordinal)
         && (version.Length == Version.Length || version[Version.Length] == '+' || Version.Contains('+', StringComparison.Ordinal));
 
-    /// <summary>Returns the record after the automatic check has found a fault; the same object if the record already says so.</summary>
-    public Rollout WithFault(string reason, IEnumerable<DamagedSubscriber> found)
+    /// <summary>Returns the record after the automatic check has found at least one fault; the same object if the record already says so.</summary>
+    public Rollout WithFaults(IReadOnlyList<RolloutFault> faults)
     {
-        var merged = Damaged.Concat(found)
-            .GroupBy(one => (one.Id, one.Version), (_, all) => all.First() with { First = all.Min(one => one.First), Last = all.Max(one => one.Last) })
-            .Take(MaximumDamaged).ToList();
-        if (State == RolloutState.None || (Reason is not null && merged.SequenceEqual(Damaged)))
-            return this;
-        return this with { State = State == RolloutState.Running ? RolloutState.Stopped : State, Reason = Reason ?? reason, Damaged = merged };
+        var next = this with
+        {
+            State = State == RolloutState.Running ? RolloutState.Stopped : State,
+            Reason = Reason ?? faults[0].Reason,
+            Damaged = [.. Damaged.Concat(faults.Select(fault => fault.Damage).OfType<DamagedSubscriber>())
+                .GroupBy(one => (one.Id, one.Version), (_, all) => all.First() with { First = all.Min(one => one.First), Last = all.Max(one => one.Last) })
+                .Take(MaximumDamaged)],
+            Affected = Merge(Affected, faults),
+            Unrepaired = Merge(Unrepaired, faults.Where(fault => fault.IsUnrepaired)),
+            Misled = faults.Select(fault => fault.Misled).Append(Misled).Max(),
+        };
+        var isKnown = Reason is not null && next.Damaged.SequenceEqual(Damaged)
+            && (next.Affected.Count, next.Unrepaired.Count, next.Misled) == (Affected.Count, Unrepaired.Count, Misled);
+        return State == RolloutState.None || isKnown ? this : next;
+
+        static List<string> Merge(IEnumerable<string> known, IEnumerable<RolloutFault> found) =>
+            [.. known.Union(found.Select(fault => fault.Subscriber).OfType<string>()).Take(MaximumDamaged)];
     }
 
-    /// <summary>Returns <see cref="Reason"/>, with a warning if the revert commands may miss damage.</summary>
-    public string? DescribeReason() => HasUncheckedChanges && Damaged is [var first, ..]
-        ? $"{Reason} Some changes were not compared, so the revert may be incomplete: pim release show {first.Version} --since {Text(StartedAt)} "
+    /// <summary>Whether the revert commands may undo an entry that the new version wrote at a time.</summary>
+    public bool MayRevert(string subscriber, DateTimeOffset time) =>
+        Damaged.Any(one => one.Id == subscriber) && Damaged.Any(one => one.First - time <= ReportLag);
+
+    /// <inheritdoc cref="RolloutReport.Affected"/>
+    public List<string> ListAffected() => [.. Affected.Union(Damaged.Select(one => one.Id)).Order(StringComparer.Ordinal)];
+
+    /// <summary>Returns <see cref="Reason"/>, with a warning if the repair may miss damage.</summary>
+    public string? DescribeReason() => HasUncheckedChanges && ListAffected().Count > 0
+        ? $"{Reason} Some changes were not compared or not stored again, so the repair may be incomplete: "
+            + $"pim release show {(Damaged is [var first, ..] ? first.Version : Version)} --since {Text(StartedAt)} "
             + "lists every subscriber that the version wrote to."
         : Reason;
+
+    /// <inheritdoc cref="RolloutReport.ResyncCommand"/>
+    public string? FindResyncCommand()
+    {
+        List<string> ids = [.. ListAffected().Union(Misled == MisledDevices.None ? [] : Subscribers).Order(StringComparer.Ordinal)];
+        return Misled == MisledDevices.All || (Misled == MisledDevices.Cohort && Steps[Step] > 0) || ids.Count >= MaximumDamaged ? "pim subscriber resync --all"
+            : ids.Count > 0 ? $"pim subscriber resync {string.Join(' ', ids)}"
+            : null;
+    }
 
     /// <inheritdoc cref="RolloutReport.RevertCommands"/>
     public IReadOnlyList<string> ListRevertCommands() =>

@@ -42,12 +42,22 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGr
     {
         await watch.RefreshAsync(cancellationToken);
         var report = watch.Report();
+        report = report with { MissingEvidence = report.State == RolloutState.Running ? ["Nothing was compared in this step."] : [] };
         if (report.State == RolloutState.None || !watch.Plan.HasNewSilos)
             return report;
         try
         {
-            var (calls, done, dropped, hasWitness) = await grains.GetGrain<IRolloutJudgeGrain>(0).GetFindingsAsync(cancellationToken);
-            report = report with { Evidence = new(new(calls[0], calls[1], calls[2], calls[3]), new(calls[4], calls[5], calls[6], calls[7]), done, dropped) };
+            var findings = await grains.GetGrain<IRolloutJudgeGrain>(0).GetFindingsAsync(cancellationToken);
+            var (calls, done, dropped, hasWitness) = findings;
+            report = report with
+            {
+                Evidence = new(new(calls[0], calls[1], calls[2], calls[3]), new(calls[4], calls[5], calls[6], calls[7]), done, dropped)
+                {
+                    Reads = findings.Reads,
+                    GatewayRequests = findings.GatewayRequests,
+                },
+                MissingEvidence = report.State == RolloutState.Running ? [.. StepEvidence.FindMissing(findings, watch.Plan)] : [],
+            };
             return hasWitness || report.State != RolloutState.Running || !watch.Plan.IsConfining
                 ? report
                 : With(report, "No gateway of the old version reports its calls, so nothing checks the new version. Start one, or abort the rollout.");
@@ -88,7 +98,9 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGr
             cancellationToken);
     }
 
-    public async Task AdvanceAsync(CancellationToken cancellationToken)
+    /// <param name="forces">Whether to advance without enough evidence.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async Task AdvanceAsync(bool forces, CancellationToken cancellationToken)
     {
         await RequireRecordAsync(cancellationToken);
         var (seen, plan) = (RequireRunning(watch.Known), watch.Plan);
@@ -99,6 +111,9 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGr
                 CultureInfo.InvariantCulture,
                 $"Too few silos of version {seen.Version} run: {share:0.####} % of the subscribers need {plan.CountSilosNeededFor(share)}. Start them first."));
         }
+
+        if (!forces && (await ReportAsync(cancellationToken)).MissingEvidence is { Count: > 0 } missing)
+            throw new RolloutRefusedException($"The step has too little evidence. {string.Join(' ', missing)} Wait, or advance with --force.");
 
         // If another operator has advanced meanwhile, both have asked for the same step.
         await store.ChangeAsync(

@@ -20,7 +20,7 @@ internal sealed class RolloutPlan
     /// <param name="isSettling">Whether gateways may not observe the cohort yet. The new version then keeps its subscribers, but gets no more.</param>
     public RolloutPlan(Rollout rollout, IReadOnlyDictionary<SiloAddress, string> silos, bool isSettling)
     {
-        (Rollout, Silos) = (rollout, silos);
+        (Rollout, Silos, IsSettling) = (rollout, silos, isSettling);
         _new = [.. silos.Where(silo => rollout.IsNew(silo.Value)).Select(silo => silo.Key)];
         _old = [.. silos.Where(silo => silo.Value == rollout.Previous).Select(silo => silo.Key)];
 
@@ -41,6 +41,9 @@ internal sealed class RolloutPlan
 
     /// <summary>The version of each active silo.</summary>
     public IReadOnlyDictionary<SiloAddress, string> Silos { get; }
+
+    /// <summary>Whether the step or a version is so new that gateways may not observe the cohort yet.</summary>
+    public bool IsSettling { get; }
 
     /// <inheritdoc cref="RolloutReport.Share"/>
     public double Share { get; }

@@ -1,5 +1,7 @@
 using Orleans.Configuration;
-using OrleansPim.Silo.Rollouts.Judging;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Silo.Rollouts.Observing;
+using OrleansPim.Silo.Rollouts.Repair;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
@@ -13,6 +15,7 @@ internal static class RolloutServiceCollectionExtensions
         services.PostConfigure<SiloOptions>(silo => silo.SiloName = SiloVersion.ToName(silo.SiloName, settings.Version));
         services.AddSingleton<RolloutStore>().AddSingleton<RolloutControl>().AddSingleton<RolloutInstruments>().AddSingleton<LocalSubscribers>();
         services.AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>());
+        services.AddSingleton<RequestRepair>().AddSingleton<IHostingRule>(node => node.GetRequiredService<SubscriberMover>());
         services.AddHostedService(node => node.GetRequiredService<RolloutInstruments>());
         services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<SubscriberMover>();
     }
@@ -20,6 +23,7 @@ internal static class RolloutServiceCollectionExtensions
     public static void AddGatewayRollouts(this IServiceCollection services)
     {
         services.AddSingleton<CallObserver>().AddSingleton<IOutgoingGrainCallFilter>(node => node.GetRequiredService<CallObserver>());
-        services.AddPeriodicJob<CallReportJob>().AddPeriodicJob<ReceiptJob>();
+        services.AddSingleton<RequestObserver>().AddSingleton<ReceiptQueue>().AddSingleton<ReadSampler>();
+        services.AddPeriodicJob<CallReportJob>().AddPeriodicJob<ReceiptJob>().AddPeriodicJob<ReadSampleJob>();
     }
 }

@@ -26,6 +26,7 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
     private int _versionsSeen;
     private int _versionsRead = -1;
     private long _widenedAt;
+    private int _isAsked;
 
     public TimeSpan Period => TimeSpan.FromSeconds(2);
 
@@ -60,8 +61,14 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
             Reason = rollout.DescribeReason(),
             Damaged = [.. rollout.Damaged.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal)],
             RevertCommands = rollout.ListRevertCommands(),
+            Affected = rollout.ListAffected(),
+            Unrepaired = [.. rollout.Unrepaired.Order(StringComparer.Ordinal)],
+            ResyncCommand = rollout.FindResyncCommand(),
         };
     }
+
+    /// <summary>Makes the next run read the record. The members do not show that a gateway runs another version.</summary>
+    public void ReadSoon() => Volatile.Write(ref _isAsked, 1);
 
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -70,7 +77,7 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
         lock (_gate)
         {
             Replan();
-            isDue = _versionsRead != _versionsSeen || _versions.Count > 1 || _recordProblem is not null
+            isDue = Interlocked.Exchange(ref _isAsked, 0) == 1 || _versionsRead != _versionsSeen || _versions.Count > 1 || _recordProblem is not null
                 || _known.State is RolloutState.Running or RolloutState.Stopped;
         }
 

@@ -6,9 +6,9 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Rollouts;
 
-/// <summary>Migrates the subscribers that are active on this silo, but belong on a silo of the other version.</summary>
+/// <summary>Migrates the subscribers that are active on this silo, but belong on a silo of the other version, and refuses new such activations.</summary>
 /// <remarks>Subscribers leave a new version all at once. They leave the old one slowly and only while they are idle, so that no call fails.</remarks>
-internal sealed class SubscriberMover(LocalSubscribers subscribers, RolloutWatch watch, ILocalSiloDetails silo) : IPeriodicJob
+internal sealed class SubscriberMover(LocalSubscribers subscribers, RolloutWatch watch, ILocalSiloDetails silo) : IPeriodicJob, IHostingRule
 {
     private const int MaximumPlannedMoves = 200;
 
@@ -17,10 +17,15 @@ internal sealed class SubscriberMover(LocalSubscribers subscribers, RolloutWatch
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
+    /// <remarks>An old silo refuses nobody, so a subscriber has a host even while two silos have different plans.</remarks>
+    public bool Refuses(string subscriber) =>
+        watch.Plan is var plan && Applies(plan) && !plan.IsOld(silo.SiloAddress) && plan.IsMisplaced(subscriber, silo.SiloAddress);
+
+    /// <inheritdoc/>
     public Task RunAsync(CancellationToken cancellationToken)
     {
         var (plan, local) = (watch.Plan, silo.SiloAddress);
-        if (!plan.IsConfining || plan.Rollout.Id == Guid.Empty || !plan.Silos.ContainsKey(local))
+        if (!Applies(plan))
             return Task.CompletedTask;
         var isUrgent = !plan.IsOld(local);
         var misplaced = subscribers.All.Where(context => plan.IsMisplaced(context.GrainId.Key.ToString()!, local)).ToArray();
@@ -31,6 +36,8 @@ internal sealed class SubscriberMover(LocalSubscribers subscribers, RolloutWatch
             context.Scheduler.QueueAction(() => (context.GrainInstance as SubscriberGrain)?.Move(isUrgent));
         return Task.CompletedTask;
     }
+
+    private bool Applies(RolloutPlan plan) => plan.IsConfining && plan.Rollout.Id != Guid.Empty && plan.Silos.ContainsKey(silo.SiloAddress);
 }
 
 /// <summary>Lists the activations of subscribers on this silo. Thread-safe.</summary>

@@ -141,6 +141,8 @@ internal static class Adviser
             yield return Now("PimRolloutStopped", stopped.Describe());
         if (view.Rollout is { Problems: [var problem, ..] })
             yield return Soon("PimRolloutUnprotected", problem);
+        if (view.CrashLoop is { } loop)
+            yield return Soon("PimProcessRestarting", loop);
         if (view.Cluster is { IsComplete: false } cluster)
             yield return Soon("PimSiloDown", cluster.Describe()) with { Step = SilosReport.Step };
         if (view.Gateways is { IsComplete: false } gateways)

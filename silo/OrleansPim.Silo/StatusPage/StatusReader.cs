@@ -44,7 +44,8 @@ internal sealed class StatusReader(
     UpgradeWatch? upgrade = null,
     SchedulingSwitch? scheduling = null,
     RolloutWatch? rollouts = null,
-    MassDeletionWatch? deletions = null)
+    MassDeletionWatch? deletions = null,
+    RestartHistory? restarts = null)
 {
     /// <summary>How the node is now.</summary>
     public StatusView Read() => Read(reporter.Report());
@@ -93,6 +94,7 @@ internal sealed class StatusReader(
             Restoring = report.Restoring,
             Cluster = silos?.Report,
             Gateways = gateways?.Report,
+            CrashLoop = restarts?.CrashLoop?.Describe(),
             Silos = contact?.Count,
             SettingsFault = report.SettingsFault,
             Room = room?.Report,

@@ -45,6 +45,9 @@ internal sealed record StatusView(
     /// <summary>How many gateways of the cluster serve, and who is missing; <see langword="null"/> where it is not known.</summary>
     public GatewaysReport? Gateways { get; init; }
 
+    /// <summary>The process of the cluster that keeps restarting; <see langword="null"/> if there is none, and in all but silos.</summary>
+    public string? CrashLoop { get; init; }
+
     /// <summary>Why its settings keep this process from the regions, and what to do; <see langword="null"/> if they do not.</summary>
     public string? SettingsFault { get; init; }
 

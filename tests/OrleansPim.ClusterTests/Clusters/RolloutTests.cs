@@ -47,7 +47,9 @@ public sealed class RolloutTests
         await Assert.ThrowsAsync<AdministrationException>(() => old.Administration.AdvanceRolloutAsync(Stop));
         await Eventually.HoldsAsync("the printed command restores all items", async () =>
         {
-            var command = (await PimAsync(old, 1, "rollout", "status")).Split('\n').Single(line => line.StartsWith("  pim ", StringComparison.Ordinal));
+            var lines = (await PimAsync(old, 1, "rollout", "status")).Split('\n');
+            var command = lines.Single(line => line.StartsWith("  pim release ", StringComparison.Ordinal));
+            Assert.Contains($"  pim subscriber resync {Victim}", lines);
             Assert.EndsWith($"Z {Victim}", command, StringComparison.Ordinal);
             await PimAsync(old, 0, command.Trim().Split(' ')[1..]);
             return !items.Except(await victim.ListItemsAsync(Stop)).Any();

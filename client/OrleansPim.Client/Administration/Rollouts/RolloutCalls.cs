@@ -14,8 +14,16 @@ public static class RolloutCalls
         client.Calls.SendAsync<RolloutReport>(HttpMethod.Post, Path, request, cancellationToken);
 
     /// <summary>Goes to the next step, or ends the rollout after the last one. After an unknown outcome, read the state before you call it again.</summary>
+    /// <remarks>It is refused while the step has <see cref="RolloutReport.MissingEvidence"/>.</remarks>
     public static Task<RolloutReport> AdvanceRolloutAsync(this AdministrationClient client, CancellationToken cancellationToken) =>
-        client.Calls.SendAsync<RolloutReport>(HttpMethod.Post, $"{Path}/advance", null, cancellationToken);
+        client.AdvanceRolloutAsync(forces: false, cancellationToken);
+
+    /// <summary>Goes to the next step, or ends the rollout after the last one. After an unknown outcome, read the state before you call it again.</summary>
+    /// <param name="client">The node.</param>
+    /// <param name="forces">Whether to advance even if the step has <see cref="RolloutReport.MissingEvidence"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public static Task<RolloutReport> AdvanceRolloutAsync(this AdministrationClient client, bool forces, CancellationToken cancellationToken) =>
+        client.Calls.SendAsync<RolloutReport>(HttpMethod.Post, forces ? $"{Path}/advance?force=true" : $"{Path}/advance", null, cancellationToken);
 
     /// <summary>Moves the cohort back to the old version, or acknowledges an automatic stop. Safe to repeat.</summary>
     /// <param name="client">The node.</param>

@@ -38,6 +38,18 @@ public sealed record RolloutReport(RolloutState State, IReadOnlyDictionary<strin
     /// <summary>Gets the commands that revert the damage, one for each build that wrote such entries.</summary>
     public IReadOnlyList<string> RevertCommands { get; init; } = [];
 
+    /// <summary>Gets the subscribers that are known to be affected: by a damaged entry, a change that was not stored, or a wrong response.</summary>
+    public IReadOnlyList<string> Affected { get; init; } = [];
+
+    /// <summary>Gets the affected subscribers with a change that could not be stored again. Their devices may have the only good copy.</summary>
+    public IReadOnlyList<string> Unrepaired { get; init; } = [];
+
+    /// <summary>Gets the command that repairs the copies on devices after the revert, or <see langword="null"/> if there is no sign of wrong ones.</summary>
+    public string? ResyncCommand { get; init; }
+
+    /// <summary>Gets what a running step still lacks before it may advance, as sentences.</summary>
+    public IReadOnlyList<string> MissingEvidence { get; init; } = [];
+
     /// <summary>Gets the evidence, or <see langword="null"/> if no silo of the new version runs or the evidence cannot be fetched.</summary>
     public RolloutEvidence? Evidence { get; init; }
 

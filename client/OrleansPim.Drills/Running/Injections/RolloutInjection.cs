@@ -134,13 +134,13 @@ internal sealed class RolloutInjection(
 
     private async Task AdvanceAsync(PollingPhone deleter, CancellationToken cancellationToken)
     {
-        var report = await AwaitStepAsync().ConfigureAwait(false);
+        await AwaitStepAsync().ConfigureAwait(false);
         say($"a subscriber of the cohort deletes all contacts, and region {region} becomes slow");
         var deletion = await PhoneTurn.RunAsync(() => deleter.DeleteContactsAsync(cancellationToken), time).ConfigureAwait(false);
         Check("a subscriber's own mass deletion is served", deletion.IsServed, deletion.Failure?.Message ?? "all contacts deleted");
         var slow = new FaultRequest("latency", (int)(2 * StepLength.TotalSeconds), LatencyMilliseconds: 300);
         await target.Silos.TellAllAsync(silo => silo.InjectFaultAsync(region, slow, cancellationToken)).ConfigureAwait(false);
-        var compared = 0L;
+        var (compared, report) = (0L, await AwaitEvidenceAsync().ConfigureAwait(false));
         while (report.State == RolloutState.Running)
         {
             compared += report.Evidence?.Checked ?? 0;
@@ -154,7 +154,18 @@ internal sealed class RolloutInjection(
         async Task<RolloutReport> AwaitStepAsync()
         {
             await Task.Delay(StepLength, time, cancellationToken).ConfigureAwait(false);
-            return await target.Silos.AskAsync(silo => silo.GetRolloutAsync(cancellationToken)).ConfigureAwait(false);
+            return await AwaitEvidenceAsync().ConfigureAwait(false);
+        }
+
+        async Task<RolloutReport> AwaitEvidenceAsync()
+        {
+            while (true)
+            {
+                var step = await target.Silos.AskAsync(silo => silo.GetRolloutAsync(cancellationToken)).ConfigureAwait(false);
+                if (step.MissingEvidence.Count == 0)
+                    return step;
+                await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 

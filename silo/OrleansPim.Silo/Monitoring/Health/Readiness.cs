@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Monitoring.Health;
@@ -9,7 +10,9 @@ namespace OrleansPim.Silo.Monitoring.Health;
 /// Thread-safe; touches no store, but asks what the last inspection of them found. A gateway serves as long as silos answer it,
 /// whether it reaches the regions or not.
 /// </remarks>
-internal sealed class Readiness(IHostApplicationLifetime lifetime, IOptions<NodeOptions> options, RegionSet? regions = null, RegionReporter? reporter = null)
+internal sealed class Readiness(
+    IHostApplicationLifetime lifetime, IOptions<NodeOptions> options, RegionSet? regions = null, RegionReporter? reporter = null,
+    RequestObserver? rollout = null)
 {
     /// <summary>Whether the silo and the gateway run: all of the host has started, and none of it has begun to stop.</summary>
     public bool IsStarted => lifetime.ApplicationStarted.IsCancellationRequested && !lifetime.ApplicationStopping.IsCancellationRequested;
@@ -20,6 +23,8 @@ internal sealed class Readiness(IHostApplicationLifetime lifetime, IOptions<Node
         var obstacles = new List<string>();
         if (!IsStarted)
             obstacles.Add("The node is starting or stopping.");
+        if (rollout is { IsRefusing: true })
+            obstacles.Add("The rollout of this gateway's version was stopped or aborted. See pim rollout status.");
         if (options.Value.Role == NodeRole.Gateway || regions is null || reporter is null)
             return obstacles;
         var voting = reporter.Voting();

@@ -17,32 +17,52 @@ internal static class EntryCheck
     /// <param name="receipts">The receipts of one subscriber; at least one.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">The entries cannot be read, for a reason that is not known to be the new version's fault.</exception>
-    public static async Task<IReadOnlyList<EntryFault>> RunAsync(
+    public static async Task<EntryFindings> RunAsync(
         LedgerSettings ledgers, Rollout rollout, IReadOnlyList<ChangeReceipt> receipts, CancellationToken cancellationToken)
     {
-        var id = new LedgerId(receipts[0].Subscriber);
+        var (id, found) = (new LedgerId(receipts[0].Subscriber), new EntryFindings([], [], []));
         try
         {
             var head = await ReadHeadAsync(ledgers, id, receipts.Max(receipt => receipt.Sequence), cancellationToken);
-            if (head is null || receipts.Any(receipt => receipt.Sequence < 1 || receipt.Sequence > head.Sequence))
-                return [new EntryFault("An acknowledged change is not in the regions.", null)];
-            var bySequence = receipts.ToLookup(receipt => receipt.Sequence);
-            var after = Math.Max(0, receipts.Min(receipt => receipt.Sequence) - 1 - LookBack);
+            var bySequence = receipts.Where(receipt => receipt.Sequence >= 1 && receipt.Sequence <= head?.Sequence).ToLookup(receipt => receipt.Sequence);
+            AddMissing(receipts.Where(receipt => !bySequence.Contains(receipt.Sequence)));
+            if (head is null || bySequence.Count == 0)
+                return found;
+            var after = Math.Max(0, bySequence.Min(group => group.Key) - 1 - LookBack);
             return await LedgerHistory.AggregateAsync(
-                ledgers.NewBlobs(id), head, after, DateTimeOffset.MinValue, new List<EntryFault>(), Add, cancellationToken);
-
-            List<EntryFault> Add(List<EntryFault> faults, Entry entry)
-            {
-                if (bySequence[entry.Sequence].Any(receipt => receipt.Request != entry.RequestId))
-                    faults.Add(new EntryFault("An acknowledged change is not in the regions.", null));
-                else if (rollout.IsNew(entry.WriterRelease) && FindDamage(rollout, entry, bySequence[entry.Sequence].FirstOrDefault()) is { } damage)
-                    faults.Add(new EntryFault($"A ledger entry {damage}.", new DamagedSubscriber(id.Value, entry.WriterRelease, entry.Time, entry.Time)));
-                return faults;
-            }
+                ledgers.NewBlobs(id), head, after, DateTimeOffset.MinValue, found, (_, entry) => Add(entry, bySequence[entry.Sequence]), cancellationToken);
         }
         catch (CorruptReplicasException exception) when (exception.IsTooNew)
         {
-            return [new EntryFault("The new version writes a format that the old version cannot read.", null)];
+            return new EntryFindings([new RolloutFault("The new version writes a format that the old version cannot read.") { Subscriber = id.Value }], [], []);
+        }
+
+        EntryFindings Add(Entry entry, IEnumerable<ChangeReceipt> named)
+        {
+            var own = named.FirstOrDefault(receipt => receipt.Request == entry.RequestId);
+            AddMissing(named.Where(receipt => receipt.Request != entry.RequestId));
+            if (!rollout.IsNew(entry.WriterRelease))
+                return found;
+            if (own is not null)
+                found.OfNewVersion.Add((own, entry.Time));
+            if (FindDamage(rollout, entry, own) is not { } damage)
+                return found;
+            found.Faulty.AddRange(own is null ? [] : [own]);
+            found.Faults.Add(new RolloutFault($"A ledger entry {damage}.")
+            {
+                Subscriber = id.Value,
+                Damage = new DamagedSubscriber(id.Value, entry.WriterRelease, entry.Time, entry.Time),
+            });
+            return found;
+        }
+
+        void AddMissing(IEnumerable<ChangeReceipt> missing)
+        {
+            foreach (var receipt in missing)
+            {
+                found.Faulty.Add(receipt);
+                found.Faults.Add(new RolloutFault("An acknowledged change is not in the regions.") { Subscriber = id.Value });
+            }
         }
     }
 
@@ -80,16 +100,8 @@ internal static class EntryCheck
     }
 }
 
-/// <summary>A reason to stop a rollout.</summary>
-/// <param name="Reason">A sentence that names no subscriber.</param>
-/// <param name="Damage">What a revert can repair; <see langword="null"/> if nothing.</param>
-internal sealed record EntryFault(string Reason, DamagedSubscriber? Damage);
-
-/// <summary>A change that a silo acknowledged to a gateway.</summary>
-/// <param name="Subscriber">The owner of the ledger.</param>
-/// <param name="Request">The request id, as in the entry.</param>
-/// <param name="Sequence">The entry that the silo named.</param>
-/// <param name="Effects">What the gateway asked for.</param>
-[GenerateSerializer, Immutable, Alias("pim.ChangeReceipt")]
-internal sealed record ChangeReceipt(
-    [property: Id(0)] string Subscriber, [property: Id(1)] Guid Request, [property: Id(2)] long Sequence, [property: Id(3)] RequestEffects Effects);
+/// <summary>The result of an <see cref="EntryCheck"/>.</summary>
+/// <param name="Faults">The reasons to stop the rollout.</param>
+/// <param name="Faulty">The receipts whose entries are wrong or missing.</param>
+/// <param name="OfNewVersion">The receipts whose entries the new version wrote, with the times of these entries.</param>
+internal sealed record EntryFindings(List<RolloutFault> Faults, List<ChangeReceipt> Faulty, List<(ChangeReceipt Receipt, DateTimeOffset Time)> OfNewVersion);

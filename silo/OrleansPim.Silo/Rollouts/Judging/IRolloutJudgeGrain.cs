@@ -4,11 +4,11 @@ namespace OrleansPim.Silo.Rollouts.Judging;
 [Alias("pim.IRolloutJudgeGrain")]
 internal interface IRolloutJudgeGrain : IGrainWithIntegerKey
 {
-    /// <summary>The most receipts in one call.</summary>
+    /// <summary>The most receipts or samples in one call.</summary>
     const int MaximumReceipts = 256;
 
     /// <summary>Takes a gateway's calls since its last report.</summary>
-    /// <param name="version">The gateway's version. A gateway of the new version is no witness.</param>
+    /// <param name="version">The gateway's version. The calls of a new gateway are no evidence about silos.</param>
     /// <param name="observed">The cohort that the gateway observed; <see langword="null"/> if none.</param>
     /// <param name="counts">Its calls; <see langword="null"/> if it observed nothing.</param>
     /// <param name="dropped">The number of receipts that it had to drop.</param>
@@ -17,10 +17,14 @@ internal interface IRolloutJudgeGrain : IGrainWithIntegerKey
     [Alias("Report"), ResponseTimeout("00:00:05")]
     Task<Cohort?> ReportAsync(string version, Cohort? observed, CallCounts? counts, int dropped, CancellationToken cancellationToken);
 
-    /// <summary>Compares receipts with the ledgers. When the call returns, any damage is in the rollout's record.</summary>
-    /// <returns>The subscribers whose ledgers cannot be read now.</returns>
+    /// <summary>Compares receipts with the ledgers. When the call returns, any damage is in the rollout's record, and is repaired.</summary>
+    /// <returns>The subscribers whose ledgers cannot be read or repaired now. The gateway sends their receipts again.</returns>
     [Alias("Check")]
     Task<IReadOnlyList<string>> CheckAsync(IReadOnlyList<ChangeReceipt> receipts, CancellationToken cancellationToken);
+
+    /// <summary>Compares responses to reads with this silo's own. When the call returns, any difference is in the rollout's record.</summary>
+    [Alias("Compare")]
+    Task CompareAsync(IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken);
 
     /// <summary>Returns the counts of the current step.</summary>
     [Alias("GetFindings"), ResponseTimeout("00:00:05")]
@@ -28,10 +32,23 @@ internal interface IRolloutJudgeGrain : IGrainWithIntegerKey
 }
 
 /// <summary>The judge's counts of the current step.</summary>
-/// <param name="Calls">The totals of each <see cref="CallSignal"/>, first for the cohort and then for the others.</param>
-/// <param name="Checked">The receipts that were compared with their entries.</param>
+/// <param name="Calls">All, failed, slow and held calls, first for the cohort and then for the others.</param>
+/// <param name="Checked">The receipts that were compared with entries of the new version.</param>
 /// <param name="Unchecked">The receipts that gateways dropped.</param>
 /// <param name="HasWitness">Whether a gateway of the old version has reported recently, or may not have had the time.</param>
 [GenerateSerializer, Immutable, Alias("pim.JudgeFindings")]
 internal sealed record JudgeFindings(
-    [property: Id(0)] long[] Calls, [property: Id(1)] long Checked, [property: Id(2)] long Unchecked, [property: Id(3)] bool HasWitness);
+    [property: Id(0)] long[] Calls, [property: Id(1)] long Checked, [property: Id(2)] long Unchecked, [property: Id(3)] bool HasWitness)
+{
+    /// <summary>The reads that were compared; <see langword="null"/> if the judge or all gateways run version 0.5.0.</summary>
+    [Id(4)]
+    public long? Reads { get; init; }
+
+    /// <summary>The requests of new gateways that were compared; <see langword="null"/> if no such gateway reports.</summary>
+    [Id(5)]
+    public long? GatewayRequests { get; init; }
+
+    /// <inheritdoc cref="CohortComparison.IsInDoubt"/>
+    [Id(6)]
+    public bool IsInDoubt { get; init; }
+}

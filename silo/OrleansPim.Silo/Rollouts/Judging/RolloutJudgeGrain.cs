@@ -4,6 +4,8 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Rollouts.Repair;
 
 namespace OrleansPim.Silo.Rollouts.Judging;
 
@@ -11,69 +13,69 @@ namespace OrleansPim.Silo.Rollouts.Judging;
 /// <remarks>It keeps only counts in memory. A gateway keeps each receipt until it was checked, so the loss of this grain's silo loses none.</remarks>
 [Reentrant]
 internal sealed partial class RolloutJudgeGrain(
-    RolloutWatch watch, RolloutStore store, RolloutInstruments instruments, LedgerSettings ledgers, TimeProvider time, ILogger<RolloutJudgeGrain> logger)
+    RolloutWatch watch, RolloutStore store, RolloutInstruments instruments, RestartHistory restarts, RequestRepair repair, LedgerSettings ledgers,
+    TimeProvider time, ILogger<RolloutJudgeGrain> logger)
     : Grain, IRolloutJudgeGrain, IDisposable
 {
-    /// <summary>How long the cohort is still observed after the last new silo has gone, so that its crash counts against it.</summary>
+    /// <summary>How long the cohort is still observed after the last new process has gone, so that its crash counts against it.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan MaximumSilence = TimeSpan.FromSeconds(10), CheckTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Limits the ledgers that are read at once, for all gateways together.</summary>
-    private readonly SemaphoreSlim _reads = new(16);
+    /// <summary>Limit the ledgers whose newest entries are read at once, and those that are loaded whole, for all gateways together.</summary>
+    private readonly SemaphoreSlim _reads = new(16), _loads = new(2);
 
-    private Step _step = new(Guid.Empty, 0, new CohortComparison(time));
-    private long _reportedAt = time.GetTimestamp();
-    private long? _newSilosSeenAt;
+    private readonly ReadComparison _comparison = new(ledgers);
+    private readonly long _activatedAt = time.GetTimestamp();
+    private StepEvidence _step = new(Guid.Empty, 0, time);
+    private long? _newSiloAt, _newGatewayAt, _oldGatewayAt;
 
     /// <inheritdoc/>
     public async Task<Cohort?> ReportAsync(string version, Cohort? observed, CallCounts? counts, int dropped, CancellationToken cancellationToken)
     {
-        var plan = watch.Plan;
-        if (plan.Rollout.Id == Guid.Empty || plan.Rollout.IsNew(version) || IsSuspect(plan))
+        var (plan, now) = (watch.Plan, time.GetTimestamp());
+        var rollout = plan.Rollout;
+        if (version != ledgers.WriterRelease)
+            watch.ReadSoon();
+        if (rollout.Id == Guid.Empty || IsSuspect(plan))
             return null;
-        _reportedAt = time.GetTimestamp();
-        _newSilosSeenAt = plan.HasNewSilos ? _reportedAt : _newSilosSeenAt;
-        if (plan.Rollout.State == RolloutState.None)
+        var isNew = rollout.State != RolloutState.None && rollout.IsNew(version);
+        (_newGatewayAt, _oldGatewayAt) = isNew ? (now, _oldGatewayAt) : (_newGatewayAt, (long?)now);
+        _newSiloAt = plan.HasNewSilos ? now : _newSiloAt;
+        if (rollout.State == RolloutState.None)
             return null;
-        if (dropped > 0 && !plan.Rollout.HasUncheckedChanges)
-            await ChangeAsync(plan.Rollout, stored => stored.HasUncheckedChanges ? stored : stored with { HasUncheckedChanges = true }, cancellationToken);
-        var (step, cohort) = (StepOf(plan.Rollout), plan.Observed);
-        step.Unchecked += dropped;
+        if (dropped > 0 && !rollout.HasUncheckedChanges)
+            await ChangeAsync(rollout, stored => stored.HasUncheckedChanges ? stored : stored with { HasUncheckedChanges = true }, cancellationToken);
+        StepOf(rollout).Unchecked += dropped;
         instruments.Checked("unknown", dropped);
-        if (_newSilosSeenAt is not { } seenAt || time.GetElapsedTime(seenAt) > Aftermath)
-            return null;
-        if (plan.Rollout.State == RolloutState.Running && observed?.Rollout == cohort.Rollout && counts is { Values.Length: CallCounts.Length }
-            && step.Comparison.Add(counts, observed.Share) is { } reason)
+        if (rollout.State == RolloutState.Running && (FindRestarts(rollout) ?? Add(rollout, observed, counts, isNew)) is { } fault)
+            rollout = await StopAsync(rollout, [fault], cancellationToken);
+        return !IsWithin(_newSiloAt, Aftermath) && !IsWithin(_newGatewayAt, Aftermath) ? null : plan.Observed with
         {
-            await StopAsync(plan.Rollout, reason, [], cancellationToken);
-        }
-
-        return cohort;
+            ComparesReads = rollout.State == RolloutState.Running && plan.HasNewSilos,
+            RefusesRequests = isNew && rollout.State != RolloutState.Running && IsWithin(_oldGatewayAt, MaximumSilence),
+            Damaged = [.. rollout.Damaged.Select(one => one.Id)],
+        };
     }
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> CheckAsync(IReadOnlyList<ChangeReceipt> receipts, CancellationToken cancellationToken)
     {
-        var plan = watch.Plan;
-        if (receipts.Count > IRolloutJudgeGrain.MaximumReceipts)
-            throw new InvalidException(InvalidReason.Limit, $"A call may have at most {IRolloutJudgeGrain.MaximumReceipts} receipts.");
-        if (plan.Rollout.Id == Guid.Empty || IsSuspect(plan))
-            throw new UnavailableException("This silo cannot judge the rollout now.");
-        if (plan.Rollout.State == RolloutState.None)
+        if (RequireJudge(receipts.Count) is not { } rollout)
             return [];
         using var timeout = new CancellationTokenSource(CheckTimeout, time);
-        var checks = receipts.GroupBy(receipt => receipt.Subscriber)
-            .Select(async own => (own.Key, Count: own.Count(), Faults: await TryCheckAsync(plan.Rollout, [.. own], timeout.Token))).ToList();
+        var own = receipts.ToLookup(receipt => receipt.Subscriber);
+        var checks = own.Select(async group =>
+            (group.Key, Found: await TryAsync(_reads, stop => EntryCheck.RunAsync(ledgers, rollout, [.. group], stop), timeout.Token))).ToList();
 
         // The first fault stops the rollout at once, because another ledger may take the whole timeout. The record gets all damage afterwards.
-        var judged = plan.Rollout;
+        var judged = rollout;
         try
         {
             await foreach (var check in Task.WhenEach(checks))
             {
-                if (judged.State == RolloutState.Running && (await check).Faults is [var first, ..])
-                    judged = await StopAsync(judged, first.Reason, DamageOf([first]), cancellationToken);
+                if (judged.State == RolloutState.Running && (await check).Found is { Faults: [var first, ..] })
+                    judged = await StopAsync(judged, [first], cancellationToken);
             }
         }
         finally
@@ -82,28 +84,66 @@ internal sealed partial class RolloutJudgeGrain(
             await Task.WhenAll(checks);
         }
 
-        var results = await Task.WhenAll(checks);
-        var faults = results.SelectMany(result => result.Faults ?? []).ToList();
-        if (faults.Count > 0)
-            await StopAsync(judged, faults[0].Reason, DamageOf(faults), cancellationToken);
-        var done = results.Where(result => result.Faults is not null).Sum(result => result.Count);
-        StepOf(plan.Rollout).Checked += done;
+        var found = (await Task.WhenAll(checks)).Where(check => check.Found is not null).ToDictionary(check => check.Key, check => check.Found!);
+        var faults = found.Values.SelectMany(one => one.Faults).ToList();
+        judged = await StopAsync(judged, faults, cancellationToken);
+        StepOf(rollout).Checked += found.Values.Sum(one => one.OfNewVersion.Count);
         instruments.Checked("damaged", faults.Count);
-        instruments.Checked("good", Math.Max(0, done - faults.Count));
-        return results.Where(result => result.Faults is null).Select(result => result.Key).ToList();
+        instruments.Checked("good", Math.Max(0, found.Keys.Sum(subscriber => own[subscriber].Count()) - faults.Count));
+        var repairs = await Task.WhenAll(found.Select(async one => (one.Key, Result: await RepairAsync(judged, one.Value, own[one.Key], timeout.Token))));
+        await StopAsync(judged, [.. repairs.Where(one => one.Result.IsLossy).Select(one => RolloutFault.OfUnrepaired(one.Key))], cancellationToken);
+        return own.Select(group => group.Key).Except(repairs.Where(one => one.Result.IsFinished).Select(one => one.Key)).ToList();
     }
 
     /// <inheritdoc/>
-    public Task<JudgeFindings> GetFindingsAsync(CancellationToken cancellationToken)
+    public async Task CompareAsync(IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken)
     {
-        var step = StepOf(watch.Plan.Rollout);
-        long[] calls = [.. new[] { step.Comparison.Total(isCohort: true), step.Comparison.Total(isCohort: false) }
-            .SelectMany(side => new[] { side.Calls, side.Failed, side.Slow, side.Held })];
-        return Task.FromResult(new JudgeFindings(calls, step.Checked, step.Unchecked, time.GetElapsedTime(_reportedAt) < MaximumSilence));
+        if (RequireJudge(samples.Count) is not { } rollout)
+            return;
+        using var timeout = new CancellationTokenSource(CheckTimeout, time);
+        var step = StepOf(rollout);
+        foreach (var group in samples.GroupBy(sample => sample.Subscriber))
+        {
+            var (same, different) = await TryAsync(_loads, stop => _comparison.RunAsync([.. group], stop), timeout.Token);
+            step.Reads += same + different;
+            if (different > 0)
+                rollout = await StopAsync(rollout, [RolloutFault.OfWrongRead(group.Key)], cancellationToken);
+        }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _reads.Dispose();
+    public Task<JudgeFindings> GetFindingsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(StepOf(watch.Plan.Rollout).ToFindings(hasWitness: IsWithin(_oldGatewayAt ?? _activatedAt, MaximumSilence)));
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _reads.Dispose();
+        _loads.Dispose();
+    }
+
+    // The result is the default if the ledger cannot be read or written now.
+    private static async Task<T?> TryAsync<T>(SemaphoreSlim limit, Func<CancellationToken, Task<T>> work, CancellationToken timeout)
+    {
+        try
+        {
+            await limit.WaitAsync(timeout);
+            try
+            {
+                return await work(timeout);
+            }
+            finally
+            {
+                limit.Release();
+            }
+        }
+        catch (Exception exception) when (exception is ReplicationException or UnavailableException or UnknownOutcomeException or OperationCanceledException)
+        {
+            return default;
+        }
+    }
+
+    private bool IsWithin(long? timestamp, TimeSpan period) => timestamp is { } at && time.GetElapsedTime(at) < period;
 
     // The grain may have been activated before the rollout started, or while no old silo ran.
     private bool IsSuspect(RolloutPlan plan)
@@ -115,39 +155,54 @@ internal sealed partial class RolloutJudgeGrain(
         return true;
     }
 
-    private Step StepOf(Rollout rollout) => (_step.Rollout, _step.Index) == (rollout.Id, rollout.Step)
-        ? _step
-        : _step = new Step(rollout.Id, rollout.Step, new CohortComparison(time));
-
-    private async Task<IReadOnlyList<EntryFault>?> TryCheckAsync(Rollout rollout, IReadOnlyList<ChangeReceipt> receipts, CancellationToken timeout)
+    // Returns null if the rollout has ended.
+    private Rollout? RequireJudge(int count)
     {
-        try
-        {
-            await _reads.WaitAsync(timeout);
-            try
-            {
-                return await EntryCheck.RunAsync(ledgers, rollout, receipts, timeout);
-            }
-            finally
-            {
-                _reads.Release();
-            }
-        }
-        catch (Exception exception) when (exception is ReplicationException or OperationCanceledException)
-        {
-            return null;
-        }
+        var plan = watch.Plan;
+        if (count > IRolloutJudgeGrain.MaximumReceipts)
+            throw new InvalidException(InvalidReason.Limit, $"A call may have at most {IRolloutJudgeGrain.MaximumReceipts} receipts or samples.");
+        if (plan.Rollout.Id == Guid.Empty || IsSuspect(plan))
+            throw new UnavailableException("This silo cannot judge the rollout now.");
+        return plan.Rollout.State == RolloutState.None ? null : plan.Rollout;
     }
 
-    private static List<DamagedSubscriber> DamageOf(List<EntryFault> faults) => [.. faults.Select(fault => fault.Damage).OfType<DamagedSubscriber>()];
+    private StepEvidence StepOf(Rollout rollout) =>
+        _step.Step == (rollout.Id, rollout.Step) ? _step : _step = new StepEvidence(rollout.Id, rollout.Step, time);
 
-    private async Task<Rollout> StopAsync(Rollout judged, string reason, IReadOnlyList<DamagedSubscriber> damaged, CancellationToken cancellationToken)
+    private RolloutFault? Add(Rollout rollout, Cohort? observed, CallCounts? counts, bool isNewGateway)
     {
-        await ChangeAsync(judged, stored => stored.WithFault(reason, damaged), cancellationToken);
+        if (observed?.Rollout != rollout.Id || counts is null)
+            return null;
+        var step = StepOf(rollout);
+        return (IsWithin(_newSiloAt, Aftermath) ? step.AddCalls(counts, observed.Share, isNewGateway) : null)
+            ?? (counts.Requests is { } requests ? step.AddRequests(requests, isNewGateway) : null);
+    }
+
+    // A failing machine or network restarts the old version too.
+    private RolloutFault? FindRestarts(Rollout rollout) =>
+        restarts.FindWorst(rollout.StartedAt, rollout.IsNew) is { Restarts: >= RestartHistory.Loop } worst
+        && worst.Restarts > 2 * (restarts.FindWorst(rollout.StartedAt, version => !rollout.IsNew(version))?.Restarts ?? 0)
+            ? new RolloutFault(worst.Describe())
+            : null;
+
+    private async Task<RepairResult> RepairAsync(Rollout rollout, EntryFindings found, IEnumerable<ChangeReceipt> all, CancellationToken timeout)
+    {
+        // The revert undoes the good changes in its period too, unless the old version has written them since.
+        var endangered = found.OfNewVersion.Where(one => rollout.MayRevert(one.Receipt.Subscriber, one.Time)).Select(one => one.Receipt).ToList();
+        return found.Faulty.Count + endangered.Count == 0
+            ? new RepairResult(IsFinished: true, IsLossy: false)
+            : await TryAsync(_loads, stop => repair.RunAsync(found.Faulty, endangered, [.. all], stop), timeout);
+    }
+
+    private async Task<Rollout> StopAsync(Rollout judged, List<RolloutFault> faults, CancellationToken cancellationToken)
+    {
+        if (faults.Count == 0)
+            return judged;
+        await ChangeAsync(judged, stored => stored.WithFaults(faults), cancellationToken);
         if (judged.State == RolloutState.Running)
-            LogStopped(judged.Version, reason);
+            LogStopped(judged.Version, faults[0].Reason);
         await watch.RefreshAsync(cancellationToken);
-        return judged.WithFault(reason, damaged);
+        return judged.WithFaults(faults);
     }
 
     private async Task ChangeAsync(Rollout judged, Func<Rollout, Rollout> change, CancellationToken cancellationToken)
@@ -164,11 +219,4 @@ internal sealed partial class RolloutJudgeGrain(
 
     [LoggerMessage(5452, LogLevel.Error, "The rollout of version {Version} was stopped. {Reason} Run pim rollout status for the revert command.")]
     private partial void LogStopped(string version, string reason);
-
-    private sealed record Step(Guid Rollout, int Index, CohortComparison Comparison)
-    {
-        public long Checked { get; set; }
-
-        public long Unchecked { get; set; }
-    }
 }

@@ -93,8 +93,8 @@ public sealed class CohortComparisonTests
             }
 
             clock.Advance(TimeSpan.FromSeconds(2));
-            if (comparison.Add(new CallCounts(values), share) is { } reason)
-                return reason;
+            if (comparison.Add(values, share) is { } excess)
+                return excess.Reason;
         }
 
         return null;

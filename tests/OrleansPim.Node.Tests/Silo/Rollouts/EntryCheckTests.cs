@@ -3,6 +3,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Items;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Rollouts.Judging;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
@@ -16,6 +17,7 @@ namespace OrleansPim.Tests.Silo.Rollouts;
 public sealed class EntryCheckTests
 {
     private static readonly PutItem Put = StateWorld.NewContact("a");
+    private static readonly RolloutFault Missing = new("An acknowledged change is not in the regions.");
 
     private readonly SimulatedCluster _cluster = new(regions: 3, seed: 54);
 
@@ -53,7 +55,7 @@ public sealed class EntryCheckTests
             receipt with { Subscriber = "nobody" },
         ];
         foreach (var lie in lies)
-            Assert.Equal(new EntryFault("An acknowledged change is not in the regions.", null), Assert.Single(await CheckAsync(world, lie)));
+            Assert.Equal(Missing with { Subscriber = lie.Subscriber }, Assert.Single(await CheckAsync(world, lie)));
     });
 
     [Fact]
@@ -86,7 +88,7 @@ public sealed class EntryCheckTests
             await Task.Yield();
         Assert.Equal(promised, _cluster.RecordAt(0, head)!.Promised);
 
-        Assert.Empty(await _cluster.DriveAsync(check));
+        Assert.Empty((await _cluster.DriveAsync(check)).Faults);
         Assert.True((await _cluster.DriveAsync(commit)).IsCommitted);
     });
 
@@ -105,9 +107,9 @@ public sealed class EntryCheckTests
         return (world, new ChangeReceipt("ann", request.RequestId.Value, result.Sequence, RequestEffects.Of(asked)));
     }
 
-    private Task<IReadOnlyList<EntryFault>> CheckAsync(SubscriberWorld world, params ChangeReceipt[] receipts)
+    private async Task<List<RolloutFault>> CheckAsync(SubscriberWorld world, params ChangeReceipt[] receipts)
     {
         LedgerSettings oldSilo = world.Ledger.Settings with { Regions = _cluster.NewProcess(), WriterRelease = Old };
-        return _cluster.DriveAsync(EntryCheck.RunAsync(oldSilo, Running, receipts, TestContext.Current.CancellationToken));
+        return (await _cluster.DriveAsync(EntryCheck.RunAsync(oldSilo, Running, receipts, TestContext.Current.CancellationToken))).Faults;
     }
 }

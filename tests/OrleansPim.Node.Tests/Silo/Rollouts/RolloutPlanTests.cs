@@ -97,15 +97,38 @@ public sealed class RolloutPlanTests
         var time = new DateTimeOffset(2026, 12, 1, 8, 0, 0, TimeSpan.Zero);
         DamagedSubscriber[] found = [new("bob", New, time, time), new("ann", New, time.AddSeconds(2), time.AddSeconds(2))];
 
-        var stopped = Running.WithFault("First.", found[..1]).WithFault("Second.", found);
+        var stopped = Running.WithFaults(FaultsOf("First.", found[..1])).WithFaults(FaultsOf("Second.", found));
 
         Assert.Equal((RolloutState.Stopped, "First."), (stopped.State, stopped.Reason));
         Assert.Equal(
             $"pim release revert {New} --since 2026-12-01T08:00:00.000Z --until 2026-12-01T08:00:02.001Z ann bob",
             Assert.Single(stopped.ListRevertCommands()));
-        Assert.Same(stopped, stopped.WithFault("Third.", found));
-        Assert.Equal(RolloutState.Aborted, (Running with { State = RolloutState.Aborted }).WithFault("Late.", found).State);
-        Assert.EndsWith("--all", stopped.WithFault("", Subscribers.Select(id => found[0] with { Id = id })).ListRevertCommands()[0], StringComparison.Ordinal);
+        Assert.Same(stopped, stopped.WithFaults(FaultsOf("Third.", found)));
+        Assert.Equal(RolloutState.Aborted, (Running with { State = RolloutState.Aborted }).WithFaults(FaultsOf("Late.", found)).State);
+        var many = stopped.WithFaults(FaultsOf("", Subscribers.Select(id => found[0] with { Id = id })));
+        Assert.EndsWith("--all", many.ListRevertCommands()[0], StringComparison.Ordinal);
+        Assert.Equal(("pim subscriber resync ann bob", "pim subscriber resync --all"), (stopped.FindResyncCommand(), many.FindResyncCommand()));
+
+        static List<RolloutFault> FaultsOf(string reason, IEnumerable<DamagedSubscriber> all) =>
+            [.. all.Select(one => new RolloutFault(reason) { Damage = one })];
+    }
+
+    [Fact]
+    public void Wrong_read_in_a_random_cohort_needs_a_resync_of_everybody_and_slowness_none()
+    {
+        Assert.Equal("pim subscriber resync --all", Running.WithFaults([RolloutFault.OfWrongRead("ann")]).FindResyncCommand());
+        Assert.Null(Running.WithFaults([new RolloutFault("Slow.")]).FindResyncCommand());
+    }
+
+    [Fact]
+    public void Counts_keep_the_layout_of_version_0_5_0()
+    {
+        var all = Enumerable.Range(1, CallCounts.Length).ToArray();
+        var counts = CallCounts.Of(all);
+
+        Assert.Equal((512, 256 + 64 + 5), (counts.Values.Length, CallCounts.IndexOf(isCohort: false, CallSignal.Failed, 5)));
+        Assert.Equal(all, (counts with { Further = [.. counts.Further!, 7] }).ReadCalls());
+        Assert.Equal(all[..512], new CallCounts(counts.Values).ReadCalls().Where(count => count > 0));
     }
 
     [Theory]

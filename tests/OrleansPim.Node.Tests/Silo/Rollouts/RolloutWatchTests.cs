@@ -1,16 +1,8 @@
-using System.Collections.Immutable;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
-using Orleans.Configuration;
 using OrleansPim.Client.Administration;
-using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Rollouts;
-using OrleansPim.Silo.Rollouts.Judging;
-using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
-using OrleansPim.Tests.Grains.Subscribers;
 using static OrleansPim.Tests.Silo.Rollouts.RolloutPlanTests;
 
 namespace OrleansPim.Tests.Silo.Rollouts;
@@ -20,19 +12,18 @@ public sealed class RolloutWatchTests : IDisposable
 {
     private const string Key = "trust/rollouts/east";
 
-    private readonly SimulatedCluster _cluster = new(regions: 3, seed: 54);
-    private readonly Members _members = new();
-    private readonly TestMeters _meters = new();
+    private readonly JudgeWorld _world = new();
+    private readonly SimulatedCluster _cluster;
+    private readonly SimulatedMembers _members;
     private readonly RolloutStore _store;
     private readonly RolloutWatch _watch;
     private readonly RolloutControl _control;
 
     public RolloutWatchTests()
     {
-        _store = new RolloutStore(NewDocuments(), Options.Create(new ClusterOptions { ClusterId = "east" }));
-        _watch = new RolloutWatch(_store, _members, _cluster.Time, NullLogger<RolloutWatch>.Instance);
+        (_cluster, _members, _store, _watch) = (_world.Cluster, _world.Members, _world.Store, _world.Watch);
 
-        // Only the report asks a grain.
+        // Only the report and a step without force ask a grain.
         _control = new RolloutControl(_store, _watch, grains: null!, _cluster.Ids, _cluster.Time);
     }
 
@@ -71,12 +62,11 @@ public sealed class RolloutWatchTests : IDisposable
     {
         await StartAsync();
         await RunAsync(Old, Old, New);
-        using var judge = NewJudge();
-        var earlier = await ReportAsync(judge, observed: null, (_, _) => 0);
+        var earlier = await ReportAsync(observed: null, (_, _) => 0);
         await AdvanceAsync();
-        var everybody = await ReportAsync(judge, earlier, (_, signal) => signal == CallSignal.Call ? 10 : 0);
+        var everybody = await ReportAsync(earlier, (_, signal) => signal == CallSignal.Call ? 10 : 0);
 
-        await ReportAsync(judge, everybody, (isCohort, signal) => isCohort && signal <= CallSignal.Failed ? 10 : 0);
+        await ReportAsync(everybody, (isCohort, signal) => isCohort && signal <= CallSignal.Failed ? 10 : 0);
 
         Assert.Equal(RolloutState.Running, _watch.Report().State);
     }
@@ -86,15 +76,15 @@ public sealed class RolloutWatchTests : IDisposable
     {
         await StartAsync();
         await RunAsync(Old, Old, New);
-        using var judge = NewJudge();
-        var cohort = await ReportAsync(judge, observed: null, (_, _) => 0);
-        await _cluster.DriveAsync(_store.ChangeAsync(stored => stored.WithFault("Damage.", [new("ann", New, default, default)]), Stop));
+        var cohort = await ReportAsync(observed: null, (_, _) => 0);
+        var fault = new RolloutFault("Damage.") { Damage = new("ann", New, default, default) };
+        await _cluster.DriveAsync(_store.ChangeAsync(stored => stored.WithFaults([fault]), Stop));
 
         // A receipt may expire long after the new silos have stopped.
         await RunAsync(Old, Old);
         _cluster.Time.Advance(TimeSpan.FromMinutes(5));
         Assert.Equal("Damage.", _watch.Report().Reason);
-        await ReportAsync(judge, cohort, (_, _) => 0, dropped: 1);
+        await ReportAsync(cohort, (_, _) => 0, dropped: 1);
         await RunAsync(Old, Old);
 
         Assert.Contains($"may be incomplete: pim release show {New} --since", _watch.Report().Reason, StringComparison.Ordinal);
@@ -173,6 +163,32 @@ public sealed class RolloutWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task Record_of_version_0_5_0_is_read_and_names_its_damaged_subscribers()
+    {
+        await OverwriteAsync("""
+            {"format":1,"value":{"id":"5a0e6c1e-0000-4000-8000-000000000054","state":"Stopped","version":"0.6.0","previous":"0.5.0+aaa","steps":[1],
+            "subscribers":[],"startedAt":"2026-12-01T08:00:00+00:00","step":0,"reason":"Damage.","hasUncheckedChanges":false,
+            "damaged":[{"id":"ann","version":"0.6.0+bbb","first":"2026-12-01T08:00:00+00:00","last":"2026-12-01T08:00:00+00:00"}]}}
+            """);
+
+        await RunAsync(Old, Old, New);
+
+        Assert.Equal(("ann", "pim subscriber resync ann"), (Assert.Single(_watch.Report().Affected), _watch.Report().ResyncCommand));
+    }
+
+    [Fact]
+    public async Task Judge_learns_of_a_rollout_from_a_new_gateway_alone()
+    {
+        await RunAsync(Old, Old);
+        await _cluster.DriveAsync(_store.ChangeAsync(_ => Running, Stop));
+        Assert.Null(await _cluster.DriveAsync(_world.Judge.ReportAsync(New, null, null, 0, Stop)));
+
+        await RunAsync(Old, Old);
+
+        Assert.NotNull(await _cluster.DriveAsync(_world.Judge.ReportAsync(New, null, null, 0, Stop)));
+    }
+
+    [Fact]
     public async Task Silo_that_starts_with_a_damaged_record_names_it_and_avoids_the_newest_version()
     {
         await OverwriteAsync("garbage");
@@ -198,20 +214,10 @@ public sealed class RolloutWatchTests : IDisposable
         Assert.False(_watch.Plan.IsMisplaced("listed", Address(2)));
     }
 
-    public void Dispose()
-    {
-        _watch.Dispose();
-        _meters.Dispose();
-    }
-
-    private DocumentPool NewDocuments() => new(_cluster.NewProcess(), _cluster.Ids, _cluster.Time, _cluster.Options, NullLogger<DocumentPool>.Instance);
-
-    private RolloutJudgeGrain NewJudge() => new(
-        _watch, _store, new RolloutInstruments(_watch, _meters), new SubscriberWorld(_cluster, release: Old).Ledger.Settings, _cluster.Time,
-        NullLogger<RolloutJudgeGrain>.Instance);
+    public void Dispose() => _world.Dispose();
 
     // All groups of a side have the same counts.
-    private Task<Cohort?> ReportAsync(RolloutJudgeGrain judge, Cohort? observed, Func<bool, CallSignal, int> count, int dropped = 0)
+    private Task<Cohort?> ReportAsync(Cohort? observed, Func<bool, CallSignal, int> count, int dropped = 0)
     {
         var values = new int[CallCounts.Length];
         foreach (var signal in Enum.GetValues<CallSignal>())
@@ -220,7 +226,7 @@ public sealed class RolloutWatchTests : IDisposable
                 values.AsSpan(CallCounts.IndexOf(isCohort, signal, 0), CallCounts.Groups).Fill(count(isCohort, signal));
         }
 
-        return _cluster.DriveAsync(judge.ReportAsync(Old, observed, new CallCounts(values), dropped, Stop));
+        return _cluster.DriveAsync(_world.Judge.ReportAsync(Old, observed, CallCounts.Of(values), dropped, Stop));
     }
 
     private Task RunAsync(params string[] versions)
@@ -244,7 +250,7 @@ public sealed class RolloutWatchTests : IDisposable
 
     private async Task AdvanceAsync()
     {
-        await _cluster.DriveAsync(_control.AdvanceAsync(Stop));
+        await _cluster.DriveAsync(_control.AdvanceAsync(forces: true, Stop));
         await _cluster.DriveAsync(_watch.RefreshAsync(Stop));
     }
 
@@ -257,26 +263,8 @@ public sealed class RolloutWatchTests : IDisposable
 
     private async Task OverwriteAsync(string content)
     {
-        var (documents, name) = (NewDocuments(), new RegisterName(new BlobKey(Key)));
+        var (documents, name) = (_world.NewDocuments(), new RegisterName(new BlobKey(Key)));
         var stored = await _cluster.DriveAsync(documents.ReadAsync(name, Stop));
         Assert.True((await _cluster.DriveAsync(documents.TryWriteAsync(name, stored?.Version ?? 0, System.Text.Encoding.UTF8.GetBytes(content), Stop))).IsDone);
-    }
-
-    private sealed class Members : IClusterMembershipService
-    {
-        public ClusterMembershipSnapshot CurrentSnapshot { get; private set; } = new([], default);
-
-        public IAsyncEnumerable<ClusterMembershipSnapshot> MembershipUpdates => throw new NotSupportedException();
-
-        public void Set(params string[] versions) => CurrentSnapshot = new(
-            versions.Index().ToImmutableDictionary(
-                silo => Address(silo.Index),
-                silo => new ClusterMember(
-                    Address(silo.Index), SiloStatus.Active, silo.Item == SiloVersion.Unnamed ? "Silo" : SiloVersion.ToName("Silo", silo.Item))),
-            new MembershipVersion(CurrentSnapshot.Version.Value + 1));
-
-        public ValueTask Refresh(MembershipVersion minimumVersion = default, CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
-
-        public Task<bool> TryKill(SiloAddress siloAddress) => throw new NotSupportedException();
     }
 }

@@ -16,6 +16,7 @@ public sealed class AdviserTests
     [InlineData("held", "PimSubscribersHeld", "PimAmnesiaGuardTripped")]
     [InlineData("mass-deletions", "PimMassDeletions")]
     [InlineData("silo-missing", "PimSiloDown")]
+    [InlineData("crash-loop", "PimProcessRestarting")]
     [InlineData("rollout-stopped", "PimRolloutStopped", "PimRolloutUnprotected")]
     [InlineData("vault-silent", "PimVaultBehind")]
     [InlineData("vault-blind", "PimNotReady")]

@@ -42,6 +42,7 @@ internal static class StatusViews
         },
         ["returning"] = Healthy with { RecoveringSince = Now.AddMinutes(-10), Restoring = new RestoreProgress(1_200, 30_000) },
         ["silo-missing"] = Healthy with { Cluster = new SilosReport(1, 2, [new MissingSilo("pod-2", "10.0.0.2:11111", Now.AddMinutes(-3))]) },
+        ["crash-loop"] = Healthy with { CrashLoop = "A silo of version 0.6.0 on pod-2 has restarted 3 times within 30 minutes." },
         ["rollout-stopped"] = Healthy with
         {
             Rollout = new RolloutReport(RolloutState.Stopped, new Dictionary<string, int>(), ["Silos of a third version run: 0.7.0+<b>."])

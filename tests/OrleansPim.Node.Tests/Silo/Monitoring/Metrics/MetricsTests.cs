@@ -37,6 +37,7 @@ public sealed partial class MetricsTests(RunningNode node)
     [InlineData("pim_mass_deletions_total", "")]
     [InlineData("pim_poll_misses_total", "")]
     [InlineData("pim_build_info", "version")]
+    [InlineData("pim_start_time_seconds", "")]
     [InlineData("pim_items_overwritten_total", "")]
     [InlineData("pim_items_deleted_total", "")]
     [InlineData("pim_gc_last_success_timestamp_seconds", "")]

@@ -1,0 +1,86 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Silo.Rollouts.Judging;
+
+/// <summary>Answers sampled reads again, from this silo's own replay of the ledger. It never leads the head, so it disturbs no writer.</summary>
+/// <remarks>
+/// A response names only a lower bound of the entry at which it was read. So it is right if any recent state gives the same response, and wrong only if
+/// every state at which it can have been read was tried. Not thread-safe.
+/// </remarks>
+internal sealed class ReadComparison(LedgerSettings ledgers)
+{
+    /// <summary>A ledger whose load is longer is not compared, because it would take memory outside the silo's budget.</summary>
+    public const long MaximumLength = 8 * 1024 * 1024;
+
+    /// <summary>The most states before the newest that are tried.</summary>
+    public const int MaximumEntries = 256;
+
+    /// <summary>What all comparisons may read from the regions, on average.</summary>
+    public const long BytesPerSecond = 2 * 1024 * 1024;
+
+    /// <summary>The cost of reading a head, in bytes.</summary>
+    private const long HeadCost = 64 * 1024;
+
+    /// <summary>Longer than the age of a sample, the staleness of its read and the timeout of its comparison together.</summary>
+    private static readonly TimeSpan Reach = TimeSpan.FromMinutes(2);
+
+    /// <summary>How far the clock of a ledger's writer may be behind this silo's.</summary>
+    private static readonly TimeSpan MaximumSkew = TimeSpan.FromHours(1);
+
+    private double _credit = MaximumLength;
+    private long _creditAt = ledgers.Time.GetTimestamp();
+
+    /// <summary>Compares the samples of one subscriber. A sample that is too expensive or cannot be decided is in neither count.</summary>
+    /// <exception cref="ReplicationException">The ledger cannot be read now.</exception>
+    public async Task<(int Same, int Different)> RunAsync(IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken)
+    {
+        var id = new LedgerId(samples[0].Subscriber);
+        if (!TrySpend(HeadCost) || await ledgers.ObserveHeadAsync(id, cancellationToken) is not { LoadLength: <= MaximumLength, Sequence: > 0 } head)
+            return default;
+        _credit -= head.LoadLength;
+        var blobs = ledgers.NewBlobs(id);
+        var replay = new LedgerReplay<SubscriberState>(blobs, head, ledgers.Logger);
+        var newest = await replay.RunAsync(cancellationToken);
+        var open = samples.Where(sample => !sample.Matches(newest)).ToList();
+        if (open.Count == 0)
+            return (samples.Count, 0);
+
+        var after = Math.Max(head.Beginning?.Sequence ?? 1, head.Sequence - MaximumEntries);
+        var entries = await LedgerHistory.AggregateAsync(blobs, head, after, DateTimeOffset.MinValue, new List<Entry>(), Append, cancellationToken);
+        var recent = entries.SkipWhile(entry => entry.Time < ledgers.Time.GetUtcNow() - MaximumSkew).ToList();
+        var isComplete = after == 1 || recent.Count < entries.Count || (recent is [var first, .., var last] && last.Time - first.Time > Reach);
+        _credit -= head.LoadLength + entries.Sum(entry => entry.Bytes.Length);
+        var oldest = recent.Count == 0 ? newest : await replay.RunAsync(head.Sequence - recent.Count, cancellationToken);
+        var state = oldest;
+        foreach (var entry in recent)
+        {
+            open.RemoveAll(sample => sample.Matches(state));
+            if (open.Count == 0)
+                break;
+            state = state.Apply(entry);
+            await Task.Yield();
+        }
+
+        // After an accepted loss, the state that was read may be in no history.
+        var different = oldest.Epoch == newest.Epoch ? open.Count(sample => isComplete || sample.Position >= oldest.Sequence) : 0;
+        return (samples.Count - open.Count, different);
+
+        static List<Entry> Append(List<Entry> all, Entry entry)
+        {
+            all.Add(entry);
+            return all;
+        }
+    }
+
+    private bool TrySpend(long bytes)
+    {
+        var now = ledgers.Time.GetTimestamp();
+        (_credit, _creditAt) = (Math.Min(MaximumLength, _credit + (ledgers.Time.GetElapsedTime(_creditAt, now).TotalSeconds * BytesPerSecond)), now);
+        if (_credit < bytes)
+            return false;
+        _credit -= bytes;
+        return true;
+    }
+}

@@ -1,0 +1,103 @@
+using System.Globalization;
+
+namespace OrleansPim.Silo.Rollouts.Judging;
+
+/// <summary>What the judge has seen during one step of a rollout. Not thread-safe.</summary>
+internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
+{
+    /// <summary>The least that a step must have compared before it may advance.</summary>
+    public const int MinimumCalls = 100, MinimumChanges = 10, MinimumReads = 10;
+
+    /// <summary>Gateways report one after the other, so an outage seems to be one side's until the other has reported too.</summary>
+    private static readonly TimeSpan ReportLag = TimeSpan.FromSeconds(10);
+
+    /// <summary>Gateways are compared only while both versions get requests. Otherwise one side's counts would be from other minutes.</summary>
+    private static readonly TimeSpan MaximumIdleness = TimeSpan.FromSeconds(30);
+
+    private readonly CohortComparison _calls = new(time);
+    private readonly CohortComparison _requests = new(time) { Side = "new gateways'", MinimumDuration = ReportLag };
+    private long? _oldRequestsAt, _newRequestsAt, _newGatewayAt;
+    private bool _hasSampler;
+
+    public (Guid Rollout, int Index) Step { get; } = (rollout, index);
+
+    /// <inheritdoc cref="JudgeFindings.Checked"/>
+    public long Checked { get; set; }
+
+    /// <inheritdoc cref="JudgeFindings.Unchecked"/>
+    public long Unchecked { get; set; }
+
+    /// <inheritdoc cref="JudgeFindings.Reads"/>
+    public long Reads { get; set; }
+
+    /// <summary>Lists what a step lacks before it may advance.</summary>
+    public static IEnumerable<string> FindMissing(JudgeFindings findings, RolloutPlan plan)
+    {
+        // Until the step has settled, the judge may still have the counts of the step before.
+        if (plan.IsSettling)
+            yield return "The step has only just begun.";
+        if (findings.IsInDoubt)
+            yield return "The new version seems to be worse than the old one, and the next minute will show whether that lasts.";
+        (long? Count, int Minimum, string What)[] needs =
+        [
+            (findings.Calls[0], MinimumCalls, "calls of the cohort were observed"),
+            (plan.Share < 100 ? findings.Calls[4] : null, CohortComparison.MinimumOtherCalls, "calls of other subscribers were observed"),
+            (findings.Checked, MinimumChanges, "changes of the cohort were compared"),
+            (findings.Reads, MinimumReads, "reads of the cohort were compared"),
+            (findings.GatewayRequests, MinimumCalls, "requests of new gateways were compared"),
+        ];
+        foreach (var (count, minimum, what) in needs.Where(need => need.Count < need.Minimum))
+            yield return string.Create(CultureInfo.InvariantCulture, $"{count} of {minimum} {what}.");
+    }
+
+    /// <summary>Adds a gateway's calls to subscribers, while new silos run.</summary>
+    public RolloutFault? AddCalls(CallCounts counts, double share, bool isNewGateway)
+    {
+        var values = counts.ReadCalls();
+        _hasSampler |= counts.Further is not null;
+        if (CallCounts.HasFailedCheck(values))
+            return new RolloutFault("A result for the cohort failed a check, and was withheld.") { Misled = MisledDevices.Cohort };
+
+        // The new version is no witness for itself.
+        return !isNewGateway && _calls.Add(values, share) is { } excess
+            ? new RolloutFault(excess.Reason) { Misled = excess.MayMislead ? MisledDevices.Cohort : MisledDevices.None }
+            : null;
+    }
+
+    /// <summary>Adds a gateway's HTTP requests.</summary>
+    public RolloutFault? AddRequests(int[] counts, bool isNewGateway)
+    {
+        var (values, now) = (CallCounts.Fit(counts), time.GetTimestamp());
+        _newGatewayAt = isNewGateway ? now : _newGatewayAt;
+        if (isNewGateway && CallCounts.HasFailedCheck(values))
+            return new RolloutFault("A response of a new gateway failed a check, and was withheld.") { Misled = MisledDevices.All };
+        if (!values.AsSpan().ContainsAnyExcept(0))
+            return null;
+        (_oldRequestsAt, _newRequestsAt) = isNewGateway ? (_oldRequestsAt, (long?)now) : (now, _newRequestsAt);
+        return IsRecent(_oldRequestsAt) && IsRecent(_newRequestsAt) && _requests.Add(isNewGateway ? values : ToOthers(values), share: 0) is { } excess
+            ? new RolloutFault(excess.Reason) { Misled = excess.MayMislead ? MisledDevices.All : MisledDevices.None }
+            : null;
+    }
+
+    public JudgeFindings ToFindings(bool hasWitness)
+    {
+        long[] calls = [.. new[] { _calls.Total(isCohort: true), _calls.Total(isCohort: false) }
+            .SelectMany(side => new[] { side.Calls, side.Failed, side.Slow, side.Held })];
+        return new JudgeFindings(calls, Checked, Unchecked, hasWitness)
+        {
+            Reads = _hasSampler ? Reads : null,
+            GatewayRequests = IsRecent(_newGatewayAt) ? _requests.Total(isCohort: true).Calls : null,
+            IsInDoubt = _calls.IsInDoubt || _requests.IsInDoubt,
+        };
+    }
+
+    private static int[] ToOthers(int[] values)
+    {
+        var moved = new int[CallCounts.Length];
+        for (var signal = default(CallSignal); (int)signal < CallCounts.Signals; signal++)
+            Array.Copy(values, CallCounts.IndexOf(isCohort: true, signal, 0), moved, CallCounts.IndexOf(isCohort: false, signal, 0), CallCounts.Groups);
+        return moved;
+    }
+
+    private bool IsRecent(long? timestamp) => timestamp is { } at && time.GetElapsedTime(at) < MaximumIdleness;
+}

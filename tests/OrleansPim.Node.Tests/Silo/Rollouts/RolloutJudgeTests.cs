@@ -1,0 +1,253 @@
+using Microsoft.AspNetCore.Http;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Contracts.Sync;
+using OrleansPim.Grains.Items;
+using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Rollouts;
+using OrleansPim.Silo.Rollouts.Judging;
+using OrleansPim.Silo.Rollouts.Observing;
+using OrleansPim.TestKit;
+using OrleansPim.Tests.Grains.State;
+using OrleansPim.Tests.Grains.Subscribers;
+using static OrleansPim.Tests.Silo.Rollouts.RolloutPlanTests;
+
+namespace OrleansPim.Tests.Silo.Rollouts;
+
+/// <summary>Goal: what gateways observe stops a bad version, and only a bad one. Method: the real judge and observers, on simulated regions.</summary>
+public sealed class RolloutJudgeTests : IDisposable
+{
+    private readonly JudgeWorld _world = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private RolloutReport Report => _world.Watch.Report();
+
+    [Theory]
+    [InlineData(Old, true, "pim subscriber resync ann")]
+    [InlineData(Old, false, null)]
+    [InlineData(New, false, "pim subscriber resync --all")]
+    public async Task One_failed_check_stops_the_rollout_if_the_new_version_took_part(string version, bool callsCohort, string? resync)
+    {
+        await _world.StartAsync();
+        var gateway = await NewGatewayAsync(version);
+
+        await gateway.ServeAsync("ann", http =>
+        {
+            gateway.Calls.Request.Value!.Note(callsCohort, isLongPoll: false);
+            http.Items[RequestObserver.FailedCheckKey] = true;
+        });
+        await gateway.ReportAsync();
+
+        Assert.Equal((resync is null ? RolloutState.Running : RolloutState.Stopped, resync), (Report.State, Report.ResyncCommand));
+    }
+
+    [Theory]
+    [InlineData("PUT", 412, "precondition")]
+    [InlineData("PROPFIND", 401, "password")]
+    [InlineData("GET", 404, "did not find")]
+    [InlineData("REPORT", 400, "reads were refused")]
+    [InlineData("GET", 500, "failed")]
+    public async Task Bad_gateway_is_stopped_and_refuses_requests_only_while_an_old_one_serves(string method, int status, string reason)
+    {
+        await _world.StartAsync();
+        var (old, bad) = (await NewGatewayAsync(Old), await NewGatewayAsync(New));
+
+        for (var round = 0; round < 10; round++)
+            await RunRoundAsync(method, (bad, status), (old, 200));
+
+        Assert.Contains("of the new gateways'", Report.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, Report.Reason, StringComparison.Ordinal);
+        Assert.Equal((true, false), (bad.Requests.IsRefusing, old.Requests.IsRefusing));
+        _world.Cluster.Time.Advance(RequestObserver.RefusalTime);
+        Assert.False(bad.Requests.IsRefusing);
+        await bad.ReportAsync();
+        Assert.False(bad.Requests.IsRefusing);
+    }
+
+    [Fact]
+    public async Task Outage_is_not_blamed_on_a_new_gateway_that_reports_first_or_has_only_just_got_requests()
+    {
+        await _world.StartAsync();
+        var (old, good) = (await NewGatewayAsync(Old), await NewGatewayAsync(New));
+
+        for (var round = 0; round < 200; round++)
+        {
+            var status = round < 100 || round % 40 < 22 ? 200 : 503;
+            await (round < 100 ? RunRoundAsync("GET", (old, status)) : RunRoundAsync("GET", (good, status), (old, status)));
+        }
+
+        Assert.Equal(RolloutState.Running, Report.State);
+    }
+
+    [Theory]
+    [InlineData(3, 0, RolloutState.Stopped)]
+    [InlineData(2, 0, RolloutState.Running)]
+    [InlineData(3, 3, RolloutState.Running)]
+    public async Task Crash_loop_stops_the_rollout_unless_the_old_version_restarts_too(int ofNew, int ofOld, RolloutState expected)
+    {
+        await _world.StartAsync();
+        var start = _world.Cluster.Time.GetUtcNow();
+        for (var life = 0; life <= ofNew; life++)
+        {
+            _world.Cluster.Time.Advance(TimeSpan.FromMinutes(1));
+            _world.Restarts.Add([.. Lives(New, life), .. Lives(Old, Math.Min(life, ofOld))]);
+        }
+
+        await NewGatewayAsync(Old);
+
+        Assert.Equal((expected, ofNew >= RestartHistory.Loop), (Report.State, _world.Restarts.CrashLoop is not null));
+
+        // Three processes share a machine. Each life lasts 40 s of its minute.
+        IEnumerable<ProcessSighting> Lives(string version, int last) =>
+            from life in Enumerable.Range(0, last + 1)
+            from process in Enumerable.Range(0, 3)
+            let startedAt = start.AddMinutes(life).AddSeconds(process)
+            let silence = life == last ? TimeSpan.Zero : _world.Cluster.Time.GetUtcNow() - startedAt.AddSeconds(40)
+            select new ProcessSighting(new ProcessNote("silo", "host", null, null, version, startedAt), silence);
+    }
+
+    [Fact]
+    public Task Step_lacks_evidence_until_calls_changes_and_reads_of_the_new_version_were_compared() => GrainScheduler.RunAsync(async () =>
+    {
+        await _world.StartAsync();
+        var (gateway, silo) = (await NewGatewayAsync(Old), new SubscriberWorld(_world.Cluster, release: New));
+        await _world.Cluster.DriveAsync(silo.ProvisionAsync());
+        await gateway.ReportAsync();
+        Assert.Equal(4, (await FindMissingAsync()).Count);
+
+        for (var call = 0; call < 2 * StepEvidence.MinimumCalls; call++)
+            gateway.Calls.Counter.Add(isCohort: call % 2 == 0, group: 0, CallSignal.Read, outcome: null, TimeSpan.Zero);
+        await gateway.ReportAsync();
+        var list = new ListRequest { Collection = CollectionId.Contacts with { Name = "absent" } };
+        await _world.Cluster.DriveAsync(_world.Judge.CompareAsync([.. Enumerable.Repeat(ReadSample.Of("ann", list, null, null)!, 10)], Stop));
+        await CommitAsync(new SubscriberWorld(_world.Cluster, release: Old));
+        Assert.Equal(["0 of 10 changes of the cohort were compared."], await FindMissingAsync());
+
+        await CommitAsync(silo);
+        Assert.Empty(await FindMissingAsync());
+        await NewGatewayAsync(New, reports: 2);
+        Assert.Equal(["0 of 100 requests of new gateways were compared."], await FindMissingAsync());
+    });
+
+    [Fact]
+    public Task Wrong_read_stops_the_rollout_and_names_its_subscriber() => GrainScheduler.RunAsync(async () =>
+    {
+        await _world.StartAsync();
+        await _world.Cluster.DriveAsync(new SubscriberWorld(_world.Cluster, release: New, id: "bob").ProvisionAsync());
+        var sample = ReadSample.Of("bob", new ListRequest { Collection = CollectionId.Contacts }, null, null)!;
+
+        await _world.Cluster.DriveAsync(_world.Judge.CompareAsync([sample], Stop));
+
+        Assert.Equal((RolloutState.Stopped, "bob", "pim subscriber resync ann bob"), (Report.State, Assert.Single(Report.Affected), Report.ResyncCommand));
+    });
+
+    [Fact]
+    public void Every_refusal_and_every_absence_has_a_signal()
+    {
+        Assert.All(
+            Enum.GetValues<RefusalReason>(), reason => Assert.NotNull(CallObserver.OutcomeOf("", new ChangeResult { Sequence = 0, Refusal = new(0, reason) })));
+        Assert.Equal(CallSignal.Denied, CallObserver.OutcomeOf("", AuthenticationResult.Denied));
+        Assert.Equal(CallSignal.Missing, CallObserver.OutcomeOf("", new Item?[] { null }));
+        Assert.Equal(CallSignal.Missing, CallObserver.OutcomeOf(nameof(ISubscriberGrain.SyncAsync), null));
+        var page = new SyncPage { Token = SyncTokenState.TooOld, Changes = [], Sequence = 1, HasMore = false, Epoch = Guid.Empty };
+        Assert.Equal(CallSignal.RefusedRead, CallObserver.OutcomeOf("", page));
+        Assert.Null(CallObserver.OutcomeOf("", page with { Token = SyncTokenState.Valid }));
+    }
+
+    [Fact]
+    public void Gateway_keeps_requests_within_its_memory_and_repeats_the_checked_ones_of_a_damaged_subscriber_once()
+    {
+        var queue = new ReceiptQueue(_world.Cluster.Time);
+        var large = NewRequest(StateWorld.NewContact("a", body: new string('x', PutItem.MaximumInlineLength)));
+        for (var number = 0; number <= ReceiptQueue.MaximumWaiting; number++)
+            queue.Add(ChangeReceipt.Of(number < 2 ? $"s{number}" : "other", large, 1, default));
+        var all = new List<WaitingReceipt>();
+        while (queue.Take([]) is { Count: > 0 } taken)
+            all.AddRange(taken);
+
+        Assert.Equal((ReceiptQueue.MaximumWaiting, 1), (all.Count, queue.Dropped));
+        Assert.InRange(all.Sum(one => one.Bytes), ReceiptQueue.MaximumBytes - all[0].Bytes, ReceiptQueue.MaximumBytes);
+        all.ForEach(queue.Finish);
+        queue.Finish(Assert.Single(queue.Take(["s0"])));
+        Assert.Empty(queue.Take(["s0"]));
+        _world.Cluster.Time.Advance(TimeSpan.FromMinutes(1));
+        Assert.Empty(queue.Take([]));
+        Assert.Empty(queue.Take(["s1"]));
+    }
+
+    public void Dispose() => _world.Dispose();
+
+    private ChangeRequest NewRequest(Change change) =>
+        new() { RequestId = new RequestId(_world.Cluster.Ids.NextId()), Device = SubscriberWorld.Device, Changes = [change] };
+
+    private async Task CommitAsync(SubscriberWorld silo)
+    {
+        for (var number = 0; number < StepEvidence.MinimumChanges; number++)
+        {
+            var request = NewRequest(StateWorld.NewContact("a"));
+            var result = await _world.Cluster.DriveAsync(silo.Changes.RunAsync(
+                request.RequestId, request.Device, (state, time) => ChangeDecider.Decide(state, request, time), Stop));
+            await _world.Cluster.DriveAsync(_world.Judge.CheckAsync([ChangeReceipt.Of("ann", request, result.Sequence, default)], Stop));
+        }
+    }
+
+    private async Task<List<string>> FindMissingAsync() => [.. StepEvidence.FindMissing(await _world.Judge.GetFindingsAsync(Stop), _world.Watch.Plan)];
+
+    private async Task<ObservingGateway> NewGatewayAsync(string version, int reports = 1)
+    {
+        var gateway = new ObservingGateway(_world, version);
+        for (var report = 0; report < reports; report++)
+            await gateway.ReportAsync();
+        return gateway;
+    }
+
+    // Each gateway serves 20 subscribers and reports.
+    private async Task RunRoundAsync(string method, params (ObservingGateway Gateway, int Status)[] gateways)
+    {
+        _world.Cluster.Time.Advance(TimeSpan.FromSeconds(2));
+        foreach (var (gateway, status) in gateways)
+        {
+            for (var number = 0; number < 20; number++)
+                await gateway.ServeAsync($"s{number}", http => http.Response.StatusCode = status, method);
+            await gateway.ReportAsync();
+        }
+    }
+
+    private sealed class ObservingGateway
+    {
+        private readonly JudgeWorld _world;
+        private readonly string _version;
+
+        public ObservingGateway(JudgeWorld world, string version)
+        {
+            (_world, _version) = (world, version);
+            Calls = new CallObserver(new ReceiptQueue(world.Cluster.Time), new ReadSampler(world.Cluster.Time), world.Cluster.Time);
+            Requests = new RequestObserver(Calls, world.Cluster.Time);
+        }
+
+        public CallObserver Calls { get; }
+
+        public RequestObserver Requests { get; }
+
+        public Task ServeAsync(string user, Action<HttpContext> answer, string method = "GET")
+        {
+            var http = new DefaultHttpContext { Request = { Method = method } };
+            http.Request.Headers.Authorization = $"Basic {Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"{user}:password"))}";
+            return Requests.InvokeAsync(http, context =>
+            {
+                answer(context);
+                return Task.CompletedTask;
+            });
+        }
+
+        public async Task ReportAsync()
+        {
+            var counts = CallCounts.Of(Calls.Counter.Take()) with { Requests = Requests.Counter.Take() };
+            Requests.Follow(await _world.Cluster.DriveAsync(_world.Judge.ReportAsync(_version, Calls.Cohort, counts, dropped: 0, Stop)));
+        }
+    }
+}
