@@ -1317,6 +1317,26 @@ tests:
               summary: "east: new does not answer."
               runbook: runbooks/PimSiloDown.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
+  - name: PimProcessRestarting fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_start_time_seconds{namespace="east",instance="a"}', values: 0 60 _ 180 240}
+    alert_rule_test:
+      - alertname: PimProcessRestarting
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east, instance: a}
+            exp_annotations:
+              summary: "east: a has restarted 3 times within 30 minutes."
+              runbook: runbooks/PimProcessRestarting.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessRestarting.md
+  - name: PimProcessRestarting is silent after an upgrade and its rollback
+    interval: 1m
+    input_series:
+      - {series: 'pim_start_time_seconds{namespace="east",instance="a"}', values: 0 60 60 180 180}
+      - {series: 'pim_start_time_seconds{namespace="east",instance="b"}', values: 0 0 120 120 240}
+    alert_rule_test:
+      - {alertname: PimProcessRestarting, eval_time: 4m, exp_alerts: []}
   - name: PimSiloDown fires at once for a crash in a cluster that has run for a while
     interval: 15s
     input_series:

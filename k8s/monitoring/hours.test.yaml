@@ -595,6 +595,29 @@ tests:
           - {labels: 'pim:version:info{job="orleanspim-silo",instance="new",version="0.5.0"}', value: 1}
           - {labels: 'pim:version:info{job="orleanspim-silo",instance="old",version="before 0.5.0"}', value: 1}
 
+  - name: PimVersionsMixed fires after two days
+    interval: 5m
+    input_series:
+      - {series: 'pim_build_info{namespace="east",instance="a",version="0.5.0"}', values: 1x580}
+      - {series: 'pim_build_info{namespace="east",instance="b",version="0.6.0"}', values: 1x580}
+    alert_rule_test:
+      - {alertname: PimVersionsMixed, eval_time: 47h, exp_alerts: []}
+      - alertname: PimVersionsMixed
+        eval_time: 48h15m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east}
+            exp_annotations:
+              summary: "east: Processes have run 2 different versions for two days; finish the upgrade or roll it back."
+              runbook: runbooks/PimVersionsMixed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVersionsMixed.md
+  - name: PimVersionsMixed is silent while each cluster has one version
+    interval: 5m
+    input_series:
+      - {series: 'pim_build_info{namespace="east",instance="a",version="0.6.0"}', values: 1x580}
+      - {series: 'pim_build_info{namespace="east",instance="b",version="0.6.0"}', values: 1x580}
+      - {series: 'pim_build_info{namespace="west",instance="c",version="0.5.0"}', values: 1x580}
+    alert_rule_test:
+      - {alertname: PimVersionsMixed, eval_time: 48h15m, exp_alerts: []}
   - name: PimRolloutStopped fires once for a cluster
     interval: 5m
     input_series:

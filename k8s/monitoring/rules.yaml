@@ -785,6 +785,29 @@ spec:
             runbook: runbooks/PimSiloDown.md
             runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimSiloDown.md'
 
+        # A process that comes back within seconds is never down for long enough. If phones notice, the error budget pages.
+        - alert: PimProcessRestarting
+          expr: max by (namespace, instance) (changes(pim_start_time_seconds[30m])) >= 3
+          labels:
+            severity: ticket
+          annotations:
+            summary: >-
+              {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $labels.instance }} has restarted {{ $value }} times within 30 minutes.
+            runbook: runbooks/PimProcessRestarting.md
+            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimProcessRestarting.md'
+
+        # A staged rollout and a rolling upgrade take a day at most.
+        - alert: PimVersionsMixed
+          expr: count by (namespace) (count by (namespace, version) (pim:version:info)) > 1
+          for: 2d
+          labels:
+            severity: ticket
+          annotations:
+            summary: >-
+              {{ with $labels.namespace }}{{ . }}: {{ end }}Processes have run {{ $value }} different versions for two days; finish the upgrade or roll it back.
+            runbook: runbooks/PimVersionsMixed.md
+            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVersionsMixed.md'
+
         # Applies only where gateways run as separate processes with their own scrape job.
         - alert: PimNoGateway
           expr: |
