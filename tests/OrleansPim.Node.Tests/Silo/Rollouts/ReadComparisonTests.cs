@@ -32,7 +32,7 @@ public sealed class ReadComparisonTests : IAsyncDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task Right_responses_never_differ_although_the_ledger_has_moved_on_and_a_region_is_lost() => GrainScheduler.RunAsync(async () =>
+    public Task Right_responses_never_differ_despite_later_changes_resyncs_and_a_lost_region() => GrainScheduler.RunAsync(async () =>
     {
         await _cluster.DriveAsync(_world.ProvisionAsync());
         _cluster.Lose(0);
@@ -42,7 +42,7 @@ public sealed class ReadComparisonTests : IAsyncDisposable
             var samples = new List<ReadSample>();
             for (var turn = 0; turn < 16; turn++)
             {
-                await ChangeAsync(NewChange(random));
+                await (random.Next(20) == 0 ? (Task)_cluster.DriveAsync(_grain.ResyncAsync(ResyncTags.Renew, Stop)) : ChangeAsync(NewChange(random)));
                 samples.Add(await ReadAsync(random, tokens));
             }
 
