@@ -17,7 +17,7 @@ namespace OrleansPim.Contracts.Subscribers;
 /// <see cref="InvalidReason.AccountDeleted"/>, or return their own refusal. .NET gateways use the client library, which adds request ids and retries.
 /// </remarks>
 [Alias("pim.ISubscriberGrain")]
-public interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain
+public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain
 {
     /// <summary>Creates the subscriber with the four default collections and a first device.</summary>
     /// <returns>A result that indicates whether the subscriber was created. An existing subscriber is left unchanged.</returns>
@@ -88,15 +88,6 @@ public interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain
     /// <inheritdoc cref="AcceptLossAsync(CancellationToken)"/>
     [Alias("Release")]
     Task<SubscriberHold> ReleaseAsync(CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Makes the next sync of every device report all existing items, beside the removals since its token. Only an operator may call it, and a repeated call
-    /// resyncs again.
-    /// </summary>
-    /// <returns>The sequence number of the entry.</returns>
-    [Alias("Resync")]
-    Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support a resync.");
 
     /// <summary>Creates an app password for an additional device.</summary>
     [Alias("AddDevice")]

@@ -1,0 +1,14 @@
+namespace OrleansPim.Contracts.Subscribers;
+
+// The repair of the copies on devices.
+public partial interface ISubscriberGrain
+{
+    /// <summary>
+    /// Makes the next sync of every device report all existing items, beside the removals since its token. Only an operator may call it, and a repeated call
+    /// resyncs again.
+    /// </summary>
+    /// <returns>The sequence number of the entry.</returns>
+    [Alias("Resync")]
+    Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation does not support a resync.");
+}
