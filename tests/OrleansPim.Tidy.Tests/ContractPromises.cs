@@ -1,3 +1,5 @@
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
 namespace OrleansPim.Tests.Tidy;
 
 /// <summary>Goal: two releases understand each other. Method: compare what Contracts promises with a checked-in list.</summary>
@@ -41,7 +43,13 @@ public sealed class ContractPromises
 
     private static bool IsContract(SourceFile file) => file.Path.StartsWith("grains/OrleansPim.Contracts/", StringComparison.Ordinal);
 
+    // Only one part of a partial interface has the alias, so it takes over the members of the others.
     private static IReadOnlyList<string> Promised(IEnumerable<SourceFile> files) => [.. files.SelectMany(file => file.TopTypes)
+        .OrderByDescending(type => type.AttributeLists.Count)
+        .GroupBy(type => type.Identifier.Text)
+        .SelectMany(parts => parts.First() is InterfaceDeclarationSyntax first
+            ? [first.AddMembers([.. parts.Skip(1).OfType<InterfaceDeclarationSyntax>().SelectMany(part => part.Members)])]
+            : parts.AsEnumerable())
         .Select(type => new Message(type)).Where(message => message.Travels).SelectMany(message => message.Promises())];
 
     private static IEnumerable<string> Differences(IReadOnlyList<string> promised, IReadOnlyList<string> lines)
