@@ -1,4 +1,3 @@
-using OrleansPim.Gateway.Dav.Checks;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
@@ -42,9 +41,7 @@ internal sealed class DavCall(HttpContext http, DavPath path, SubscriberClient s
     public async Task<DavElement?> ReadXmlAsync()
     {
         var body = await XmlRequestReader.ReceiveAsync(Http);
-        var xml = body.IsEmpty ? null : XmlRequestReader.Read(body);
-        DavChecks.Refine(Http, xml);
-        return xml;
+        return body.IsEmpty ? null : XmlRequestReader.Read(body);
     }
 
     /// <summary>Answers without a body.</summary>
