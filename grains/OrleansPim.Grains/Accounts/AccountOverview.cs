@@ -18,6 +18,7 @@ internal static class AccountOverview
         var (state, head) = await subscriber.TryReadEvenIfDeletedAsync(consistency, needsProperties: true, cancellationToken)
             ?? throw SubscriberLedger.Unknown();
         var info = StateReads.Describe(state, subscriber.Id, head?.Segments.Count ?? 0);
+        subscriber.Checks.ThrowIf("A response", ReadCheck.FindFault(state, info.Collections));
         return info with
         {
             Devices = logins.Complete(info.Devices),

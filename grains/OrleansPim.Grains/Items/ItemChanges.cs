@@ -30,7 +30,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, Amendment? amendment, CancellationToken cancellationToken)
     {
         ChangeRules.Check(request);
-        var arrivedAt = amendment?.ArrivedAt ?? subscriber.Settings.Time.GetTimestamp();
+        var (original, arrivedAt) = (amendment?.Original ?? request, amendment?.ArrivedAt ?? subscriber.Settings.Time.GetTimestamp());
         var isDeletion = request.Changes.All(change => change is DeleteItem or DeleteCollection);
         if (isDeletion)
             CallPurposes.Announce(CallPurpose.Deletion);
@@ -62,6 +62,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
             var asked = amendment is not null && state.Requests.Find(request.RequestId) is not null ? amendment.Original : request;
             var denial = authorize?.Invoke(state);
             var decision = DecideWithLimits(state, asked, time, denial, amendment);
+            subscriber.Checks.ThrowIf("A change", denial is null ? DecisionCheck.FindFault(state, original, decision) : null);
 
             // To a share's recipient, the collection of a deleted account is missing.
             decision = denial is null ? decision : decision.EvenIfDeleted();

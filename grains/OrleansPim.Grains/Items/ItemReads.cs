@@ -17,26 +17,45 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     }
 
     /// <inheritdoc cref="ISubscriberGrain.GetCollectionsAsync"/>
-    public async Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken) =>
-        StateReads.Collections(await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken));
+    public async Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken)
+    {
+        var state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
+        var collections = StateReads.Collections(state);
+        subscriber.Checks.ThrowIf("A response", ReadCheck.FindFault(state, collections));
+        return collections;
+    }
 
     /// <inheritdoc cref="ISubscriberGrain.ListAsync"/>
     public async Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken)
     {
         CheckLimit(request.Limit, ListRequest.MaximumLimit);
-        var page = StateReads.List(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), request);
-        if (page is null || !request.WithBodies)
-            return page;
-        var items = await bodies.FillAsync(page.Items, cancellationToken);
-        return ReferenceEquals(items, page.Items) ? page : page with { Items = [.. items.OfType<Item>()] };
+        return await ListAsync(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), request, cancellationToken);
+    }
+
+    /// <summary>Returns a checked page of a state; <see langword="null"/> if there is no such collection.</summary>
+    public async ValueTask<ItemPage?> ListAsync(SubscriberState state, ListRequest request, CancellationToken cancellationToken)
+    {
+        var page = StateReads.List(state, request);
+        if (page is not null && request.WithBodies && await bodies.FillAsync(page.Items, cancellationToken) is var items && !ReferenceEquals(items, page.Items))
+            page = page with { Items = [.. items.OfType<Item>()] };
+        subscriber.Checks.ThrowIf("A listing", ReadCheck.FindFault(state, request, page));
+        return page;
     }
 
     /// <inheritdoc cref="ISubscriberGrain.GetItemsAsync"/>
     public async Task<IReadOnlyList<Item?>> GetAsync(CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken)
     {
         CheckLimit(Math.Max(1, names.Count), ListRequest.MaximumLimit);
-        var items = StateReads.Get(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), collection, names);
-        return await bodies.FillAsync(items, cancellationToken);
+        return await GetAsync(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), collection, names, cancellationToken);
+    }
+
+    /// <summary>Returns checked items of a state; fewer than were requested if the page is full.</summary>
+    public async ValueTask<IReadOnlyList<Item?>> GetAsync(
+        SubscriberState state, CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken)
+    {
+        var items = await bodies.FillAsync(StateReads.Get(state, collection, names), cancellationToken);
+        subscriber.Checks.ThrowIf("A response", ReadCheck.FindFault(state, collection, names, items));
+        return items;
     }
 
     /// <inheritdoc cref="ISubscriberGrain.ReadChunkAsync"/>

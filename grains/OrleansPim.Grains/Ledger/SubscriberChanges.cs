@@ -173,7 +173,8 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
                 CondemnationsSeen = condemnationsSeen,
                 SenderRelease = decision.SenderRelease,
             };
-            var entry = await ledger.AppendAsync(draft, cancellationToken);
+            var entry = await ledger.AppendAsync(
+                draft, after => subscriber.Checks.ThrowIf("An entry", TransitionCheck.FindFault(before, decision.Mutations, after)), cancellationToken);
             subscriber.Instruments.Committed(CommitOutcome.Committed, time.GetElapsedTime(start));
             subscriber.Marks.Record(ledger.Committed, entry.Sequence);
             subscriber.Instruments.Changed(ItemEffects.Of(before, decision.Mutations));

@@ -42,6 +42,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     {
         (Id, Settings, Instruments, _silos) = (id, settings, instruments, silos);
         Holds = new HoldEvaluator(id, settings, instruments, witness);
+        Checks = new FailedChecks(id, settings);
         Existence = new LedgerExistence(settings, new LedgerId(id.Value));
         Blobs = settings.NewBlobs(new LedgerId(id.Value));
         Loader = new LedgerLoader(this);
@@ -56,6 +57,9 @@ internal sealed class SubscriberLedger : IAsyncDisposable
 
     /// <summary>The metrics that all grains share.</summary>
     public GrainInstruments Instruments { get; }
+
+    /// <summary>Withholds results that a check has found wrong.</summary>
+    public FailedChecks Checks { get; }
 
     /// <summary>The register that records, separately from the head, that the ledger exists.</summary>
     public LedgerExistence Existence { get; }

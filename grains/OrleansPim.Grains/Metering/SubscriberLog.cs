@@ -6,6 +6,9 @@ namespace OrleansPim.Grains.Metering;
 /// <summary>What a subscriber's grain reports. Event ids 3000 to 3019. Never contents, passwords or, above Debug, who it is.</summary>
 internal static partial class SubscriberLog
 {
+    /// <summary>The ids of <see cref="WrongSummary"/> and <see cref="CheckFailed"/>.</summary>
+    public const int WrongSummaryId = 3080, CheckFailedId = 3081;
+
     [LoggerMessage(3000, LogLevel.Error, "Subscriber {Subscriber} is on hold: {Reason}, previously seen up to sequence {Witnessed}")]
     public static partial void Held(ILogger logger, LedgerId subscriber, HeldReason reason, long witnessed);
 
@@ -43,9 +46,13 @@ internal static partial class SubscriberLog
         "This silo cannot refresh trust/holds, and may miss devices that were revoked during a hold. If this lasts, repeat those revocations: {Reason}")]
     public static partial void HoldRegisterFailed(ILogger logger, string reason);
 
-    [LoggerMessage(3080, LogLevel.Error,
+    [LoggerMessage(WrongSummaryId, LogLevel.Error,
         "The summary in the head of subscriber {Subscriber}, written by version {Release}, differs from the ledger; the next change replaces it")]
     public static partial void WrongSummary(ILogger logger, LedgerId subscriber, string release);
+
+    [LoggerMessage(CheckFailedId, LogLevel.Error,
+        "A result for subscriber {Subscriber} failed a check and was withheld. Version {Release} has a bug; roll it back. {Fault}")]
+    public static partial void CheckFailed(ILogger logger, LedgerId subscriber, string release, string fault);
 
     [LoggerMessage(3005, LogLevel.Debug, "Subscriber {Subscriber} has the alias {Alias} in this process")]
     public static partial void IsCalled(ILogger logger, SubscriberId subscriber, LedgerId alias);

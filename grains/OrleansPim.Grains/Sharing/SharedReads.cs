@@ -9,7 +9,7 @@ namespace OrleansPim.Grains.Sharing;
 
 /// <summary>Answers other people's reads: grant and items are taken from one state.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
-internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, SyncAnswers syncs)
+internal sealed class SharedReads(SubscriberLedger owner, ItemReads reads, SyncAnswers syncs)
 {
     /// <summary>So many changes end a page where their bodies come along: as many as one answer has room for.</summary>
     private const int FilteredLimit = ListRequest.MaximumPageBytes / PutItem.MaximumInlineLength;
@@ -37,13 +37,11 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
         if (read.Sync is { } sync)
             return await SyncAsync(state, read.Pass, grant, sync, cancellationToken);
         if (read.Names is { } names)
-            return answer with { Items = await bodies.FillAsync(StateReads.Get(state, grant.Collection, names), cancellationToken) };
+            return answer with { Items = await reads.GetAsync(state, grant.Collection, names, cancellationToken) };
         if (read.List is not { } list)
             return answer;
         var withBodies = list.WithBodies || grant.IsFiltered;
-        var page = StateReads.List(state, list with { Collection = grant.Collection, WithBodies = withBodies })!;
-        var items = withBodies ? await bodies.FillAsync(page.Items, cancellationToken) : page.Items;
-        return answer with { Page = page with { Items = [.. items.OfType<Item>()] } };
+        return answer with { Page = await reads.ListAsync(state, list with { Collection = grant.Collection, WithBodies = withBodies }, cancellationToken) };
     }
 
     private async Task<SharedAnswer> SyncAsync(SubscriberState state, SharePass pass, ShareGrant grant, SyncRequest asked, CancellationToken cancellationToken)
@@ -73,7 +71,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
             throw new UnavailableException("The share changed while it was being read.");
         page = Bind(state, page, FormerEpochs.Translate(state, request), since);
         List<ItemName> changed = [.. page.Changes.Where(change => answer.Grant.IsFiltered && change.Info is not null).Select(change => change.Name)];
-        return answer with { Sync = page, Items = await bodies.FillAsync(StateReads.Get(state, grant.Collection, changed), cancellationToken) };
+        return answer with { Sync = page, Items = await reads.GetAsync(state, grant.Collection, changed, cancellationToken) };
     }
 
     private static bool NeedsItems(SharedRead read) => read.Sync is { } sync ? sync.IsUnproven : read.Names is not null || read.List is not null;
@@ -94,7 +92,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
         if (request.Epoch is not { } epoch || (epoch != state.Epoch && !FormerEpochs.IsAbandoned(state, epoch)))
             return StateReads.Refuse(state, request);
         if (UnprovenToken.Evaluate(state, new LedgerSighting(epoch, request.AtLeast)) != TokenVerdict.Refuse)
-            return StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 });
+            return syncs.SendAll(state, request);
         return request.AtLeast < StoredShares.Find(state.Stored, pass)!.ViewSequence ? StateReads.Refuse(state, request) : syncs.RefuseIfSafe(state, request);
     }
 

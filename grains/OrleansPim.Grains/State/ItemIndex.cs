@@ -9,16 +9,20 @@ namespace OrleansPim.Grains.State;
 /// <remarks>Immutable; every change costs O(log n). A packed item is made whenever it is asked for, so compare items by value and never by reference.</remarks>
 /// <param name="packed">What a packed snapshot had.</param>
 /// <param name="hidden">The positions of packed items that were replaced or deleted since.</param>
+/// <param name="packedSum">The part of <see cref="Sum"/> that the other packed items have.</param>
 /// <param name="trees">Everything else.</param>
-internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden, ItemTrees trees)
+internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden, ulong packedSum, ItemTrees trees)
 {
     private const int BytesPerHidden = 60;
 
-    public static ItemIndex Empty { get; } = new(PackedItems.None, [], ItemTrees.Empty);
+    public static ItemIndex Empty { get; } = new(PackedItems.None, [], 0, ItemTrees.Empty);
 
     /// <summary>In the order of names.</summary>
     public IReadOnlyCollection<StoredItem> Items =>
         packed.Count == 0 ? trees.Items : new ItemList(After(null), packed.Count - hidden.Count + trees.Items.Count);
+
+    /// <summary>The sum of <see cref="StateDigests.Of(StoredItem)"/> over the items.</summary>
+    public ulong Sum => packedSum + trees.Sum;
 
     /// <summary>The items whose body is stored as content. Such items are never packed, so a partial state has them all.</summary>
     public IEnumerable<StoredItem> WithContent => trees.Items.Where(item => item.Content is not null);
@@ -51,14 +55,30 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
         ? trees.ChangedSince(sequence)
         : Merge(packed.ChangedSince(sequence).Where(IsVisible).Select(packed.ChangeAt), trees.ChangedSince(sequence), Comparer<SequencedName>.Default);
 
+    /// <summary>Visits every item, and returns those that changed above a sequence, in no order. For checks: it uses no search, order or merge.</summary>
+    public IEnumerable<ScannedItem> Scan(long sequence = long.MinValue)
+    {
+        for (var position = 0; position < packed.Count; position++)
+        {
+            if (packed.SequenceAt(position) > sequence && !hidden.Contains(position))
+                yield return new ScannedItem(packed.NameAt(position), packed.TagAt(position), packed.SequenceAt(position));
+        }
+
+        foreach (var item in trees.Items)
+        {
+            if (item.Sequence > sequence)
+                yield return new ScannedItem(item.Name, ItemTag.Of(item), item.Sequence);
+        }
+    }
+
     /// <summary>With an item, new or in place of the one of that name.</summary>
-    public ItemIndex Put(StoredItem item) => new(packed, Hide(item.Name), trees.Put(item));
+    public ItemIndex Put(StoredItem item) => Hide(item.Name, trees.Put(item));
 
     /// <summary>Without an item, but with its tombstone.</summary>
-    public ItemIndex Bury(string name, long sequence) => new(packed, Hide(name), trees.Bury(name, sequence));
+    public ItemIndex Bury(string name, long sequence) => Hide(name, trees.Bury(name, sequence));
 
     /// <summary>Without the tombstones up to a sequence (inclusive).</summary>
-    public ItemIndex ForgetTombstones(long through) => new(packed, hidden, trees.ForgetTombstones(through));
+    public ItemIndex ForgetTombstones(long through) => new(packed, hidden, packedSum, trees.ForgetTombstones(through));
 
     private static IEnumerable<T> Merge<T>(IEnumerable<T> first, IEnumerable<T> second, IComparer<T> order)
     {
@@ -77,7 +97,9 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
 
     private bool IsVisible(int position) => position >= 0 && !hidden.Contains(position);
 
-    private ImmutableHashSet<int> Hide(string name) => packed.IndexOf(name) is >= 0 and var position ? hidden.Add(position) : hidden;
+    private ItemIndex Hide(string name, ItemTrees next) => packed.IndexOf(name) is var position && IsVisible(position)
+        ? new ItemIndex(packed, hidden.Add(position), packedSum - StateDigests.Of(name, packed.TagAt(position)), next)
+        : new ItemIndex(packed, hidden, packedSum, next);
 
     private sealed class ItemList(IEnumerable<StoredItem> items, int count) : IReadOnlyCollection<StoredItem>
     {
@@ -88,3 +110,6 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 }
+
+/// <summary>What a check needs of an item.</summary>
+internal readonly record struct ScannedItem(string Name, ItemTag Tag, long Sequence);

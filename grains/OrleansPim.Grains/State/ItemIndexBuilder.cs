@@ -47,7 +47,7 @@ internal sealed class ItemIndexBuilder
             throw StoredShape.Refuse("item");
         var trees = new ItemTrees(
             _items.ToImmutable(), _uids.ToImmutable(), _changes.ToImmutable(), _tombstones.ToImmutable(), _items.Sum(ItemTrees.MemoryOf),
-            _tombstones.Keys.Sum(ItemTrees.LengthOfTombstone));
-        return new ItemIndex(packed, [], trees);
+            _tombstones.Keys.Sum(ItemTrees.LengthOfTombstone), _items.Aggregate(0UL, static (sum, item) => sum + StateDigests.Of(item)));
+        return new ItemIndex(packed, [], packed.Sum(), trees);
     }
 }

@@ -11,13 +11,15 @@ namespace OrleansPim.Grains.State;
 /// <param name="Tombstones">Names of deleted items, with the sequences that deleted them.</param>
 /// <param name="ItemMemory">The sum of <see cref="MemoryOf"/> over the items.</param>
 /// <param name="TombstoneLength">The sum of <see cref="LengthOfTombstone"/> over the tombstones.</param>
+/// <param name="Sum">The sum of <see cref="StateDigests.Of(StoredItem)"/> over the items.</param>
 internal readonly record struct ItemTrees(
     ImmutableSortedSet<StoredItem> Items,
     ImmutableSortedDictionary<string, string> Uids,
     ImmutableSortedSet<SequencedName> Changes,
     ImmutableSortedDictionary<string, long> Tombstones,
     long ItemMemory,
-    long TombstoneLength)
+    long TombstoneLength,
+    ulong Sum)
 {
     private const int BytesPerItem = 400, BytesPerHash = 100, BytesPerTombstone = 220;
 
@@ -26,6 +28,7 @@ internal readonly record struct ItemTrees(
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal),
         [],
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal),
+        0,
         0,
         0);
 
@@ -68,7 +71,8 @@ internal readonly record struct ItemTrees(
             without.Changes.Add(new SequencedName(item.Sequence, item.Name)),
             without.Tombstones,
             without.ItemMemory + MemoryOf(item),
-            without.TombstoneLength);
+            without.TombstoneLength,
+            without.Sum + StateDigests.Of(item));
     }
 
     /// <summary>Without an item, but with its tombstone.</summary>
@@ -114,7 +118,8 @@ internal readonly record struct ItemTrees(
                 Changes.Remove(new SequencedName(item.Sequence, name)),
                 Tombstones,
                 ItemMemory - MemoryOf(item),
-                TombstoneLength);
+                TombstoneLength,
+                Sum - StateDigests.Of(item));
         }
 
         return !Tombstones.TryGetValue(name, out var sequence) ? this : this with

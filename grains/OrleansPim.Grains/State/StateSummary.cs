@@ -38,7 +38,8 @@ internal static class StateSummary
     {
         try
         {
-            return Parse(head) is { } summary ? ToState(summary, head.Sequence) : null;
+            var state = Parse(head) is { } summary ? ToState(summary, head.Sequence) : null;
+            return state is not null && head.Digest is { } digest && digest.Summary != StateDigests.OfSummary(state) ? null : state;
         }
         catch (CorruptReplicasException)
         {
@@ -47,7 +48,8 @@ internal static class StateSummary
     }
 
     /// <summary>Whether a head has a valid summary that differs from the state which its entries add up to.</summary>
-    public static bool Contradicts(LedgerHead head, SubscriberState state) => Parse(head) is { } summary && !summary.Equals(Project(state, summary.Version));
+    public static bool Contradicts(LedgerHead head, SubscriberState state) =>
+        Parse(head) is { } summary && (!summary.Equals(Project(state, summary.Version)) || summary.Collections.Count != state.Collections.Count);
 
     private static ByteString? Compress(StoredSummary summary, int maximumLength)
     {

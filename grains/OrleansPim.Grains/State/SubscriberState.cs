@@ -127,6 +127,12 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     public IEnumerable<PackedRecord> ToPackedRecords() => StateRecords.Write(this, new ItemPacker());
 
     /// <inheritdoc/>
+    public LedgerDigest? Digest => StateDigests.Of(this);
+
+    /// <inheritdoc/>
+    public IEnumerable<bool> CompareWith(SubscriberState readBack) => StateComparison.Compare(this, readBack);
+
+    /// <inheritdoc/>
     public ByteString? Summarize(int maximumLength) => StateSummary.Write(this, maximumLength);
 
     /// <summary>The failure of code that asks a summary for more than it holds: what is not loaded must never look empty.</summary>

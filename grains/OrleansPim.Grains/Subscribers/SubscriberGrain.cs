@@ -120,7 +120,7 @@ internal sealed partial class SubscriberGrain
     private PushRequests PushRequests => field ??= new PushRequests(_ledger, _changes, _wait, _hints);
 
     private ShareRequests ShareRequests => field ??= new(
-        _ledger, _changes, _items, Scheduler.Changes, new(_ledger, _bodies, _syncs), new(_ledger, _history, _undoing), _wait);
+        _ledger, _changes, _items, Scheduler.Changes, new(_ledger, _reads, _syncs), new(_ledger, _history, _undoing), _wait);
 
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)

@@ -49,7 +49,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
             subscriber.Marks.RecordDeviceAhead(request.Device, request.Since, common);
         }
 
-        return StateReads.Sync(state, FormerEpochs.Translate(state, request));
+        return Check(state, request, StateReads.Sync(state, FormerEpochs.Translate(state, request)));
     }
 
     /// <summary>Answers a token with a wrong signature that claims nothing which the ledger lacks.</summary>
@@ -58,8 +58,15 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
     /// there is a sign of one, the device gets all items, and only the removals since its position.
     /// </remarks>
     public SyncPage? RefuseIfSafe(SubscriberState state, SyncRequest request) => request.Epoch == state.Epoch && holds is { MayHideLoss: true }
-        ? StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 }, removalsAfter: MarkOf(request).Sequence)
+        ? SendAll(state, request, removalsAfter: MarkOf(request).Sequence)
         : StateReads.Refuse(state, request);
+
+    /// <summary>Answers with the first page of all items, and of the removals after a sequence.</summary>
+    public SyncPage? SendAll(SubscriberState state, SyncRequest request, long removalsAfter = long.MaxValue)
+    {
+        var first = request with { Epoch = null, Since = 0, AtLeast = 0 };
+        return Check(state, first, StateReads.Sync(state, first, removalsAfter));
+    }
 
     /// <summary>Stores the claim of a recipient's unproven token that is ahead of the ledger, so that other devices are not refused.</summary>
     public async Task RecordClaimAsync(SubscriberState state, SyncRequest request, CancellationToken cancellationToken)
@@ -71,6 +78,12 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
     }
 
     private static LedgerSighting MarkOf(SyncRequest request) => new(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast));
+
+    private SyncPage? Check(SubscriberState state, SyncRequest request, SyncPage? page)
+    {
+        subscriber.Checks.ThrowIf("A sync response", ReadCheck.FindFault(state, request, page));
+        return page;
+    }
 
     // A summary suffices if it shows that the collection is unchanged.
     private async Task<SubscriberState> ReadStateAsync(SyncRequest request, CancellationToken cancellationToken)
@@ -109,7 +122,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
         }
 
         if (verdict == TokenVerdict.SendAll || (mark.Epoch == state.Epoch && state.FindCollection(request.Collection) is not null))
-            return StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 });
+            return SendAll(state, request);
         throw new UnavailableException("The sync token cannot be verified, and claims data that the service does not have.");
     }
 

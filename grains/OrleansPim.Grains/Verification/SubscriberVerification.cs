@@ -26,6 +26,8 @@ internal sealed class SubscriberVerification(LedgerSettings settings)
         var keys = new LedgerKeys(new LedgerId(id.Value));
         foreach (var chunk in state?.Chunks() ?? [])
             await replicas.ReadAsync("content", keys.Content(chunk), chunk, cancellationToken);
+        if (findings.ProblemCount == 0)
+            await ledger.CompareSnapshotsAsync(settings, cancellationToken);
         if (findings.ProblemCount > 0 && isRestoring)
             throw new UnavailableException("A full restore from the vault is in progress, so some blobs may not be restored yet. Verify again when it has ended.");
         if (findings.ProblemCount > 0 && ledger.Head is { } head)

@@ -28,6 +28,9 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     /// <inheritdoc cref="RegionSet.VoteDigest"/>
     public int VoteDigest => regions.VoteDigest;
 
+    /// <inheritdoc cref="RegionSet.Violations"/>
+    public Tally<IntegrityViolation> Violations => regions.Violations;
+
     /// <summary>Whether a read also repairs the regions in which it finds the blob missing or damaged.</summary>
     public bool FillsHoles { get; init; } = true;
 

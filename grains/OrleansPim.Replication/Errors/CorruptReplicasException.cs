@@ -10,4 +10,7 @@ public sealed class CorruptReplicasException(string message, Exception? innerExc
 
     /// <summary>Whether a region has a copy that it cannot return now, and that may be intact.</summary>
     internal bool MayBeIntact { get; init; }
+
+    /// <summary>Whether intact blobs gave a state that differs from the one that was written. Only a bug causes that.</summary>
+    internal bool IsContradiction { get; init; }
 }

@@ -12,6 +12,9 @@ public enum IntegrityViolation
     /// <summary>A store was rolled back.</summary>
     Rollback,
 
-    /// <summary>A ledger is unreadable although a quorum responded, because a blob that it references has no intact copy.</summary>
+    /// <summary>A ledger is unreadable although a quorum responded, because a blob that it references has no intact copy, or contradicts it.</summary>
     Ledger,
+
+    /// <summary>An independent check disagreed with a response or an entry, which was withheld. The cause is a bug in the running version.</summary>
+    Response,
 }

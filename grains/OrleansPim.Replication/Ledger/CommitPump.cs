@@ -64,13 +64,14 @@ internal sealed class CommitPump<TState>(
 
     /// <summary>Commits one entry.</summary>
     /// <param name="draft">A change that was decided against <see cref="Decided"/>, with no await between that decision and this call.</param>
+    /// <param name="check">Receives the state after the entry. If it throws, the entry is not appended.</param>
     /// <param name="cancellationToken">Stops the wait, not the commit.</param>
     /// <returns>The entry, which is durable on a quorum and applied to <see cref="Committed"/>.</returns>
     /// <exception cref="QuorumUnavailableException">The entry was not committed.</exception>
     /// <exception cref="FencedException">The entry was not committed, and the instance is dropped.</exception>
     /// <exception cref="OutcomeUnknownException">The entry may have been committed, and the instance is dropped.</exception>
     /// <exception cref="CorruptReplicasException">The head cannot be trusted, and the instance is dropped.</exception>
-    public async Task<Entry> AppendAsync(EntryDraft draft, CancellationToken cancellationToken)
+    public async Task<Entry> AppendAsync(EntryDraft draft, Action<TState>? check, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(draft.Content.Length, Entry.MaximumContentLength);
         OneScheduler.Demand();
@@ -85,6 +86,7 @@ internal sealed class CommitPump<TState>(
             throw new QuorumUnavailableException($"{MaximumPending} changes are already waiting for a commit.");
         var entry = Entry.Create(draft, _decidedChain.Sequence + 1, _decidedChain.Hash, settings.WriterRelease);
         var pending = new PendingEntry(entry, Decided.Apply(entry));
+        check?.Invoke(pending.After);
         (Decided, _decidedChain) = (pending.After, _decidedChain.Next(entry));
         _pending.Add(pending);
         StartPump();
@@ -246,7 +248,11 @@ internal sealed class CommitPump<TState>(
             }
 
             if (batch.Count > 0)
-                return (head.With(batch, settings.WriterRelease, Summarize(_pending[batch.Count - 1].After, freeBytes)), batch.Count);
+            {
+                var digest = _pending[batch.Count - 1].After.Digest;
+                return (head.With(batch, settings.WriterRelease, Summarize(_pending[batch.Count - 1].After, freeBytes), digest), batch.Count);
+            }
+
             if (hasFolded)
                 throw new InvalidOperationException(
                     $"A folded head of {head.CalculateLength()} bytes has no space for an entry of {_pending[0].Entry.Bytes.Length} bytes.");
@@ -258,7 +264,7 @@ internal sealed class CommitPump<TState>(
     private LedgerHead UpkeepHead()
     {
         var head = upkeep.Complete(Head);
-        return head.Summary is null ? head.With([], head.WriterRelease, Summarize(Committed, head.CalculateRoom())) : head;
+        return head.Summary is null ? head.With([], head.WriterRelease, Summarize(Committed, head.CalculateRoom()), Committed.Digest) : head;
     }
 
     // Entries take precedence over the summary: without one, the next poll merely opens the ledger (rule S1).

@@ -24,6 +24,13 @@ internal interface ILedgerState<TSelf>
     /// <summary>The content that <paramref name="entry"/> names, whether it was named before or not.</summary>
     static abstract IEnumerable<BlobHash> ContentOf(Entry entry);
 
+    /// <summary>The digest, which every release must compute alike; <see langword="null"/> if this kind of state has none.</summary>
+    LedgerDigest? Digest => null;
+
+    /// <summary>Compares this state with what was read from its snapshot, without the code that writes snapshots.</summary>
+    /// <returns>One result for each small part, so that the caller can yield between them: whether the part is equal.</returns>
+    IEnumerable<bool> CompareWith(TSelf readBack) => [];
+
     /// <summary>A small projection of the state for the head to carry; <see langword="null"/> if there is none of at most so many bytes.</summary>
     ByteString? Summarize(int maximumLength) => null;
 

@@ -121,7 +121,11 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         (await OpenAsync(settings, id, new LedgerOpening<TState> { Leads = true, MayCreate = true }, cancellationToken))!;
 
     /// <inheritdoc cref="CommitPump{TState}.AppendAsync"/>
-    public Task<Entry> AppendAsync(EntryDraft draft, CancellationToken cancellationToken) => _pump.AppendAsync(draft, cancellationToken);
+    public Task<Entry> AppendAsync(EntryDraft draft, CancellationToken cancellationToken) => AppendAsync(draft, null, cancellationToken);
+
+    /// <inheritdoc cref="CommitPump{TState}.AppendAsync"/>
+    public Task<Entry> AppendAsync(EntryDraft draft, Action<TState>? check, CancellationToken cancellationToken) =>
+        _pump.AppendAsync(draft, check, cancellationToken);
 
     /// <inheritdoc cref="CommitPump{TState}.ConfirmAsync"/>
     public Task ConfirmAsync(CancellationToken cancellationToken) => _pump.ConfirmAsync(cancellationToken);

@@ -20,6 +20,9 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
     /// <summary>The blobs as bytes.</summary>
     public ImmutableBlobs Blobs => blobs;
 
+    /// <summary>The hashes of snapshots that contradicted the ledger, and without which a replay then succeeded.</summary>
+    public HashSet<ByteString> WrongSnapshots { get; } = [];
+
     /// <summary>Writes a run of entries, and before them those of older segments, as one segment.</summary>
     /// <param name="older">The segments just before the entries, oldest first; possibly none.</param>
     /// <param name="entries">Exact bytes, oldest first, at least one.</param>

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Google.Protobuf;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
@@ -119,6 +120,9 @@ internal sealed class LedgerHead
     public ByteString? Summary =>
         _record.Summary is { } summary && summary.Sequence == _record.Sequence && summary.LastHash == _record.LastHash ? summary.Content : null;
 
+    /// <summary>The digest of the state at this head; <see langword="null"/> if there is none, or if it belongs to another entry (rule S1).</summary>
+    public LedgerDigest? Digest => _record.Digest?.Entry == PrefixOf(_record.LastHash) ? LedgerDigest.Of(_record.Digest) : null;
+
     /// <summary>Creates the head of a ledger without entries.</summary>
     public static LedgerHead Empty(LedgerId ledger) => new(new HeadRecord
     {
@@ -197,8 +201,8 @@ internal sealed class LedgerHead
     public static int SummaryRoomOf(int room, RegionSet regions) =>
         Math.Min(room - SummaryOverhead, regions.IsUpgradeFinalized ? MaximumSummaryLength : MaximumSummaryLengthBeforeFinalizing);
 
-    /// <summary>This head with newer entries, written by <paramref name="writerRelease"/>, and with the summary of the state after them.</summary>
-    public LedgerHead With(IReadOnlyList<Entry> entries, string writerRelease, ByteString? summary = null)
+    /// <summary>This head with newer entries, written by <paramref name="writerRelease"/>, and with the summary and digest of the state after them.</summary>
+    public LedgerHead With(IReadOnlyList<Entry> entries, string writerRelease, ByteString? summary = null, LedgerDigest? digest = null)
     {
         var next = _record.Share();
         next.WriterRelease = writerRelease;
@@ -210,6 +214,7 @@ internal sealed class LedgerHead
         }
 
         next.Summary = summary is null ? null : new HeadSummary { Sequence = next.Sequence, LastHash = next.LastHash, Content = summary };
+        next.Digest = digest?.ToStored(PrefixOf(next.LastHash));
         return new LedgerHead(next);
     }
 
@@ -280,6 +285,15 @@ internal sealed class LedgerHead
         return new LedgerHead(next);
     }
 
+    /// <summary>This head without the snapshots that have these hashes. The snapshot with which the history begins always stays.</summary>
+    public LedgerHead WithoutSnapshots(IReadOnlySet<ByteString> hashes)
+    {
+        var next = _record.Share();
+        next.Snapshots.Clear();
+        next.Snapshots.AddRange(Snapshots.Where(snapshot => ReferenceEquals(snapshot, Beginning) || !hashes.Contains(snapshot.Sha256)));
+        return new LedgerHead(next);
+    }
+
     /// <summary>This head without the history before a snapshot.</summary>
     /// <param name="beginning">The snapshot, of an entry that is no longer in the tail.</param>
     /// <param name="index">The index of the segments between the snapshot and <paramref name="segments"/>.</param>
@@ -319,6 +333,8 @@ internal sealed class LedgerHead
             .Concat(Snapshots.Concat(Moments).Select(snapshot => keys.Snapshot(BlobHash.Of(snapshot.Sha256))))
             .Concat(Index is null ? [] : [keys.Index(BlobHash.Of(Index.Sha256))]);
     }
+
+    private static ulong PrefixOf(ByteString hash) => BinaryPrimitives.ReadUInt64BigEndian(hash.Span);
 
     private static HashSet<BlobKey> ReadCondemned(HeadRecord record)
     {

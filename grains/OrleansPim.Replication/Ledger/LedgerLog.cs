@@ -5,6 +5,13 @@ namespace OrleansPim.Replication.Ledger;
 /// <summary>What a ledger reports. Event ids 2020 to 2039.</summary>
 internal static partial class LedgerLog
 {
+    /// <summary>The id of <see cref="Contradicted"/>.</summary>
+    public const int ContradictedId = 2026;
+
+    [LoggerMessage(ContradictedId, LogLevel.Error,
+        "A state of ledger {Ledger}, whose head was written by version {Release}, failed a check and is not used. The cause is a bug: {Reason}")]
+    public static partial void Contradicted(ILogger logger, LedgerId ledger, string release, string reason);
+
     [LoggerMessage(2020, LogLevel.Error, "The snapshot of ledger {Ledger} at entry {Sequence} is unusable; falling back to an older one")]
     public static partial void SnapshotUnusable(ILogger logger, LedgerId ledger, long sequence, Exception exception);
 

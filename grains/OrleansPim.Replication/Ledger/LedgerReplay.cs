@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Replication.Ledger;
@@ -9,7 +10,8 @@ namespace OrleansPim.Replication.Ledger;
 /// <summary>Brings back the state at any sequence of a ledger: a snapshot, and the entries after it.</summary>
 /// <remarks>
 /// Every entry is checked against the one before, and the last one against the head, so that neither a gap nor a rewritten past
-/// goes unseen. A lost snapshot costs time, not data: an older one is taken, or the whole history.
+/// goes unseen. The state must have the digests in its snapshot's reference and in the head (rule D1). A lost or wrong snapshot costs time, not data:
+/// an older one is taken, or the whole history.
 /// </remarks>
 internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, ILogger logger)
     where TState : class, ILedgerState<TState>
@@ -34,7 +36,8 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
         }
         catch (CorruptReplicasException exception)
         {
-            LedgerLog.MemoryUnusable(logger, blobs.Keys.Id, known.Chain.Sequence, exception);
+            if (!TryReport(exception))
+                LedgerLog.MemoryUnusable(logger, blobs.Keys.Id, known.Chain.Sequence, exception);
             return await RunAsync(cancellationToken);
         }
     }
@@ -52,6 +55,16 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
         ArgumentOutOfRangeException.ThrowIfGreaterThan(sequence, head.Sequence);
         if (head.Moments.FirstOrDefault(moment => moment.Sequence == sequence) is { } given)
             return await SnapshotReader.ReadAsync<TState>(blobs, given, cancellationToken);
+        var wrong = new List<ByteString>();
+        var state = await ReplayFromSnapshotAsync(sequence, wrong, cancellationToken);
+
+        // Only now is it certain that the snapshots were wrong, and not the head's digest.
+        blobs.WrongSnapshots.UnionWith(wrong);
+        return state;
+    }
+
+    private async Task<TState> ReplayFromSnapshotAsync(long sequence, List<ByteString> wrong, CancellationToken cancellationToken)
+    {
         foreach (var snapshot in head.Snapshots.Where(snapshot => snapshot.Sequence <= sequence).Reverse())
         {
             try
@@ -61,7 +74,10 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
             }
             catch (CorruptReplicasException exception)
             {
-                LedgerLog.SnapshotUnusable(logger, blobs.Keys.Id, snapshot.Sequence, exception);
+                if (TryReport(exception))
+                    wrong.Add(snapshot.Sha256);
+                else
+                    LedgerLog.SnapshotUnusable(logger, blobs.Keys.Id, snapshot.Sequence, exception);
             }
         }
 
@@ -70,6 +86,15 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
             : throw new CorruptReplicasException(
                 $"The history of ledger {blobs.Keys.Id} starts with the snapshot at entry {beginning.Sequence}, "
                 + $"and no snapshot that leads to entry {sequence} is readable.");
+    }
+
+    private bool TryReport(CorruptReplicasException exception)
+    {
+        if (!exception.IsContradiction)
+            return false;
+        blobs.Blobs.Violations.Add(IntegrityViolation.Ledger);
+        LedgerLog.Contradicted(logger, blobs.Keys.Id, head.WriterRelease, exception.Message);
+        return true;
     }
 
     private Task<TState> ReplayAsync(TState state, EntryChain chain, long until, CancellationToken cancellationToken) =>
@@ -98,7 +123,7 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
             : groups is [.., [.., var last]] ? chain.Sequence >= until && chain.Hash == BlobHash.Of(last.LastHash)
             : chain.Sequence == until;
         return complete
-            ? state
+            ? LedgerDigest.Check(state, until == head.Sequence ? head.Digest : null, until)
             : throw new CorruptReplicasException($"The history of ledger {blobs.Keys.Id} ends at entry {chain.Sequence} and does not lead to entry {until}.");
     }
 

@@ -45,7 +45,7 @@ internal static class SnapshotReader
             }
         }
 
-        return skipped > 0 ? builder.BuildPartial() : builder.Build();
+        return LedgerDigest.Check(skipped > 0 ? builder.BuildPartial() : builder.Build(), LedgerDigest.Of(reference.Digest), reference.Sequence);
     }
 
     private static void Add<TState>(ILedgerStateBuilder<TState> builder, IEnumerable<ByteString> records)

@@ -16,6 +16,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
 {
     private readonly LedgerKeys _keys = new(id);
     private readonly Dictionary<long, BlobHash> _hashes = [];
+    private readonly Dictionary<long, LedgerDigest?> _digests = [];
 
     /// <summary>Hears of every entry, from the first: the state before it, and the entry.</summary>
     public Action<TState, Entry>? Watcher { get; init; }
@@ -42,6 +43,8 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
         {
             var head = Head = LedgerHead.Read(id, value.Payload);
             var state = await WalkAsync(head, cancellationToken);
+            if (head.Digest is { } digest && state.Digest != digest)
+                findings.Report($"The entries do not add up to the digest in the head, which version {head.WriterRelease} wrote.");
             foreach (var snapshot in head.Snapshots)
                 await VerifyAsync(snapshot, cancellationToken);
             foreach (var moment in head.Moments)
@@ -52,6 +55,26 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
         {
             findings.Report(exception.Message);
             return null;
+        }
+    }
+
+    /// <summary>After a run without problems: loads each snapshot as an opening does, and compares its state with that of the entries.</summary>
+    /// <exception cref="QuorumUnavailableException">A snapshot cannot be read now.</exception>
+    public async Task CompareSnapshotsAsync(LedgerSettings settings, CancellationToken cancellationToken)
+    {
+        var blobs = new LedgerBlobs(id, new ImmutableBlobs(settings.Regions, settings.Options, settings.Time, settings.Logger) { FillsHoles = false });
+        foreach (var snapshot in Head?.Snapshots ?? [])
+        {
+            try
+            {
+                var state = await SnapshotReader.ReadAsync<TState>(blobs, snapshot, mayBePartial: true, cancellationToken);
+                LedgerDigest.Check(state, _digests.GetValueOrDefault(snapshot.Sequence), snapshot.Sequence);
+            }
+            catch (CorruptReplicasException exception)
+            {
+                var fault = exception.IsContradiction ? "has other items than the entries before it." : $"cannot be loaded. {exception.Message}";
+                findings.Report($"Snapshot {BlobHash.Of(snapshot.Sha256)} at entry {snapshot.Sequence} {fault}");
+            }
         }
     }
 
@@ -89,7 +112,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
             state = state.Apply(entry);
             findings.Entries = chain.Sequence;
             if (_hashes.ContainsKey(chain.Sequence))
-                _hashes[chain.Sequence] = chain.Hash;
+                (_hashes[chain.Sequence], _digests[chain.Sequence]) = (chain.Hash, state.Digest);
         }
 
         return (state, chain);

@@ -24,8 +24,9 @@ internal sealed record RestoredSnapshot(SnapshotReference Reference, IReadOnlyDi
         {
             var state = await SnapshotReader.ReadAsync(
                 hash => Task.FromResult(BlobOf(hash)), Reference, mayBePartial: false, SubscriberState.NewBuilder());
-            var records = StateRecords.Write(entries.Aggregate(state, (sum, entry) => sum.Apply(entry)), new ItemPacker { Quality = Brotli.Fast });
-            var (reference, blobs) = await SnapshotWriter.PackAsync(records, Brotli.Fast, entries[^1].Chain, entries[^1].Time, cancellationToken);
+            state = entries.Aggregate(state, (sum, entry) => sum.Apply(entry));
+            var records = StateRecords.Write(state, new ItemPacker { Quality = Brotli.Fast });
+            var (reference, blobs) = await SnapshotWriter.PackAsync(records, Brotli.Fast, entries[^1].Chain, state.Digest, entries[^1].Time, cancellationToken);
             var named = blobs.Select(blob => (Hash: BlobHash.Of(blob), Bytes: (ReadOnlyMemory<byte>)blob));
             return new RestoredSnapshot(reference, named.DistinctBy(blob => blob.Hash).ToDictionary());
         }

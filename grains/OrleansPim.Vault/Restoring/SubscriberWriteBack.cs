@@ -119,7 +119,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
     }
 
     private LedgerHead Summarize(LedgerHead head, SubscriberState state) =>
-        head.With([], settings.WriterRelease, state.Summarize(LedgerHead.SummaryRoomOf(head.CalculateRoom(), settings.Regions)));
+        head.With([], settings.WriterRelease, state.Summarize(LedgerHead.SummaryRoomOf(head.CalculateRoom(), settings.Regions)), state.Digest);
 
     private async Task CommitAsync(VaultHistory history, SubscriberState state, LedgerHead head, Task writes, CancellationToken cancellationToken)
     {

@@ -1,12 +1,17 @@
 using Microsoft.Extensions.Logging;
+using OrleansPim.Grains.Metering;
 using OrleansPim.Replication.Garbage;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Simulation.Checks;
 
 namespace OrleansPim.Simulation.Registers;
 
-/// <summary>Listens for stores that are accused of having gone back in time in an incarnation in which they never forgot anything.</summary>
+/// <summary>
+/// Listens for stores that are accused of having gone back in time in an incarnation in which they never forgot anything, and for the product's checks
+/// against its own bugs, which must never fail.
+/// </summary>
 /// <param name="world">Knows which stores forgot.</param>
 /// <param name="next">Hears everything as well; <see langword="null"/> for nobody.</param>
 /// <remarks>An accusation stands for ever and before everybody: beside as many losses as are survived it stops the service.</remarks>
@@ -23,15 +28,16 @@ internal sealed class AccusationChecker(RegisterWorld world, ILogger? next) : IL
         next?.Log(logLevel, eventId, state, exception, formatter);
         if (eventId.Id == WrongDeletionException.StoppedId)
             world.Scheduler.Post(_ => throw new Violation("garbage check", formatter(state, exception)), null);
+        if (eventId.Id is LedgerLog.ContradictedId or SubscriberLog.WrongSummaryId or SubscriberLog.CheckFailedId)
+            Fail("check", formatter(state, exception));
         if (eventId.Id != RepairLog.WentBackId || state is not IReadOnlyList<KeyValuePair<string, object?>> values)
             return;
         var region = values.Select(value => value.Value).OfType<RegionName>().Single();
         var incarnation = values.Select(value => value.Value).OfType<StoreIncarnation>().Single();
-        if (world.HasForgotten(region, incarnation))
-            return;
-
-        // Thrown by work of its own: the product survives whatever its logger throws.
-        var message = formatter(state, exception);
-        world.Scheduler.Post(_ => throw new Violation("accusation", message), null);
+        if (!world.HasForgotten(region, incarnation))
+            Fail("accusation", formatter(state, exception));
     }
+
+    // Thrown by work of its own: the product survives whatever its logger throws.
+    private void Fail(string rule, string message) => world.Scheduler.Post(_ => throw new Violation(rule, message), null);
 }

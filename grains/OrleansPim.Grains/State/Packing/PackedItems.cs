@@ -60,6 +60,20 @@ internal sealed class PackedItems
 
     public string NameAt(int position) => Encoding.ASCII.GetString(Name(position));
 
+    public ItemTag TagAt(int position) => _rows[position].Tag;
+
+    public long SequenceAt(int position) => _rows[position].Sequence;
+
+    /// <summary>Adds up <see cref="StateDigests.Of(StoredItem)"/> of all items.</summary>
+    public ulong Sum()
+    {
+        Span<char> name = stackalloc char[byte.MaxValue];
+        var sum = 0UL;
+        for (var position = 0; position < Count; position++)
+            sum += StateDigests.Of(name[..Encoding.ASCII.GetChars(Name(position), name)], TagAt(position));
+        return sum;
+    }
+
     public SequencedName ChangeAt(int position) => new(_rows[position].Sequence, NameAt(position));
 
     /// <summary>The position of a name; -1 if it is not there.</summary>

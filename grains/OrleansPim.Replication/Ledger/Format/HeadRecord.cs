@@ -17,6 +17,7 @@ internal sealed partial class HeadRecord
             WriterRelease = WriterRelease,
             Index = Index,
             Summary = Summary,
+            Digest = Digest,
             Condemnations = Condemnations,
             CondemnedUnixMs = CondemnedUnixMs,
             BeginsWithSnapshot = BeginsWithSnapshot,

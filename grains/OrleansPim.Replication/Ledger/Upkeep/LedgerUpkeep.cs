@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger.Upkeep;
@@ -14,6 +15,9 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     private Fold? _fold;
     private ReplicationException? _foldFailure;
     private WrittenSnapshot? _snapshot;
+
+    // The bug would spoil the next snapshot too, and one would be due after every commit.
+    private bool _hasDiscardedSnapshot;
 
     // The state's own estimate at the last snapshot that this instance wrote. An estimate that is too low so causes one snapshot, not one for each commit.
     private long _lengthAtSnapshot = long.MaxValue;
@@ -32,6 +36,8 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     {
         if (_fold is not null)
             head = head.With(_fold);
+        if (_snapshot is not null && HasWrongSnapshot(head))
+            head = head.WithoutSnapshots(blobs.WrongSnapshots);
         return _snapshot is null ? head : head.With(_snapshot.Reference);
     }
 
@@ -61,17 +67,18 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             _snapshot = null;
         if (head.TailLength > settings.Options.TailSoftLimit)
             BeginFold(head);
-        if (SnapshotSchedule.IsDue(head, settings.Options) || HasShrunk(head, state))
+        if (SnapshotSchedule.IsDue(head, settings.Options) || HasShrunk(head, state) || HasWrongSnapshot(head))
             BeginSnapshot(head, state);
     }
 
     /// <summary>Whether the ledger should write a packed snapshot once it is idle.</summary>
-    public bool IsPackingDue(LedgerHead head) => blobs.Blobs.Compressor.IsEnabled && SnapshotSchedule.IsPackingDue(head, settings.Options);
+    public bool IsPackingDue(LedgerHead head) =>
+        !_hasDiscardedSnapshot && blobs.Blobs.Compressor.IsEnabled && SnapshotSchedule.IsPackingDue(head, settings.Options);
 
     /// <summary>Starts a snapshot of the state at <paramref name="head"/>, unless one is being written or is not referenced yet.</summary>
     public void BeginSnapshot(LedgerHead head, TState state)
     {
-        if (_snapshot is null && _snapshotting.IsCompleted)
+        if (_snapshot is null && _snapshotting.IsCompleted && !_hasDiscardedSnapshot)
             _snapshotting = SnapshotAsync(state, head);
     }
 
@@ -105,6 +112,9 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     /// <summary>Waits until no fold or snapshot is being written.</summary>
     public Task WhenIdleAsync() => Task.WhenAll(_folding, _snapshotting);
 
+    private bool HasWrongSnapshot(LedgerHead head) =>
+        blobs.WrongSnapshots.Count > 0 && head.Snapshots.Any(snapshot => blobs.WrongSnapshots.Contains(snapshot.Sha256));
+
     private bool HasShrunk(LedgerHead head, TState state) => head.Snapshots is [.., var newest] && newest.Sequence < head.Sequence
         && SnapshotSchedule.HasShrunk(Math.Min(newest.Length, _lengthAtSnapshot), state.StoredLength);
 
@@ -136,6 +146,12 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
                 state = await new LedgerReplay<TState>(blobs, head, settings.Logger).RunAsync(CancellationToken.None);
             _snapshot = await SnapshotWriter.WriteAsync(blobs, state, head.Chain, settings.Time.GetUtcNow(), CancellationToken.None);
             _lengthAtSnapshot = state.StoredLength;
+        }
+        catch (CorruptReplicasException exception) when (exception.IsContradiction)
+        {
+            _hasDiscardedSnapshot = true;
+            blobs.Blobs.Violations.Add(IntegrityViolation.Ledger);
+            LedgerLog.Contradicted(settings.Logger, blobs.Keys.Id, head.WriterRelease, exception.Message);
         }
         catch (ReplicationException exception)
         {

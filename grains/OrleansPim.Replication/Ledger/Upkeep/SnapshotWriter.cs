@@ -25,30 +25,33 @@ internal sealed class SnapshotWriter
     private SnapshotWriter(bool isPacked, Func<byte[], byte[]> compress, Func<BlobHash, byte[], CancellationToken, Task> writeAsync) =>
         (_isPacked, _compress, _writeAsync) = (isPacked, compress, writeAsync);
 
-    /// <summary>Writes <paramref name="state"/>, which the entries up to <paramref name="chain"/> add up to.</summary>
+    /// <summary>Writes <paramref name="state"/>, which the entries up to <paramref name="chain"/> add up to, and reads it back.</summary>
     /// <exception cref="Errors.ReplicationException">Nothing changed; try again.</exception>
     public static async Task<WrittenSnapshot> WriteAsync<TState>(
         LedgerBlobs blobs, TState state, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
-        var (compressor, keys) = (blobs.Blobs.Compressor, new List<BlobKey>());
+        var (compressor, keys, readBack) = (blobs.Blobs.Compressor, new List<BlobKey>(), new SnapshotReadBack());
         var writer = new SnapshotWriter(compressor.IsThorough, compressor.Compress, (hash, blob, stop) =>
         {
             keys.Add(blobs.Keys.Snapshot(hash));
+            readBack.Add(hash, blob);
             return blobs.Blobs.WriteAsync(keys[^1], blob, stop);
         });
         await writer.AddAsync(writer._isPacked ? state.ToPackedRecords() : state.ToRecords().Select(PackedRecord.Plain), cancellationToken);
-        return new WrittenSnapshot(await writer.CompleteAsync(chain, time, cancellationToken), keys);
+        var reference = await writer.CompleteAsync(chain, state.Digest, time, cancellationToken);
+        await readBack.CheckAsync(state, reference);
+        return new WrittenSnapshot(reference, keys);
     }
 
     /// <summary>Creates the blobs of a packed snapshot in memory, exactly as a region would store them.</summary>
     public static Task<(SnapshotReference Reference, IReadOnlyList<byte[]> Blobs)> PackAsync<TState>(
         TState state, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
-        where TState : class, ILedgerState<TState> => PackAsync(state.ToPackedRecords(), Brotli.Small, chain, time, cancellationToken);
+        where TState : class, ILedgerState<TState> => PackAsync(state.ToPackedRecords(), Brotli.Small, chain, state.Digest, time, cancellationToken);
 
     /// <summary>Creates the blobs of a snapshot of packed records in memory, compressed with the given quality.</summary>
     public static async Task<(SnapshotReference Reference, IReadOnlyList<byte[]> Blobs)> PackAsync(
-        IEnumerable<PackedRecord> records, int quality, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
+        IEnumerable<PackedRecord> records, int quality, EntryChain chain, LedgerDigest? digest, DateTimeOffset time, CancellationToken cancellationToken)
     {
         var blobs = new List<byte[]>();
         var writer = new SnapshotWriter(isPacked: true, blob => BlobFrame.Compress(blob, quality), (_, blob, _) =>
@@ -57,7 +60,7 @@ internal sealed class SnapshotWriter
             return Task.CompletedTask;
         });
         await writer.AddAsync(records, cancellationToken);
-        return (await writer.CompleteAsync(chain, time, cancellationToken), blobs);
+        return (await writer.CompleteAsync(chain, digest, time, cancellationToken), blobs);
     }
 
     private async Task AddAsync(IEnumerable<PackedRecord> records, CancellationToken cancellationToken)
@@ -81,7 +84,7 @@ internal sealed class SnapshotWriter
         }
     }
 
-    private async Task<SnapshotReference> CompleteAsync(EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
+    private async Task<SnapshotReference> CompleteAsync(EntryChain chain, LedgerDigest? digest, DateTimeOffset time, CancellationToken cancellationToken)
     {
         var snapshot = new SnapshotRecord { Sequence = chain.Sequence, LastHash = chain.Hash.ToByteString() };
 
@@ -103,6 +106,7 @@ internal sealed class SnapshotWriter
             TimeUnixMs = time.ToUnixTimeMilliseconds(),
             IsPacked = _isPacked,
             DeferredLength = _deferredLength,
+            Digest = digest?.ToStored(),
         };
     }
 

@@ -1,0 +1,67 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Items;
+
+/// <summary>Checks the decision of a <see cref="ChangeRequest"/> before it is committed or answered (rule D4). Pure, and independent of the deciders.</summary>
+/// <remarks>
+/// A device gives up its copy of an edit after a success, and also after a failed precondition or a missing item, because the server's version then wins.
+/// Conditions are checked for a request's first change only, since the later ones depend on its result.
+/// </remarks>
+internal static class DecisionCheck
+{
+    /// <summary>Returns what is wrong, without naming an item; <see langword="null"/> if nothing is.</summary>
+    /// <param name="state">The state that the request was decided against.</param>
+    /// <param name="request">The request as it arrived, from an author who may make its changes.</param>
+    /// <param name="decision">The decision.</param>
+    public static string? FindFault(SubscriberState state, ChangeRequest request, Decision<ChangeResult> decision)
+    {
+        // RequestAgreement compares a repeated request with its first result.
+        if (decision.Content is null && state.Requests.Find(request.RequestId) is not null)
+            return null;
+        var first = request.Changes[0];
+        if (decision.Answer(state.Sequence + 1).Refusal is { } refusal)
+        {
+            return decision.Mutations.Count > 0 ? "is refused, but has effects"
+                : refusal.Index == 0 && !IsJustified(state, first, refusal.Reason) ? "is refused for a reason that does not hold"
+                : null;
+        }
+
+        if (decision.Content is not { } content)
+            return "is acknowledged without an entry";
+        return NameOf(first) is { } name && !Holds(first, FindTag(state, first.Collection, name))
+            ? "is accepted although its condition does not hold"
+            : RequestEffects.Of(request.Changes).FindDifference(EntryContent.Parser.ParseFrom(content.Span));
+    }
+
+    private static bool IsJustified(SubscriberState state, Change change, RefusalReason reason) => NameOf(change) is not { } name || reason switch
+    {
+        RefusalReason.PreconditionFailed => HasScheduleTag(change) || !Holds(change, ReadCheck.FindTag(state, change.Collection, name)),
+        RefusalReason.ItemMissing => ReadCheck.FindTag(state, change.Collection, name) is null,
+        RefusalReason.CollectionMissing => ReadCheck.Find(state, change.Collection) is null,
+        _ => true,
+    };
+
+    private static bool Holds(Change change, ItemTag? present) => change switch
+    {
+        PutItem { MustNotExist: true } when present is not null => false,
+        PutItem { MustExist: true } when present is null => false,
+        PutItem { IfMatch: { } tag } => present?.ToETag() == tag,
+        DeleteItem { IfMatch: { } tag } => present?.ToETag() == tag,
+        _ => true,
+    };
+
+    private static bool HasScheduleTag(Change change) =>
+        change is PutItem { Scheduling.IfScheduleTagMatch: not null } or DeleteItem { Scheduling.IfScheduleTagMatch: not null };
+
+    private static ItemName? NameOf(Change change) => change switch
+    {
+        PutItem put => put.Name,
+        DeleteItem deletion => deletion.Name,
+        _ => null,
+    };
+
+    // By the index, because every accepted change pays for it.
+    private static ItemTag? FindTag(SubscriberState state, CollectionId collection, ItemName name) =>
+        state.FindCollection(collection)?.Items.Find(name.Value) is { } item ? ItemTag.Of(item) : null;
+}

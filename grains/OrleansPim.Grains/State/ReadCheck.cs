@@ -1,0 +1,151 @@
+using System.Globalization;
+
+namespace OrleansPim.Grains.State;
+
+/// <summary>Checks the result of a read against the state, before a device may delete or overwrite anything because of it (rule D3). Pure.</summary>
+/// <remarks>
+/// It shares no search, paging or conversion with <see cref="StateReads"/>: it visits all items of the collection, and compares sums of hashes. Each method
+/// returns what is wrong, without naming an item, or <see langword="null"/>.
+/// </remarks>
+internal static class ReadCheck
+{
+    private const string MissingCollection = "reports an existing collection as missing";
+
+    /// <summary>Checks a list of all collections.</summary>
+    public static string? FindFault(SubscriberState state, IReadOnlyList<CollectionInfo> collections) =>
+        collections.Count == state.Collections.Count && collections.Zip(state.Collections.Values).All(pair => Agrees(pair.First, pair.Second))
+            ? null
+            : "lists other collections than the subscriber has";
+
+    /// <summary>Checks that a page has exactly the items from the requested name to the name at which it says that it ends.</summary>
+    public static string? FindFault(SubscriberState state, ListRequest request, ItemPage? page)
+    {
+        if (Find(state, request.Collection) is not { } collection)
+            return null;
+        if (page is null)
+            return MissingCollection;
+        var (after, through) = (request.After?.Value, page.After?.Value);
+        var expected = after is null && through is null
+            ? new Total(collection.ItemCount, collection.Items.Sum)
+            : Total.Of(collection.Items.Scan().Where(item => (after is null || string.CompareOrdinal(item.Name, after) > 0)
+                && (through is null || string.CompareOrdinal(item.Name, through) <= 0)));
+        return Agrees(page.Collection, collection) && Total.Of(page.Items.Select(item => Read(item.Info))) == expected
+            ? null
+            : "lists other items than the collection has";
+    }
+
+    /// <summary>Checks items that were requested by name. The result may end before the last name.</summary>
+    public static string? FindFault(SubscriberState state, CollectionId id, IReadOnlyList<ItemName> names, IReadOnlyList<Item?> items)
+    {
+        if (items.Count > names.Count || (items.Count == 0 && names.Count > 0))
+            return "has another number of items than was requested";
+        var collection = Find(state, id);
+        HashSet<string>? missing = null;
+        for (var index = 0; index < items.Count; index++)
+        {
+            if (items[index] is not { Info: var info })
+                (missing ??= []).Add(names[index].Value);
+            else if (info.Name != names[index] || !Has(collection, info))
+                return "has another item than was requested";
+        }
+
+        return missing is not null && collection is not null && collection.Items.Scan().Any(item => missing.Contains(item.Name))
+            ? "reports an existing item as missing"
+            : null;
+    }
+
+    /// <summary>Checks that a page removes only what was deleted, and has every item that changed between the request's position and its own.</summary>
+    /// <param name="state">The state that the page was made from.</param>
+    /// <param name="request">The request as it arrived. The page may begin earlier, as it does after an accepted loss.</param>
+    /// <param name="page">The page.</param>
+    public static string? FindFault(SubscriberState state, SyncRequest request, SyncPage? page)
+    {
+        if (Find(state, request.Collection) is not { } collection)
+            return null;
+        if (page is not { Token: SyncTokenState.Valid })
+            return page is null ? MissingCollection : null;
+        if (page.Sequence > state.Sequence || page.Epoch != state.Epoch)
+            return "has a sync token that is not a position of this ledger";
+        return FindFolderFault(state, request, page) ?? FindItemFault(state, collection, request.Since, page);
+    }
+
+    /// <summary>Finds an item without the indexes, by a visit of all items of its collection.</summary>
+    public static ItemTag? FindTag(SubscriberState state, CollectionId id, ItemName name) =>
+        Find(state, id)?.Items.Scan().Where(item => item.Name == name.Value).Select(item => (ItemTag?)item.Tag).FirstOrDefault();
+
+    /// <summary>Finds a collection without the index.</summary>
+    public static CollectionState? Find(SubscriberState state, CollectionId id)
+    {
+        foreach (var (_, collection) in state.Collections)
+        {
+            if (collection.Stored.Key.Kind == (int)id.Kind && collection.Stored.Key.Name == id.Name)
+                return collection;
+        }
+
+        return null;
+    }
+
+    private static string? FindItemFault(SubscriberState state, CollectionState collection, long since, SyncPage page)
+    {
+        const string Incomplete = "has other changes than the collection";
+        if (page.Changes.Count == 0 && collection.Stored.Sequence <= since)
+            return null;
+        if (state.IsSummary)
+            return Incomplete;
+        var listed = default(Total);
+        foreach (var change in page.Changes)
+        {
+            if (change.Info is not { } info)
+            {
+                if (!collection.Items.Tombstones.ContainsKey(change.Name.Value) || collection.Items.Find(change.Name.Value) is not null)
+                    return "removes an item that was not deleted";
+            }
+            else if (info.Name != change.Name || (info.Sequence <= since && !Has(collection, info)))
+            {
+                return Incomplete;
+            }
+            else if (info.Sequence > since)
+            {
+                listed = listed.Add(Read(info));
+            }
+        }
+
+        return listed == Total.Of(collection.Items.Scan(since).Where(item => !page.HasMore || item.Sequence <= page.Sequence)) ? null : Incomplete;
+    }
+
+    // A folder is reported at the newest sequence of anything below it, which is at least its own. So the last page has those whose own is newer.
+    private static string? FindFolderFault(SubscriberState state, SyncRequest request, SyncPage page)
+    {
+        if (request.Collection.Kind != CollectionKind.Photos)
+            return null;
+        var exists = (page.Folders ?? []).ToLookup(folder => folder.Id, folder => folder.Info is not null);
+        foreach (var (id, folder) in state.Collections)
+        {
+            if (exists[id].Contains(false))
+                return "removes a folder that was not deleted";
+            if (!page.HasMore && folder.Stored.Sequence > request.Since && !exists.Contains(id) && FolderTree.ParentOf(id) == request.Collection)
+                return "omits a folder";
+        }
+
+        return null;
+    }
+
+    // A sequence that is too low would make a device skip the collection.
+    private static bool Agrees(CollectionInfo info, CollectionState collection) =>
+        info.Id == collection.Id && info.ItemCount == collection.ItemCount && info.Sequence >= collection.Stored.Sequence;
+
+    private static bool Has(CollectionState? collection, ItemInfo info) =>
+        collection?.Items.Find(info.Name.Value) is { } item && item.Name == info.Name.Value && ItemTag.Of(item) == Read(info).Tag;
+
+    private static ScannedItem Read(ItemInfo info) =>
+        UInt128.TryParse(info.ETag.Value, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var tag)
+            ? new ScannedItem(info.Name.Value, new ItemTag((ulong)(tag >> 64), (ulong)tag), info.Sequence)
+            : new ScannedItem(info.Name.Value, default, info.Sequence);
+
+    private readonly record struct Total(int Count, ulong Sum)
+    {
+        public static Total Of(IEnumerable<ScannedItem> items) => items.Aggregate(default(Total), static (total, item) => total.Add(item));
+
+        public Total Add(ScannedItem item) => new(Count + 1, Sum + StateDigests.Of(item.Name, item.Tag));
+    }
+}

@@ -1,0 +1,110 @@
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Figures;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.State;
+using OrleansPim.Tests.Grains.Subscribers;
+
+namespace OrleansPim.Tests.Grains.Checks;
+
+/// <summary>Goal: a change is acknowledged or refused only as its request demands. Method: give the checks the results of other requests.</summary>
+public sealed class ChangeCheckTests
+{
+    private static readonly PutItem Bob = StateWorld.NewContact("bob", body: "Zoë");
+    private static readonly ETag OtherTag = new(new string('0', ETag.Length));
+
+    private readonly StateWorld _world = new(seed: 1);
+    private readonly ETag _tag;
+
+    public ChangeCheckTests() => _tag = _world.Change(Bob).Outcomes[0].ETag!.Value;
+
+    public static TheoryData<int> Seeds => SeedRows.UpTo(5);
+
+    [Theory, MemberData(nameof(Seeds))]
+    public void Right_decisions_and_transitions_pass(int seed)
+    {
+        var random = new Random(seed);
+        for (var step = 0; step < 300; step++)
+        {
+            var (before, request) = (_world.State, Request([.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => RandomStates.NewChange(random))]));
+            var decision = ChangeDecider.Decide(before, request, _world.Now);
+            _world.Take(decision, request.RequestId);
+
+            Assert.Null(DecisionCheck.FindFault(before, request, decision));
+            Assert.Null(TransitionCheck.FindFault(before, decision.Mutations, _world.State));
+        }
+    }
+
+    [Fact]
+    public void Entry_with_another_body_fails() => Assert.NotNull(FindFault(Bob with { Body = "Zoé"u8.ToArray() }, Bob with { Body = "Zo?"u8.ToArray() }));
+
+    [Fact]
+    public void Success_without_an_entry_fails() =>
+        Assert.NotNull(DecisionCheck.FindFault(_world.State, Request(Bob), Decision<ChangeResult>.Nothing(new ChangeResult { Sequence = 2 })));
+
+    [Fact]
+    public void Precondition_fails_if_and_only_if_it_does_not_hold()
+    {
+        var deletion = new DeleteItem { Collection = Bob.Collection, Name = Bob.Name };
+        Change[] holding = [Bob, Bob with { IfMatch = _tag }, Bob with { MustExist = true }, deletion, deletion with { IfMatch = _tag }];
+        Change[] failing = [Bob with { IfMatch = OtherTag }, Bob with { MustNotExist = true }, deletion with { IfMatch = OtherTag }];
+
+        Assert.All(holding.Concat(failing), change => Assert.Null(FindFault(change, change)));
+        Assert.All(holding, change => Assert.NotNull(FindFault(change, failing[0])));
+        Assert.All(failing, change => Assert.NotNull(FindFault(change, change is PutItem ? Bob : deletion)));
+    }
+
+    [Fact]
+    public void Existing_item_or_collection_that_is_reported_missing_fails()
+    {
+        var deletion = new DeleteItem { Collection = Bob.Collection, Name = Bob.Name };
+
+        Assert.NotNull(FindFault(deletion, deletion with { Name = new ItemName("eve") }));
+        Assert.NotNull(FindFault(Bob, Bob with { Collection = Bob.Collection with { Name = "other" } }));
+    }
+
+    [Fact]
+    public void Transition_that_omits_its_change_or_loses_another_item_fails()
+    {
+        var (before, request) = (_world.State, Request(StateWorld.NewContact("eve")));
+        var decision = ChangeDecider.Decide(before, request, _world.Now);
+        _world.Take(decision, request.RequestId);
+        var contacts = _world.State.FindCollection(Bob.Collection)!;
+        CollectionState[] wrong =
+        [
+            contacts with { Items = contacts.Items.Bury("eve", 1) },
+            contacts with { Items = contacts.Items.Bury("bob", 1) },
+            contacts with { Items = contacts.Items.Put(new(contacts.Items.Find("eve")!) { Sequence = before.Sequence }) },
+            contacts.With(contacts.Items, before.Sequence),
+        ];
+
+        Assert.All(wrong, one => Assert.NotNull(TransitionCheck.FindFault(before, decision.Mutations, _world.State.With(one))));
+    }
+
+    [Fact]
+    public Task Entry_that_fails_its_check_is_not_committed_and_raises_the_alarm() => GrainScheduler.RunAsync(async () =>
+    {
+        var world = new SubscriberWorld(new SimulatedCluster(3, seed: 1));
+        await world.ProvisionAsync();
+        var request = Request(Bob);
+
+        var failure = await Assert.ThrowsAsync<UnavailableException>(() => world.Changes.RunAsync(
+            request.RequestId, request.Device,
+            (state, time) => ChangeDecider.Decide(state, request, time) with { Content = ChangeDecider.Decide(state, Request(Eve()), time).Content },
+            CancellationToken.None));
+
+        Assert.Equal((true, 1, 0), (failure.IsFailedCheck, world.Cluster.Regions.Violations[IntegrityViolation.Response], await world.CountItemsAsync()));
+        Assert.Equal(2, (await world.ChangeAsync(Bob)).Sequence);
+
+        static PutItem Eve() => StateWorld.NewContact("eve");
+    });
+
+    private ChangeRequest Request(params Change[] changes) => new() { RequestId = new(_world.Ids.NextId()), Device = StateWorld.Device, Changes = changes };
+
+    private string? FindFault(Change requested, Change decided) =>
+        DecisionCheck.FindFault(_world.State, Request(requested), ChangeDecider.Decide(_world.State, Request(decided), _world.Now));
+}
