@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using OrleansPim.Client.Checks;
+
 namespace OrleansPim.Client;
 
 /// <summary>Reads an item's body, which is inline or in chunks, for the library and the gateway. A missing or short chunk is always an error.</summary>
@@ -15,13 +18,46 @@ internal static class ContentReader
         return chunk.AsMemory((int)(position % ContentReference.ChunkLength));
     }
 
-    /// <summary>Returns the whole body.</summary>
+    /// <summary>Returns the chunks of content. The last one is yielded only after all were verified.</summary>
+    public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadChunksAsync(
+        SubscriberClient subscriber, ContentReference content, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var digest = new BodyDigest(isUpload: false);
+        for (var index = 0; digest.Length < content.Length; index++)
+        {
+            var chunk = await ReadChunkAsync(subscriber, content, index, cancellationToken).ConfigureAwait(false);
+            digest.Append(chunk);
+            yield return digest.Length < content.Length || digest.Matches(content) ? chunk : throw WrongBody(subscriber);
+        }
+    }
+
+    /// <summary>Returns the whole body of an item.</summary>
+    public static async ValueTask<byte[]> ReadAllAsync(SubscriberClient subscriber, Item item, CancellationToken cancellationToken)
+    {
+        var body = await ReadAllAsync(subscriber, item.Body, item.Info.Content, cancellationToken).ConfigureAwait(false);
+        if (item.Body is null)
+            subscriber.Observer?.Downloaded(item.Info, body);
+        return item.Body is null || body.AsSpan().SequenceEqual(item.Body) ? body : throw WrongBody(subscriber);
+    }
+
+    /// <summary>Returns a whole body, which is compared with its reference after it was put together.</summary>
     public static async ValueTask<byte[]> ReadAllAsync(
         SubscriberClient subscriber, byte[]? inline, ContentReference? content, CancellationToken cancellationToken)
     {
         if (inline is not null)
             return inline;
-        if ((content ?? throw NoBody()).Length <= ContentReference.ChunkLength)
+        var body = await JoinAsync(subscriber, content ?? throw NoBody(), cancellationToken).ConfigureAwait(false);
+        using var digest = new BodyDigest(isUpload: false);
+        digest.Append(body);
+        return digest.Matches(content) ? body : throw WrongBody(subscriber);
+    }
+
+    /// <summary>Reports that the bytes of a read are not those of the item.</summary>
+    public static UnavailableException WrongBody(SubscriberClient subscriber) => subscriber.Fail(CheckKind.Body, "a body differs from the stored one");
+
+    private static async Task<byte[]> JoinAsync(SubscriberClient subscriber, ContentReference content, CancellationToken cancellationToken)
+    {
+        if (content.Length <= ContentReference.ChunkLength)
             return await ReadChunkAsync(subscriber, content, 0, cancellationToken).ConfigureAwait(false);
         var whole = new byte[content.Length];
         for (var start = 0; start < whole.Length; start += ContentReference.ChunkLength)

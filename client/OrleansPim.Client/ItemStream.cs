@@ -1,9 +1,11 @@
+using OrleansPim.Client.Checks;
+
 namespace OrleansPim.Client;
 
 /// <summary>The body of one version of an item, as a seekable stream that holds one chunk (1 MiB) in memory.</summary>
 /// <remarks>
 /// Supports only asynchronous reads. A read that cannot be served throws a <see cref="PimException"/> and may be repeated; the stream never ends early.
-/// Not thread-safe.
+/// If it is read in order from its start, the last read fails unless all bytes were the item's. Not thread-safe.
 /// </remarks>
 public sealed class ItemStream : Stream
 {
@@ -13,6 +15,9 @@ public sealed class ItemStream : Stream
 
     // The bytes from the position to the end of its chunk.
     private ReadOnlyMemory<byte> _rest;
+
+    // Of the bytes that were read in order from the start.
+    private BodyDigest? _digest;
 
     internal ItemStream(SubscriberClient subscriber, Item item) => (_subscriber, _item) = (subscriber, item);
 
@@ -53,6 +58,7 @@ public sealed class ItemStream : Stream
             _rest = await ContentReader.ReadFromAsync(_subscriber, _item, _position, cancellationToken).ConfigureAwait(false);
         var length = Math.Min(buffer.Length, _rest.Length);
         _rest[..length].CopyTo(buffer);
+        Verify(buffer.Span[..length]);
         Position += length;
         return length;
     }
@@ -78,4 +84,30 @@ public sealed class ItemStream : Stream
 
     /// <inheritdoc/>
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        _digest?.Dispose();
+        _digest = null;
+        base.Dispose(disposing);
+    }
+
+    private void Verify(ReadOnlySpan<byte> read)
+    {
+        if (_item.Body is { } body)
+        {
+            if (!body.AsSpan((int)_position).StartsWith(read))
+                throw ContentReader.WrongBody(_subscriber);
+            return;
+        }
+
+        _digest ??= new BodyDigest(isUpload: false);
+        if (_position == _digest.Length)
+            _digest.Append(read);
+
+        // A repeated last read fails again.
+        if (_position + read.Length >= Length && _digest.Length >= Length && !_digest.Matches(Info.Content!))
+            throw ContentReader.WrongBody(_subscriber);
+    }
 }

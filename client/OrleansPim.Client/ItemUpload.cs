@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using OrleansPim.Client.Checks;
 using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client;
@@ -39,7 +40,30 @@ internal static class ItemUpload
 
     /// <summary>Returns the change that stores a body, without its conditions.</summary>
     /// <exception cref="InvalidException">The body is malformed, too long or incomplete.</exception>
+    /// <exception cref="UnavailableException">The upload failed, or the change does not hold the caller's bytes.</exception>
     public static async Task<PutItem> PrepareAsync(
+        SubscriberClient subscriber, ItemWrite write, Stream source, int maximumItemLength, CancellationToken cancellationToken)
+    {
+        using var upload = new HashedUpload(source, write.Length);
+        try
+        {
+            var put = await ReadAsync(subscriber, write, upload, maximumItemLength, cancellationToken).ConfigureAwait(false);
+            return upload.IsStoredBy(put) ? put : throw subscriber.Fail(CheckKind.Change, "a change differs from the bytes that were sent");
+        }
+        catch (UnknownOutcomeException exception)
+        {
+            // Only a chunk is in doubt, and no item refers to it.
+            throw new UnavailableException($"The upload failed, and the item was not stored. {exception.Message}", exception)
+            {
+                RetryAfter = CallPolicy.RetryAfterOf(exception),
+            };
+        }
+    }
+
+    /// <summary>Whether a contact or calendar object travels in its change. A source such as a share uploads long bodies itself.</summary>
+    public static bool IsSentWhole(SubscriberClient subscriber, long length) => length <= PutItem.MaximumInlineLength || subscriber.Source is not null;
+
+    private static async Task<PutItem> ReadAsync(
         SubscriberClient subscriber, ItemWrite write, Stream source, int maximumItemLength, CancellationToken cancellationToken)
     {
         var isPhoto = write.Collection.Kind == CollectionKind.Photos;
@@ -63,9 +87,6 @@ internal static class ItemUpload
             ? put with { Body = buffer.ToArray() }
             : put with { Content = await subscriber.WriteContentAsync(buffer, cancellationToken).ConfigureAwait(false) };
     }
-
-    /// <summary>Whether a contact or calendar object travels in its change. A source such as a share uploads long bodies itself.</summary>
-    public static bool IsSentWhole(SubscriberClient subscriber, long length) => length <= PutItem.MaximumInlineLength || subscriber.Source is not null;
 
     // The caller's type counts only if it is well formed and short, because it goes back into a header.
     private static string PhotoType(ItemWrite write, string? format) =>

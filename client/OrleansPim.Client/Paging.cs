@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Client;
 
@@ -22,24 +22,24 @@ internal static class Paging
 
     /// <summary>Reads the pages of a collection. The last one is <see langword="null"/> if the collection does not exist, or no longer does.</summary>
     public static IAsyncEnumerable<ItemPage?> ListPagesAsync(this ISubscriberClient subscriber, ListRequest request, CancellationToken cancellationToken) =>
-        ReadAsync((ItemName? after) => subscriber.ListAsync(request with { After = after ?? request.After }, cancellationToken), page => page?.After);
+        ListingCheck.RunAsync<ItemPage?>(subscriber, request, list => ReadPagesAsync(list, request), page => [page], cancellationToken);
 
     /// <summary>Reads the items of a collection. A collection that does not exist, or no longer does, has no further items.</summary>
     public static IAsyncEnumerable<Item> ListExistingAsync(this ISubscriberClient subscriber, ListRequest request, CancellationToken cancellationToken) =>
-        subscriber.ListPagesAsync(request, cancellationToken).SelectMany(page => page?.Items ?? []);
+        ListingCheck.RunAsync(subscriber, request, list => ReadPagesAsync(list, request).SelectMany(page => page?.Items ?? []), ItemsOf, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberClient.ListItemsAsync"/>
-    public static async IAsyncEnumerable<Item> ReadItemsAsync(
-        ISubscriberClient subscriber, ListRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await foreach (var page in subscriber.ListPagesAsync(request, cancellationToken).ConfigureAwait(false))
-        {
-            foreach (var item in page?.Items ?? throw NoCollection(request.Collection))
-                yield return item;
-        }
-    }
+    public static IAsyncEnumerable<Item> ReadItemsAsync(ISubscriberClient subscriber, ListRequest request, CancellationToken cancellationToken) =>
+        ListingCheck.RunAsync(
+            subscriber, request, list => ReadPagesAsync(list, request).SelectMany(page => page?.Items ?? throw NoCollection(request.Collection)), ItemsOf,
+            cancellationToken);
 
     /// <summary>Says that there is nothing to list, which is not the same as an empty list.</summary>
     public static InvalidException NoCollection(CollectionId collection) =>
         new(InvalidReason.CollectionMissing, $"The collection {collection.ToPath()} does not exist.");
+
+    private static IAsyncEnumerable<ItemPage?> ReadPagesAsync(Func<ListRequest, Task<ItemPage?>> list, ListRequest request) =>
+        ReadAsync((ItemName? after) => list(request with { After = after ?? request.After }), page => page?.After);
+
+    private static IEnumerable<Item> ItemsOf(ItemPage? page) => page?.Items ?? [];
 }

@@ -15,7 +15,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         new(id, GrainOf(id), policy, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);
 
     /// <summary>Returns a client for the collections shared by and with a subscriber. Makes no remote call.</summary>
-    public SubscriberShares Shares(SubscriberId id) => new(this, Subscriber(id), requestIds, policy.Time);
+    public SubscriberShares Shares(SubscriberId id) => SharesOf(Subscriber(id));
 
     /// <summary>Returns a client for a subscriber's invitations. Makes no remote call.</summary>
     public SubscriberScheduling Scheduling(SubscriberId id) => new(Subscriber(id), GrainOf(id), policy, requestIds);
@@ -79,6 +79,9 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
 
         return failure is null ? null : throw failure;
     }
+
+    /// <summary>Returns the shares of a client's subscriber. Its observer sees their calls too.</summary>
+    internal SubscriberShares SharesOf(SubscriberClient subscriber) => new(this, subscriber, requestIds, policy.Time);
 
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     /// <exception cref="ArgumentException">No silo has the directory, which is new in 0.5.0.</exception>

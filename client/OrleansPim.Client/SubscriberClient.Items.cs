@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Client;
 
@@ -16,20 +16,7 @@ public sealed partial class SubscriberClient
     public async Task<ChangeResult> WriteItemAsync(ItemWrite write, Stream body, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(body);
-        PutItem put;
-        try
-        {
-            put = await ItemUpload.PrepareAsync(this, write, body, _policy.Options.MaximumItemLength, cancellationToken).ConfigureAwait(false);
-        }
-        catch (UnknownOutcomeException exception)
-        {
-            // Only a chunk is in doubt, and no item refers to it.
-            throw new UnavailableException($"The upload failed, and the item was not stored. {exception.Message}", exception)
-            {
-                RetryAfter = CallPolicy.RetryAfterOf(exception),
-            };
-        }
-
+        var put = await ItemUpload.PrepareAsync(this, write, body, _policy.Options.MaximumItemLength, cancellationToken).ConfigureAwait(false);
         var request = new ChangeRequest
         {
             RequestId = write.RequestId ?? _requestIds.Next(),
@@ -44,7 +31,7 @@ public sealed partial class SubscriberClient
     /// <inheritdoc/>
     public async Task<Item?> ReadItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>
         await FindItemAsync(collection, name, cancellationToken).ConfigureAwait(false) is { } item
-            ? item with { Body = await ReadBodyAsync(item.Body, item.Info.Content, cancellationToken).ConfigureAwait(false) }
+            ? item with { Body = await ContentReader.ReadAllAsync(this, item, cancellationToken).ConfigureAwait(false) }
             : null;
 
     /// <inheritdoc/>
@@ -52,33 +39,21 @@ public sealed partial class SubscriberClient
         await FindItemAsync(collection, name, cancellationToken).ConfigureAwait(false) is { } item ? new ItemStream(this, item) : null;
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<ChangePage> CatchUpAsync(
-        CollectionId collection, string? position, DeviceId device, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var positions = new SyncPositions(_policy.Options.PositionKey, Id, collection);
-        while (true)
-        {
-            var page = positions.ToPage(await SyncAsync(positions.ToRequest(position, device), cancellationToken).ConfigureAwait(false));
-            yield return page;
-            if (!page.HasMore)
-                yield break;
-            position = page.Position;
-        }
-    }
+    public IAsyncEnumerable<ChangePage> CatchUpAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
+        new PositionSync(this, _policy, collection, device).CatchUpAsync(position, cancellationToken);
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<ChangePage> FollowAsync(
-        CollectionId collection, string? position, DeviceId device, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var positions = new SyncPositions(_policy.Options.PositionKey, Id, collection);
-        await foreach (var page in WatchAsync(positions.ToRequest(position, device), cancellationToken).ConfigureAwait(false))
-            yield return positions.ToPage(page);
-    }
+    public IAsyncEnumerable<ChangePage> FollowAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
+        new PositionSync(this, _policy, collection, device).FollowAsync(position, cancellationToken);
 
-    // A share's items are in its owner's ledger, so their absence from this one proves nothing.
     private async Task<Item?> FindItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>
-        await GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false)
-        ?? (ShareId.Of(collection) is null || SourceOf(collection) is not null
-            ? null
-            : throw new InvalidException(InvalidReason.CollectionMissing, $"{collection.ToPath()} is a share. Open it with SubscriberShares.OpenAsync."));
+        await GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false) switch
+        {
+            { Body: null, Info.Content: null } => throw FailedChecks.ExceptionOf("the item has no intact body"),
+
+            // A share's items are in its owner's ledger, so their absence from this one proves nothing.
+            null when ShareId.Of(collection) is not null && SourceOf(collection) is null =>
+                throw new InvalidException(InvalidReason.CollectionMissing, $"{collection.ToPath()} is a share. Open it with SubscriberShares.OpenAsync."),
+            var item => item,
+        };
 }

@@ -1,3 +1,5 @@
+using OrleansPim.Client.Checks;
+
 namespace OrleansPim.Client;
 
 /// <summary>Support for collections outside the subscriber's ledger, and the calls that shares are built on.</summary>
@@ -6,16 +8,27 @@ public sealed partial class SubscriberClient
     /// <summary>Gets the source that <see cref="With"/> added to the home, or <see langword="null"/> if all collections are the subscriber's own.</summary>
     public ICollectionSource? Source => _view?.Source;
 
+    /// <summary>Gets the observer that <see cref="ObservedBy"/> attached.</summary>
+    internal CallObserver? Observer { get; private init; }
+
     /// <summary>Returns a client for the same subscriber, for one request on a collection from another source.</summary>
     /// <param name="info">The subscriber's information, which is not read again.</param>
     /// <param name="source">The source that serves all calls on that collection and all content calls.</param>
-    public SubscriberClient With(SubscriberInfo info, ICollectionSource source) =>
-        new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = new HomeView(info, source) };
+    public SubscriberClient With(SubscriberInfo info, ICollectionSource source) => Copy(new HomeView(info, source), batch: null, Observer);
 
     /// <summary>Returns a client for one user action. The requests that it builds from lists of changes form a single event in the history.</summary>
     /// <param name="fileName">The name of the imported file, or <see langword="null"/>.</param>
-    public SubscriberClient InBatch(string? fileName) =>
-        new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = _view, _batch = new ChangeBatch(_requestIds.Next(), fileName) };
+    public SubscriberClient InBatch(string? fileName) => Copy(_view, new ChangeBatch(_requestIds.Next(), fileName), Observer);
+
+    /// <summary>Returns a client whose calls an observer sees, as do those of all clients that are made from it.</summary>
+    internal SubscriberClient ObservedBy(CallObserver? observer) => Copy(_view, _batch, observer);
+
+    /// <summary>Reports a failed check, and returns the exception that replaces the result.</summary>
+    internal UnavailableException Fail(CheckKind kind, string finding)
+    {
+        Observer?.Failed();
+        return _instruments.Checks.Report(kind, Id, Observer?.Route ?? FailedChecks.Library, finding);
+    }
 
     /// <inheritdoc cref="ISubscriberGrain.ShareAsync"/>
     internal Task<ShareResult> ShareAsync(RequestId requestId, DeviceId device, ShareChange change, CancellationToken cancellationToken) =>
@@ -23,9 +36,9 @@ public sealed partial class SubscriberClient
             _grain, (grain, token) => grain.ShareAsync(requestId, device, change, token), isChange: true, cancellationToken));
 
     /// <inheritdoc cref="ISubscriberGrain.ReadSharedAsync"/>
-    internal Task<SharedAnswer> ReadSharedAsync(SharedRead read, CancellationToken cancellationToken) => read.Sync?.Wait > TimeSpan.Zero
+    internal Task<SharedAnswer> ReadSharedAsync(SharedRead read, CancellationToken cancellationToken) => this.ObserveAsync(read, read.Sync?.Wait > TimeSpan.Zero
         ? Calls().ExecuteWaitingAsync((_grain, read), static (call, token) => call._grain.ReadSharedAsync(call.read, token), read.Sync.Wait, cancellationToken)
-        : Calls().ExecuteAsync((_grain, read), static (call, token) => call._grain.ReadSharedAsync(call.read, token), isChange: false, cancellationToken);
+        : Calls().ExecuteAsync((_grain, read), static (call, token) => call._grain.ReadSharedAsync(call.read, token), isChange: false, cancellationToken));
 
     /// <summary>Commits changes of the subscriber, or of somebody who comes with a pass.</summary>
     internal Task<ChangeResult> ChangeAsync(SharePass? pass, ChangeRequest request, CancellationToken cancellationToken) =>
@@ -43,6 +56,9 @@ public sealed partial class SubscriberClient
     /// <summary>The whole body of an item.</summary>
     internal ValueTask<byte[]> ReadBodyAsync(byte[]? inline, ContentReference? content, CancellationToken cancellationToken) =>
         ContentReader.ReadAllAsync(this, inline, content, cancellationToken);
+
+    private SubscriberClient Copy(HomeView? view, ChangeBatch? batch, CallObserver? observer) =>
+        new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = view, _batch = batch, Observer = observer };
 
     private ICollectionSource? SourceOf(CollectionId collection) => Source is { } source && source.Id == collection ? source : null;
 

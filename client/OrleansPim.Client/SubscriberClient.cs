@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orleans.Concurrency;
+using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Client;
 
@@ -95,8 +96,8 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <inheritdoc cref="ISubscriberGrain.GetInfoAsync"/>
     public Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _view?.GetInfoAsync(consistency, cancellationToken) ?? Calls().ExecuteAsync(
-        (_grain, consistency), static (call, token) => call._grain.GetInfoAsync(call.consistency, token), isChange: false, cancellationToken);
+        this.ObserveAsync(_view?.GetInfoAsync(consistency, cancellationToken) ?? Calls().ExecuteAsync(
+        (_grain, consistency), static (call, token) => call._grain.GetInfoAsync(call.consistency, token), isChange: false, cancellationToken));
 
     /// <summary>Confirms with a quorum that subsequent reads return data at least as new as this call.</summary>
     /// <inheritdoc cref="ISubscriberGrain.GetInfoAsync"/>
@@ -173,8 +174,9 @@ public sealed partial class SubscriberClient : ISubscriberClient
         ChangeAsync(new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes, Batch = _batch }, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
-    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) =>
-        _view?.Touches(request) is true ? _view.Source.ChangeAsync(request, cancellationToken) : ChangeAsync(null, request, cancellationToken);
+    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) => _view?.Touches(request) is true
+        ? this.ObserveAsync(request, isAtOwner: false, sent => _view.Source.ChangeAsync(sent, cancellationToken))
+        : ChangeAsync(null, request, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.RestoreAsync"/>
     /// <remarks>
@@ -206,13 +208,13 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <inheritdoc cref="ISubscriberGrain.GetCollectionsAsync"/>
     public Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken) =>
-        _view?.GetCollectionsAsync(cancellationToken) ?? Calls().ExecuteAsync(
-        _grain, static (grain, token) => grain.GetCollectionsAsync(token), isChange: false, cancellationToken);
+        this.ObserveAsync(_view?.GetCollectionsAsync(cancellationToken) ?? Calls().ExecuteAsync(
+        _grain, static (grain, token) => grain.GetCollectionsAsync(token), isChange: false, cancellationToken));
 
     /// <inheritdoc cref="ISubscriberGrain.ListAsync"/>
     public Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken) =>
-        SourceOf(request.Collection)?.ListAsync(request, cancellationToken) ?? Calls().ExecuteAsync(
-        (_grain, request), static (call, token) => call._grain.ListAsync(call.request, token), isChange: false, cancellationToken);
+        this.ObserveAsync(request, SourceOf(request.Collection)?.ListAsync(request, cancellationToken) ?? Calls().ExecuteAsync(
+        (_grain, request), static (call, token) => call._grain.ListAsync(call.request, token), isChange: false, cancellationToken));
 
     /// <inheritdoc/>
     public IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) =>
@@ -220,29 +222,28 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <summary>Gets one item by name, with its body only if that is inline. <see cref="ReadItemAsync"/> returns a body of any size.</summary>
     /// <returns>The item, or <see langword="null"/> if it does not exist.</returns>
-    public async Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken)
-    {
-        var items = await GetItemsAsync(collection, [name], cancellationToken).ConfigureAwait(false);
-        return items[0];
-    }
+    public async Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>
+        (await GetItemsAsync(collection, [name], cancellationToken).ConfigureAwait(false))[0];
 
     /// <inheritdoc cref="ISubscriberGrain.GetItemsAsync"/>
     public Task<IReadOnlyList<Item?>> GetItemsAsync(
         CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken) =>
-        SourceOf(collection)?.GetItemsAsync(names, cancellationToken) ?? Calls().ExecuteAsync(
+        this.ObserveAsync(collection, names, SourceOf(collection)?.GetItemsAsync(names, cancellationToken) ?? Calls().ExecuteAsync(
         (_grain, collection, names),
-        static (call, token) => call._grain.GetItemsAsync(call.collection, call.names, token), isChange: false, cancellationToken);
+        static (call, token) => call._grain.GetItemsAsync(call.collection, call.names, token), isChange: false, cancellationToken));
 
     /// <inheritdoc cref="ISubscriberGrain.SyncAsync"/>
     /// <remarks>A request that waits for changes is attempted only once. <see cref="WatchAsync"/> repeats it.</remarks>
     public Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken) =>
-        SourceOf(request.Collection) is { } source ? source.SyncAsync(request, cancellationToken)
+        this.ObserveAsync(request, SourceOf(request.Collection) is { } source ? source.SyncAsync(request, cancellationToken)
         : request.Wait > TimeSpan.Zero
         ? Calls().ExecuteWaitingAsync((_grain, request), static (call, token) => call._grain.SyncAsync(call.request, token), request.Wait, cancellationToken)
-        : Calls().ExecuteAsync((_grain, request), static (call, token) => call._grain.SyncAsync(call.request, token), isChange: false, cancellationToken);
+        : Calls().ExecuteAsync((_grain, request), static (call, token) => call._grain.SyncAsync(call.request, token), isChange: false, cancellationToken));
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<SyncPage> WatchAsync(SyncRequest request, CancellationToken cancellationToken) => ChangeWatch.FollowAsync(this, request, _policy.Time, cancellationToken);
+    public IAsyncEnumerable<SyncPage> WatchAsync(SyncRequest request, CancellationToken cancellationToken) =>
+        SyncCheck.RunAsync<SyncPage>(
+            this, request.Since, (client, stop) => ChangeWatch.FollowAsync(client, request, _policy.Time, stop), ReferenceEquals, cancellationToken);
 
     /// <summary>Uploads content of any length up to <see cref="ContentReference.MaximumLength"/>, holding one chunk in memory.</summary>
     /// <param name="content">The content. The stream is read to its end and is not disposed.</param>
@@ -254,15 +255,8 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <summary>Downloads content chunk by chunk, each verified against its name.</summary>
     /// <exception cref="CorruptException">No intact copy of a referenced chunk is available.</exception>
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync(
-        ContentReference content, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        foreach (var chunk in content.Chunks)
-        {
-            yield return await ReadChunkAsync(chunk, cancellationToken).ConfigureAwait(false)
-                ?? throw new CorruptException($"Chunk {chunk} of content {content.Sha256} is missing.");
-        }
-    }
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync(ContentReference content, CancellationToken cancellationToken) =>
+        ContentReader.ReadChunksAsync(this, content, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ReadChunkAsync"/>
     public async Task<byte[]?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken)
@@ -314,8 +308,9 @@ public sealed partial class SubscriberClient : ISubscriberClient
     {
         if (_checksItems)
             ItemFormat.Check(request.Changes);
-        return await Calls(nameof(ChangeAsync)).ExecuteAsync(
-            new RepeatableChange(_grain, request with { Quota = request.Quota ?? _quota, Release = request.Release ?? ClientRelease.Own }, pass),
-            static (change, token) => change.AttemptAsync(token), isChange: true, cancellationToken).ConfigureAwait(false);
+        request = request with { Quota = request.Quota ?? _quota, Release = request.Release ?? ClientRelease.Own };
+        return await this.ObserveAsync(request, isAtOwner: pass is not null, sent => Calls(nameof(ChangeAsync)).ExecuteAsync(
+            new RepeatableChange(_grain, sent, pass), static (change, token) => change.AttemptAsync(token), isChange: true, cancellationToken))
+            .ConfigureAwait(false);
     }
 }

@@ -22,6 +22,7 @@ using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
@@ -74,6 +75,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<RecentDeletions>();
         services.TryAddSingleton<PendingRollbacks>();
         services.TryAddSingleton<FailureAnswer>();
+        services.TryAddSingleton<ResponseChecks>();
         services.TryAddSingleton<ListingCompression>();
         services.TryAddSingleton<WellKnownEndpoint>();
         services.TryAddSingleton<DavEndpoint>();

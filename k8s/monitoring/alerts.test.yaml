@@ -27,7 +27,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, reason: blob}
             exp_annotations:
-              summary: Stored data failed an integrity check (blob); none of it was served.
+              summary: Stored data or a response failed an integrity check (blob), and was withheld.
+              runbook: runbooks/PimIntegrityViolation.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimIntegrityViolation.md
+  - name: PimIntegrityViolation fires for a gateway's check
+    interval: 1m
+    input_series:
+      - {series: 'pim_failed_checks_total{reason="sync",instance="a"}', values: 0 0 1 1 1}
+      - {series: 'pim_failed_checks_total{reason="body",instance="a"}', values: 0x4}
+    alert_rule_test:
+      - alertname: PimIntegrityViolation
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: page, reason: sync}
+            exp_annotations:
+              summary: Stored data or a response failed an integrity check (sync), and was withheld.
               runbook: runbooks/PimIntegrityViolation.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimIntegrityViolation.md
   - name: PimIntegrityViolation fires while a check has stopped a job that deletes

@@ -1,3 +1,5 @@
+using OrleansPim.Client.Checks;
+
 namespace OrleansPim.Client.Sharing;
 
 /// <summary>Another person's collection at its link. Every call goes to the owner's grain, which looks at the grant; nothing is copied.</summary>
@@ -30,35 +32,17 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
             return null;
         var items = await ShowAsync(answer.Grant!, page.Items, request.WithBodies, cancellationToken).ConfigureAwait(false);
         var after = items.Count < page.Items.Count ? page.Items[items.Count - 1].Info.Name : page.After;
-        return page with { Items = [.. items.OfType<Item>()], After = after, Collection = LinkProperties.Describe(link, answer, Language) };
+        var shown = page with { Items = [.. items.OfType<Item>()], After = after, Collection = LinkProperties.Describe(link, answer, Language) };
+        return new ShareCheck(holder, answer).Verify(shown);
     }
 
     public Task<IReadOnlyList<Item?>> GetItemsAsync(IReadOnlyList<ItemName> names, CancellationToken cancellationToken) =>
         GetAsync(names, withBodies: true, cancellationToken);
 
-    public async Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken)
-    {
-        if (await AskAsync(_read with { Sync = request }, cancellationToken).ConfigureAwait(false) is not { Sync: { } page } answer)
-            return null;
-        if (!answer.Grant!.IsFiltered)
-            return page with { Changes = [.. page.Changes.Select(change => change with { Info = change.Info is { } info ? info with { Collection = Id } : null })] };
-        var names = page.Changes.Where(change => change.Info is not null).Select(change => change.Name).ToList();
-        var items = await ShowAsync(answer.Grant, answer.Items!, withBodies: false, cancellationToken).ConfigureAwait(false);
-        while (items.Count < names.Count)
-        {
-            List<ItemName> rest = [.. names.Skip(items.Count).Take(ListRequest.MaximumLimit)];
-            items.AddRange(await GetAsync(rest, withBodies: false, cancellationToken).ConfigureAwait(false));
-        }
-
-        // What has become private is removed. A first sync has nothing to remove; an unproven token has what changed after its position.
-        var claimed = request.IsUnproven && request.Epoch == page.Epoch ? request.AtLeast : long.MaxValue;
-        var shown = items.OfType<Item>().ToDictionary(item => item.Info.Name, item => item.Info);
-
-        // A resync repeats items that the token has seen. The private ones among them stay unnamed.
-        var changes = page.Changes.Where(change => change.Sequence > request.Since || request.Epoch != page.Epoch || shown.ContainsKey(change.Name))
-            .Select(change => change with { Info = shown.GetValueOrDefault(change.Name) });
-        return page with { Changes = [.. changes.Where(change => change.Info is not null || request.Since > 0 || change.Sequence > claimed)] };
-    }
+    public async Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken) =>
+        await AskAsync(_read with { Sync = request }, cancellationToken).ConfigureAwait(false) is { Sync: { } page } answer
+            ? new ShareCheck(holder, answer).Verify(request, await ShowChangesAsync(request, answer, page, cancellationToken).ConfigureAwait(false))
+            : null;
 
     public async Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken)
     {
@@ -87,9 +71,31 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
 
     public Task<ChunkId> WriteChunkAsync(byte[] chunk, CancellationToken cancellationToken) => _writes.WriteChunkAsync(chunk, cancellationToken);
 
+    private async Task<SyncPage> ShowChangesAsync(SyncRequest request, SharedAnswer answer, SyncPage page, CancellationToken cancellationToken)
+    {
+        if (!answer.Grant!.IsFiltered)
+            return page with { Changes = [.. page.Changes.Select(change => change with { Info = change.Info is { } info ? info with { Collection = Id } : null })] };
+        var names = page.Changes.Where(change => change.Info is not null).Select(change => change.Name).ToList();
+        var items = await ShowAsync(answer.Grant, answer.Items!, withBodies: false, cancellationToken).ConfigureAwait(false);
+        while (items.Count < names.Count)
+        {
+            List<ItemName> rest = [.. names.Skip(items.Count).Take(ListRequest.MaximumLimit)];
+            items.AddRange(await GetAsync(rest, withBodies: false, cancellationToken).ConfigureAwait(false));
+        }
+
+        // What has become private is removed. A first sync has nothing to remove; an unproven token has what changed after its position.
+        var claimed = request.IsUnproven && request.Epoch == page.Epoch ? request.AtLeast : long.MaxValue;
+        var shown = items.OfType<Item>().ToDictionary(item => item.Info.Name, item => item.Info);
+
+        // A resync repeats items that the token has seen. The private ones among them stay unnamed.
+        var changes = page.Changes.Where(change => change.Sequence > request.Since || request.Epoch != page.Epoch || shown.ContainsKey(change.Name))
+            .Select(change => change with { Info = shown.GetValueOrDefault(change.Name) });
+        return page with { Changes = [.. changes.Where(change => change.Info is not null || request.Since > 0 || change.Sequence > claimed)] };
+    }
+
     private async Task<IReadOnlyList<Item?>> GetAsync(IReadOnlyList<ItemName> names, bool withBodies, CancellationToken cancellationToken) =>
         await AskAsync(_read with { Names = names }, cancellationToken).ConfigureAwait(false) is { Items: { } items } answer
-            ? await ShowAsync(answer.Grant!, items, withBodies, cancellationToken).ConfigureAwait(false)
+            ? new ShareCheck(holder, answer).Verify(await ShowAsync(answer.Grant!, items, withBodies, cancellationToken).ConfigureAwait(false))
             : new Item?[names.Count];
 
     /// <returns><see langword="null"/> if there is nothing at the link any more.</returns>
@@ -113,7 +119,7 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         foreach (var item in items)
         {
             var seen = item is not null && grant.IsFiltered
-                ? await filter.ApplyAsync(owner, item, grant.ShowsReminders, withBodies, cancellationToken).ConfigureAwait(false)
+                ? await filter.ApplyAsync(owner, owner.WithVerifiedBody(item), grant.ShowsReminders, withBodies, cancellationToken).ConfigureAwait(false)
                 : item;
             if ((bytes += seen?.Body?.Length ?? 0) > ListRequest.MaximumPageBytes && shown.Count > 0)
                 break;

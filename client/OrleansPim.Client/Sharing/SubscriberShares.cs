@@ -132,7 +132,7 @@ public sealed class SubscriberShares
     /// <exception cref="UnavailableException">The silo's version does not support shares.</exception>
     public ICollectionSource Open(SubscriberInfo info, CollectionId address) =>
         Of(info).Links.FirstOrDefault(one => one.Address == address && one.State == ShareState.Accepted) is { } link
-            ? new SharedCollection(this, _own, _client.Subscriber(link.Owner), link, _client.ReaderFilter) { Language = info.Profile?.Language }
+            ? new SharedCollection(this, _own, OwnerOf(link), link, _client.ReaderFilter) { Language = info.Profile?.Language }
             : new NoCollection(address);
 
     /// <summary>Returns the subscriber's own changes in a received share.</summary>
@@ -155,6 +155,8 @@ public sealed class SubscriberShares
         }
     }
 
+    private SubscriberClient OwnerOf(ShareLink link) => _client.Subscriber(link.Owner).ObservedBy(_own.Observer);
+
     private bool IsOver(ShareLink link) => link.State is ShareState.Declined or ShareState.Left && link.ChangedAt + ShareLink.Grace < _time.GetUtcNow();
 
     private async Task<bool> TellAsync(ShareLink link, ShareChange change, CancellationToken cancellationToken) =>
@@ -163,7 +165,7 @@ public sealed class SubscriberShares
     private async Task<ReceivedShare?> FindAsync(ShareLink link, string? language, CancellationToken cancellationToken)
     {
         var read = new SharedRead { Pass = ReaderFilter.PassOf(link, _own.Id) };
-        var answer = await TryAsync(async stop => await _client.Subscriber(link.Owner).ReadSharedAsync(read, stop).ConfigureAwait(false), cancellationToken)
+        var answer = await TryAsync(async stop => await OwnerOf(link).ReadSharedAsync(read, stop).ConfigureAwait(false), cancellationToken)
             .ConfigureAwait(false);
         if (answer is { Standing: ShareStanding.Ended })
         {

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.JsonApi.Checks;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
@@ -44,6 +46,7 @@ internal static class JsonApiEndpoints
             .ProducesProblem(StatusCodes.Status403Forbidden)
             .ProducesProblem(StatusCodes.Status429TooManyRequests)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
+        ((IEndpointConventionBuilder)group).Add(endpoint => Check(endpoint, services));
         ((IEndpointConventionBuilder)group).Add(endpoint => Measure(endpoint, services.GetRequiredService<RequestInstruments>()));
         MapReads(group, items, services.GetRequiredService<ListingCompression>());
         MapRead(group, "/events", (Delegate)services.GetRequiredService<EventStreams>().EventsAsync).WithName("getEvents").WithTags(Items)
@@ -161,6 +164,17 @@ internal static class JsonApiEndpoints
                 endpoint.RequestDelegate = http => compression.RunAsync(http, answer);
         });
         return route;
+    }
+
+    /// <summary>The innermost wrapper of every route: it sees a response before its compression, and its 503 is measured.</summary>
+    private static void Check(EndpointBuilder endpoint, IServiceProvider services)
+    {
+        if (endpoint is not RouteEndpointBuilder { RequestDelegate: { } answer, RoutePattern.RawText: { } pattern })
+            return;
+        var (checks, problems) = (services.GetRequiredService<ResponseChecks>(), services.GetRequiredService<ProblemAnswer>());
+        var create = JsonChecks.Select(endpoint.Metadata.OfType<IHttpMethodMetadata>().Single().HttpMethods.Single(), pattern);
+        endpoint.RequestDelegate = http => checks.ServeAsync(
+            http, JsonChecks.ReadTarget(http), request => create?.Invoke(request), answer, (_, failure) => problems.Answer(http, failure).ExecuteAsync(http));
     }
 
     private static void Measure(EndpointBuilder endpoint, RequestInstruments instruments)

@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
@@ -25,7 +26,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
             if (http.GetRouteValue("id") as string != device.Subscriber.Value)
                 return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "You do not have access to this URL.");
             credentials.Attach(http, device.ToCredential());
-            var call = new JsonCall(http, client.Subscriber(device.Subscriber), device.Device);
+            var call = new JsonCall(http, client.Subscriber(device.Subscriber).ObservedBy(CheckedRequest.Of(http)), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
             RequestBudget.Of(http).SignIn(device.Subscriber);

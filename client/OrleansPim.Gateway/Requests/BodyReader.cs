@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Http.Features;
+using OrleansPim.Client.Checks;
+using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Requests;
@@ -47,6 +49,7 @@ internal static class BodyReader
         }
 
         sample?.ReceiveBody(length);
+        CheckedRequest.Of(http)?.Check?.Received(buffer.AsMemory(0, length));
         return buffer.AsMemory(0, length);
 
         void Grow()
@@ -70,6 +73,14 @@ internal static class BodyReader
         LiftServerLimit(http);
         budget.Reserve(http.Request.ContentLength <= PutItem.MaximumInlineLength ? RequestBudget.BodyCopies * PutItem.MaximumInlineLength : UploadBytes);
         return http.Request.Body;
+    }
+
+    /// <summary>Hashes the request's body while it arrives, below all code that reads it later.</summary>
+    public static HashedUpload Hash(HttpContext http)
+    {
+        var upload = new HashedUpload(http.Request.Body, http.Request.ContentLength);
+        http.Request.Body = upload;
+        return upload;
     }
 
     /// <summary>A body as a stream, not copied.</summary>

@@ -47,5 +47,5 @@ internal static class ItemBody
 
     /// <summary>The whole body; for contacts and calendar objects, whose length is limited.</summary>
     public static async ValueTask<ReadOnlyMemory<byte>> ReadAsync(SubscriberClient subscriber, Item item, CancellationToken cancellationToken) =>
-        await ContentReader.ReadAllAsync(subscriber, item.Body, item.Info.Content, cancellationToken);
+        await ContentReader.ReadAllAsync(subscriber, item, cancellationToken);
 }

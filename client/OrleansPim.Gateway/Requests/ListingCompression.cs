@@ -24,7 +24,7 @@ internal sealed class ListingCompression(IServiceProvider services) : ResponseCo
 
     private readonly SharedLimit _compressors = new("compressors", MaximumResponses, MaximumPerSubscriber);
 
-    /// <summary>Lets a request be answered. If the handler throws, its buffered output is dropped, and a begun gzip stream gets no end.</summary>
+    /// <summary>Lets a request be answered. If the handler throws or aborts, a begun gzip stream gets no end.</summary>
     public Task RunAsync(HttpContext http, RequestDelegate answer) => new ResponseCompressionMiddleware(answer, this).Invoke(http);
 
     /// <summary>Called when the handler first flushes, so a short response is still complete in the buffer.</summary>

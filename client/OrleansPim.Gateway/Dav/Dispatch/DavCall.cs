@@ -1,3 +1,4 @@
+using OrleansPim.Gateway.Dav.Checks;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
@@ -41,7 +42,9 @@ internal sealed class DavCall(HttpContext http, DavPath path, SubscriberClient s
     public async Task<DavElement?> ReadXmlAsync()
     {
         var body = await XmlRequestReader.ReceiveAsync(Http);
-        return body.IsEmpty ? null : XmlRequestReader.Read(body);
+        var xml = body.IsEmpty ? null : XmlRequestReader.Read(body);
+        DavChecks.Refine(Http, xml);
+        return xml;
     }
 
     /// <summary>Answers without a body.</summary>

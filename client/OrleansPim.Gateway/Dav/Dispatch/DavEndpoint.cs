@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Microsoft.AspNetCore.Http.Features;
+using OrleansPim.Gateway.Dav.Checks;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
@@ -7,6 +8,7 @@ using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
@@ -16,12 +18,24 @@ namespace OrleansPim.Gateway.Dav.Dispatch;
 internal sealed class DavEndpoint(
     IEnumerable<IDavMethod> methods, BasicAuthenticator authenticator, RequestCredentials credentials, LockGuard locks, PimClient client,
     CollectionDirectory directory, ShareResources shares, ListingCompression compression, FailureAnswer failures, SchedulingSupport scheduling,
-    FreeBusyPost freeBusy)
+    FreeBusyPost freeBusy, ResponseChecks checks)
 {
     private readonly FrozenDictionary<string, IDavMethod> _methods = methods.ToFrozenDictionary(method => method.Verb);
 
-    /// <summary>Answers one request.</summary>
-    public async Task HandleAsync(HttpContext http)
+    /// <summary>Answers one request under its check, which sees a listing before it is compressed.</summary>
+    public Task HandleAsync(HttpContext http)
+    {
+        var target = DavChecks.ReadTarget(TargetOf(http));
+        return http.Request.Method is "PROPFIND" or "REPORT" && target is { Item: null, IsHome: false }
+            ? compression.RunAsync(http, CheckAsync)
+            : CheckAsync(http);
+
+        Task CheckAsync(HttpContext context) => checks.ServeAsync(context, target, DavChecks.Select, AnswerAsync, RefuseAsync);
+    }
+
+    private Task RefuseAsync(HttpContext http, Exception failure) => failures.WriteAsync(http, failure, hasBegunAnswer: false);
+
+    private async Task AnswerAsync(HttpContext http)
     {
         DavCall? call = null;
         if (http.Request.Path.StartsWithSegments("/dav/photos"))
@@ -75,10 +89,7 @@ internal sealed class DavEndpoint(
         await FreshRead.EnsureAsync(call.Http.Request, call.Subscriber, call.Cancellation);
         await locks.CheckAsync(call);
         await ResourceCondition.CheckAsync(call);
-        if (method.Verb is "PROPFIND" or "REPORT" && call.Path.Kind == DavPathKind.Collection)
-            await compression.RunAsync(call.Http, _ => method.HandleAsync(call));
-        else
-            await method.HandleAsync(call);
+        await method.HandleAsync(call);
         locks.AfterSuccess(call);
     }
 
@@ -101,7 +112,7 @@ internal sealed class DavEndpoint(
         // The same words whether that subscriber exists or not.
         if (path.Kind != DavPathKind.Root && path.Owner != device.Subscriber && (path.Kind, http.Request.Method) != (DavPathKind.Principal, "PROPFIND"))
             throw HttpRefusal.Forbidden("You do not have access to this URL.");
-        var subscriber = client.Subscriber(device.Subscriber);
+        var subscriber = client.Subscriber(device.Subscriber).ObservedBy(CheckedRequest.Of(http));
         if (path.Kind is DavPathKind.Collection or DavPathKind.Item)
         {
             subscriber = SchedulingBoxes.Named(path.Collection) is null

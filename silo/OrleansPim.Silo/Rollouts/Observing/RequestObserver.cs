@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using OrleansPim.Gateway.Requests.Checks;
 
 namespace OrleansPim.Silo.Rollouts.Observing;
 
@@ -7,7 +8,7 @@ namespace OrleansPim.Silo.Rollouts.Observing;
 internal sealed class RequestObserver(CallObserver calls, TimeProvider time)
 {
     /// <summary>The key in <see cref="HttpContext.Items"/> that marks a response which the gateway's own check has withheld.</summary>
-    public const string FailedCheckKey = "pim.failed-check";
+    public const string FailedCheckKey = ResponseChecks.FailedItem;
 
     /// <summary>How long a refusal lasts unless the judge repeats it. A gateway that has lost the judge cannot know that an old gateway serves.</summary>
     public static readonly TimeSpan RefusalTime = TimeSpan.FromSeconds(15);

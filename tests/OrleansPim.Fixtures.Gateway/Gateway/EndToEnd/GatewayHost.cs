@@ -35,6 +35,7 @@ public sealed class GatewayHost : IAsyncLifetime
     public const long SubscriberQuota = 12 * 1024 * 1024;
 
     private readonly ConcurrentDictionary<string, int> _calls = new();
+    private readonly GatewayLog _checks = new("OrleansPim.Client.Checks");
     private WebApplication? _application;
     private int _subscribers;
     private int _siloPort;
@@ -60,6 +61,12 @@ public sealed class GatewayHost : IAsyncLifetime
     /// <summary>What the gateway of this host logs.</summary>
     internal GatewayLog Log { get; } = new();
 
+    /// <summary>Whether its tests plant bugs. Any other host fails on disposal if a check of the gateway or the library has fired.</summary>
+    public bool ExpectsFailedChecks { get; init; }
+
+    /// <summary>The log lines of the checks that have fired.</summary>
+    public IReadOnlyList<string> FailedChecks => [.. _checks.Lines.Where(line => line.Contains(" check failed in ", StringComparison.Ordinal))];
+
     /// <summary>Where phones reach the gateway.</summary>
     public Uri Address => new(_application!.Urls.First());
 
@@ -71,7 +78,7 @@ public sealed class GatewayHost : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders().AddProvider(Log);
+        builder.Logging.ClearProviders().AddProvider(Log).AddProvider(_checks);
         builder.Services.AddSingleton<IMeterFactory>(Meters);
         builder.Services.AddSingleton(Cluster.Regions);
         builder.Services.AddDocuments();
@@ -100,6 +107,7 @@ public sealed class GatewayHost : IAsyncLifetime
     {
         if (_application is not null)
             await _application.DisposeAsync();
+        Assert.True(ExpectsFailedChecks || FailedChecks.Count == 0, $"A check fired on correct code: {string.Join('\n', FailedChecks)}");
     }
 
     /// <summary>Wakes every subscriber with pending messages, as a silo does after its start. The deliveries continue in the background.</summary>

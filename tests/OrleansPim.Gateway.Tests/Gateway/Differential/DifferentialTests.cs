@@ -9,7 +9,8 @@ namespace OrleansPim.Tests.Gateway.Differential;
 
 /// <summary>
 /// Goal: after any sequence of requests, phones that follow sync tokens hold exactly what a plain dictionary holds. Method: seeded requests over HTTP
-/// to three accounts on a small memory budget, across deactivations, garbage collections, the finalizing of the upgrade and a restart.
+/// to three accounts on a small memory budget, across deactivations, garbage collections, the finalizing of the upgrade and a restart. Each host
+/// asserts at its end that no response check has fired.
 /// </summary>
 public sealed class DifferentialTests
 {

@@ -1,0 +1,83 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+
+namespace OrleansPim.Client.Checks;
+
+/// <summary>Counts and logs the results that an independent check of the library or the gateway withheld. Each is a bug in the running version.</summary>
+/// <remarks>Thread-safe; one for a process.</remarks>
+internal sealed partial class FailedChecks
+{
+    /// <summary>The route of a call that serves no request of the gateway.</summary>
+    public const string Library = "the client library";
+
+    /// <summary>A bad version may fail every request, and must not fill the log.</summary>
+    private const int LogsPerMinute = 60;
+
+    private readonly Lock _lock = new();
+    private readonly Counter<long> _failures;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private long _minuteStart;
+    private int _logged;
+
+    public FailedChecks(Meter meter, TimeProvider time, ILogger logger)
+    {
+        (_time, _logger, _minuteStart) = (time, logger, time.GetTimestamp());
+        _failures = meter.CreateCounter<long>("pim.failed_checks", description: "Results that were withheld because an independent check disagreed.");
+
+        // Every series starts at zero, so that the first failure is an increase.
+        foreach (var kind in Enum.GetValues<CheckKind>())
+            _failures.Add(0, Label(kind));
+    }
+
+    /// <summary>The exception that replaces a withheld result.</summary>
+    public static UnavailableException ExceptionOf(string finding) =>
+        new($"An independent check failed, and the result was withheld: {finding}.") { IsFailedCheck = true };
+
+    /// <summary>Counts and logs a failed check.</summary>
+    /// <param name="kind">The check.</param>
+    /// <param name="subscriber">Whose request it was.</param>
+    /// <param name="route">The request's method and route pattern.</param>
+    /// <param name="finding">A constant text that says what differed.</param>
+    /// <returns>The exception for the caller.</returns>
+    public UnavailableException Report(CheckKind kind, SubscriberId subscriber, string route, string finding)
+    {
+        _failures.Add(1, Label(kind));
+        if (TryLog())
+            LogFailed(kind, route, subscriber.Value, finding);
+        return ExceptionOf(finding);
+    }
+
+    private static KeyValuePair<string, object?> Label(CheckKind kind) => new("reason", kind.ToString().ToLowerInvariant());
+
+    private bool TryLog()
+    {
+        lock (_lock)
+        {
+            if (_time.GetElapsedTime(_minuteStart) >= TimeSpan.FromMinutes(1))
+                (_minuteStart, _logged) = (_time.GetTimestamp(), 0);
+            _logged = Math.Min(_logged + 1, LogsPerMinute + 1);
+            return _logged <= LogsPerMinute;
+        }
+    }
+
+    // The subscriber is written like the key of its grain, which a node replaces by the pseudonym.
+    [LoggerMessage(8010, LogLevel.Error, "The {Kind} check failed in {Route} for subscriber/{Subscriber}: {Failure}. This is a bug: roll this version back.")]
+    private partial void LogFailed(CheckKind kind, string route, string subscriber, string failure);
+}
+
+/// <summary>What a check protects.</summary>
+internal enum CheckKind
+{
+    /// <summary>The members of a collection or a home, and the report that one is missing.</summary>
+    Listing = 1,
+
+    /// <summary>The changes since a sync token, and the next token.</summary>
+    Sync = 2,
+
+    /// <summary>The bytes of an item that is read.</summary>
+    Body = 3,
+
+    /// <summary>The bytes and conditions of a change, and its result.</summary>
+    Change = 4,
+}

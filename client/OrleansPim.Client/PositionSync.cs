@@ -1,0 +1,47 @@
+using System.Runtime.CompilerServices;
+using OrleansPim.Client.Checks;
+
+namespace OrleansPim.Client;
+
+/// <summary>Syncs one collection by position strings, under a <see cref="SyncCheck"/>.</summary>
+internal sealed class PositionSync(SubscriberClient subscriber, CallPolicy policy, CollectionId collection, DeviceId device)
+{
+    // Created on first use, so that a missing key fails the enumeration and not the call.
+    private SyncPositions Positions => field ??= new SyncPositions(policy.Options.PositionKey, subscriber.Id, collection);
+
+    /// <inheritdoc cref="ISubscriberClient.CatchUpAsync"/>
+    public IAsyncEnumerable<ChangePage> CatchUpAsync(string? position, CancellationToken cancellationToken) =>
+        CheckAsync(position, ReadPagesAsync, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberClient.FollowAsync"/>
+    public IAsyncEnumerable<ChangePage> FollowAsync(string? position, CancellationToken cancellationToken) => CheckAsync(
+        position, (client, first, stop) => ChangeWatch.FollowAsync(client, first, policy.Time, stop).Select(page => Positions.ToPage(page)), cancellationToken);
+
+    private async IAsyncEnumerable<ChangePage> ReadPagesAsync(
+        SubscriberClient client, SyncRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var page = Positions.ToPage(await client.SyncAsync(request, cancellationToken).ConfigureAwait(false));
+            yield return page;
+            if (!page.HasMore)
+                yield break;
+            request = Positions.ToRequest(page.Position, device);
+        }
+    }
+
+    private async IAsyncEnumerable<ChangePage> CheckAsync(
+        string? position, Func<SubscriberClient, SyncRequest, CancellationToken, IAsyncEnumerable<ChangePage>> loop,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var first = Positions.ToRequest(position, device);
+        var since = position is null ? 0 : first.Since;
+        var pages = SyncCheck.RunAsync(subscriber, since, (client, stop) => loop(client, first, stop), Reports, cancellationToken);
+        await foreach (var page in pages.ConfigureAwait(false))
+            yield return page;
+    }
+
+    private bool Reports(ChangePage told, SyncPage page) => page.Token == SyncTokenState.Valid && told.HasMore == page.HasMore
+        && told.Changes.SequenceEqual(page.Changes) && told.Folders.SequenceEqual(page.Folders ?? [])
+        && Positions.ToRequest(told.Position, device).Since == page.Sequence;
+}

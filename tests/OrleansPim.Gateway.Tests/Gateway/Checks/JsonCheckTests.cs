@@ -1,0 +1,82 @@
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Client;
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Gateway.JsonApi;
+using OrleansPim.Gateway.JsonApi.Checks;
+using OrleansPim.Gateway.Requests.Checks;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Sharing;
+
+namespace OrleansPim.Tests.Gateway.Checks;
+
+/// <summary>Goal: no bug in the JSON API makes a client delete or overwrite an item. Method: alter the models while a whole gateway serializes them.</summary>
+public sealed class JsonCheckTests(FaultyGateway gateway) : IClassFixture<FaultyGateway>
+{
+    private const string Contacts = "kind=addressBook&collection=contacts";
+
+    [Theory]
+    [InlineData("/collections", "name"), InlineData("/collections", "kind")]
+    [InlineData("/items", "items"), InlineData("/items", "name"), InlineData("/items", "eTag"), InlineData("/items", "body"), InlineData("/items", "after")]
+    [InlineData("/changes", "changes"), InlineData("/changes", "deleted"), InlineData("/changes", "eTag"), InlineData("/changes", "hasMore")]
+    [InlineData("/changes", "next")]
+    public async Task A_wrong_value_is_answered_with_503(string route, string property)
+    {
+        var phone = await gateway.Host.NewPhoneAsync();
+        foreach (var uid in (string[])["a", "b", "c"])
+            await phone.PutCardAsync($"{uid}.vcf", Samples.Card(uid, "Jürgen"));
+        var path = $"{Family.Api(phone)}{route}?{Contacts}&bodies=true&limit=2";
+        (await phone.GetAsync(path)).EnsureSuccess();
+
+        gateway.JsonBug = (name, value) => name != property ? value : value switch
+        {
+            IReadOnlyList<ItemModel> items => items.Skip(1).ToList(),
+            IReadOnlyList<ChangedItemModel> changes => changes.Skip(1).ToList(),
+            bool flag => !flag,
+            _ => property == "after" ? null : $"x{value}",
+        };
+        Assert.False(await gateway.AssertWithheldAsync(bug: null, () => phone.GetAsync(path)));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task The_ETag_of_a_change_is_the_grains(bool isBatch)
+    {
+        var phone = await gateway.Host.NewPhoneAsync();
+        Task<Answer> SendAsync() => isBatch
+            ? phone.SendAsync("POST", $"{Family.Api(phone)}/changes", Batch(Samples.Card("a")), Family.Json)
+            : phone.SendAsync("PUT", $"{Family.Api(phone)}/content?{Contacts}&name=a.vcf&requestId={Guid.NewGuid()}", Samples.Card("a"));
+
+        gateway.JsonBug = (name, value) => name == "eTag" ? $"x{value}" : value;
+        await gateway.AssertWithheldAsync(bug: null, SendAsync);
+    }
+
+    [Theory, InlineData(""), InlineData("body"), InlineData("name"), InlineData("condition"), InlineData("kind")]
+    public async Task A_batch_commits_only_the_changes_that_arrived(string bug)
+    {
+        var json = Encoding.UTF8.GetBytes(Batch(Samples.Card("a", "Jürgen")));
+        var http = new DefaultHttpContext { Request = { Body = new MemoryStream(json) } };
+        using var check = new BatchCheck(new CheckedRequest(http, target: null, gateway.Host.Services.GetRequiredService<ChangeInstruments>().Checks));
+        await http.Request.Body.CopyToAsync(Stream.Null, TestContext.Current.CancellationToken);
+        check.Received(json);
+        var put = ItemFormat.ToPut(CollectionId.Contacts, new ItemName("a.vcf"), Encoding.UTF8.GetBytes(Samples.Card("a", "Jürgen")));
+        Change change = bug switch
+        {
+            "body" => put with { Body = Encoding.ASCII.GetBytes(Samples.Card("a", "Jürgen")) },
+            "name" => put with { Name = new ItemName("b.vcf") },
+            "condition" => put with { MustNotExist = true },
+            "kind" => new DeleteItem { Collection = put.Collection, Name = put.Name },
+            _ => put,
+        };
+
+        check.Changing(new ChangeRequest { RequestId = default, Device = default, Changes = [change] }, isAtOwner: false);
+
+        Assert.Equal(bug.Length == 0, check.Finding is null);
+    }
+
+    private static string Batch(string body) => JsonSerializer.Serialize(
+        new { requestId = Guid.NewGuid(), changes = new[] { new { op = "put", kind = "addressBook", collection = "contacts", name = "a.vcf", body } } });
+}
