@@ -159,10 +159,11 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
 
     private SubscriberHold Describe(Hold hold, SalvagedState<SubscriberState> remaining)
     {
-        if (remaining.Missing == 0)
+        if (remaining is { Missing: 0, ContradictsHead: false })
             throw new InvalidException(InvalidReason.NotHeld, "All data is readable again, so there is no loss to accept.");
         var lost = remaining switch
         {
+            { Missing: 0 } => $"No entry is lost, but the head has the digest of another state. The entries add up to {remaining.State.ItemCount} items.",
             { IsHeadLost: true } => $"Lost in every region: the head, all entries after {remaining.LastCommon}, and the ability to restore earlier states.",
             { IsHeadUndecided: true, Lost: [] } => $"The regions cannot determine whether any entry followed {remaining.LastCommon}, the newest remaining one.",
             _ => $"Lost in every region: entries {string.Join(", ", remaining.Lost)}.",

@@ -67,7 +67,7 @@ internal static class MutantCatalog
     public static IReadOnlyList<Mutant> All { get; } =
     [
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
-        .. OrderMutants.All, .. SubscriberMutants.All, .. CheckMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All, .. BackupMutants.All,
-        .. ResizeMutants.All, .. EncryptionMutants.All, .. InvitationMutants.All,
+        .. OrderMutants.All, .. SubscriberMutants.All, .. CheckMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All,
+        .. BackupMutants.All, .. ResizeMutants.All, .. EncryptionMutants.All, .. InvitationMutants.All,
     ];
 }

@@ -27,7 +27,7 @@ internal sealed class AccusationChecker(RegisterWorld world, ILogger? next) : IL
     {
         next?.Log(logLevel, eventId, state, exception, formatter);
         if (eventId.Id == WrongDeletionException.StoppedId)
-            world.Scheduler.Post(_ => throw new Violation("garbage check", formatter(state, exception)), null);
+            Fail("garbage check", formatter(state, exception));
         if (eventId.Id is LedgerLog.ContradictedId or SubscriberLog.WrongSummaryId or SubscriberLog.CheckFailedId)
             Fail("check", formatter(state, exception));
         if (eventId.Id != RepairLog.WentBackId || state is not IReadOnlyList<KeyValuePair<string, object?>> values)

@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Upkeep;
 
 namespace OrleansPim.Replication.Ledger.Salvage;
@@ -113,7 +114,20 @@ internal static class LedgerSalvage
         LedgerBlobs blobs, LedgerHead head, TState newborn, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
-        var (start, state) = await ReadSnapshotAsync<TState>(blobs, head, cancellationToken);
+        var newest = await ReplayAsync(blobs, head, head.Snapshots, newborn, cancellationToken);
+        if (newest.Missing > 0 || head.Digest is not { } digest || newest.State.Digest == digest)
+            return newest;
+
+        // The version that computed a wrong digest may have written wrong snapshots too, so the entries decide (rule D1).
+        var oldest = await ReplayAsync(blobs, head, head.Beginning is { } beginning ? [beginning] : [], newborn, cancellationToken);
+        return (oldest.Missing == 0 ? oldest : newest) with { ContradictsHead = true };
+    }
+
+    private static async Task<SalvagedState<TState>> ReplayAsync<TState>(
+        LedgerBlobs blobs, LedgerHead head, IEnumerable<SnapshotReference> snapshots, TState newborn, CancellationToken cancellationToken)
+        where TState : class, ILedgerState<TState>
+    {
+        var (start, state) = await ReadSnapshotAsync<TState>(blobs, snapshots, cancellationToken);
         var remains = new LedgerRemains(blobs, head);
         var (skipped, lastCommon) = (0L, head.Sequence);
         state = await remains.AggregateAsync(start, state, Apply, cancellationToken);
@@ -143,10 +157,10 @@ internal static class LedgerSalvage
         state.Apply(Entry.Create(new EntryDraft(time, device, Guid.Empty, default), sequence, default, string.Empty));
 
     private static async Task<(EntryChain Chain, TState State)> ReadSnapshotAsync<TState>(
-        LedgerBlobs blobs, LedgerHead head, CancellationToken cancellationToken)
+        LedgerBlobs blobs, IEnumerable<SnapshotReference> snapshots, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
-        foreach (var snapshot in head.Snapshots.Reverse())
+        foreach (var snapshot in snapshots.Reverse())
         {
             try
             {
@@ -175,6 +189,9 @@ internal sealed record SalvagedState<TState>(TState State, IReadOnlyList<LostEnt
 
     /// <summary>Whether the regions cannot tell which head is the newest: this one is the newest that is left, and nobody knows what came after it.</summary>
     public bool IsHeadUndecided { get; init; }
+
+    /// <summary>Whether no entry is lost, but the head has the digest of another state.</summary>
+    public bool ContradictsHead { get; init; }
 
     /// <summary>How many changes it lacks; <see langword="null"/> if nobody can tell.</summary>
     public long? Missing => IsHeadLost || IsHeadUndecided ? null : Lost.Sum(run => run.Count) + Skipped;

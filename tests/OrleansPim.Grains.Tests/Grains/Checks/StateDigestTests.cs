@@ -13,9 +13,9 @@ public sealed class StateDigestTests
     /// <summary>Heads store the digest. A version that computes another one puts every subscriber on hold.</summary>
     [Fact]
     public void Digest_is_the_same_in_every_release() => Assert.Equal(
-        "GOLDEN",
-        string.Join(' ', new[] { StateWorld.WithEveryMutation(seed: 1), StateWorld.WithTransfers(seed: 1), RandomStates.Create(seed: 1).World }
-            .Select(world => $"{world.State.Digest!.Value.Summary:x16}{world.State.Digest!.Value.Content:x16}")));
+        ["187c89a29ca9048b1994a781f3528dfe", "bbf6c9eb148cc63756491e64dd71b5f4", "83fbd613bdc48790d9111c2945533a42"],
+        new[] { StateWorld.WithEveryMutation(seed: 1), StateWorld.WithTransfers(seed: 1), RandomStates.Create(seed: 1).World }
+            .Select(world => $"{world.State.Digest!.Value.Summary:x16}{world.State.Digest!.Value.Content:x16}"));
 
     [Theory, MemberData(nameof(Seeds))]
     public void Digest_that_entries_update_equals_that_of_every_form_of_snapshot(int seed)

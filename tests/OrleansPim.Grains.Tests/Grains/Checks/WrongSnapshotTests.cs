@@ -68,15 +68,16 @@ public sealed class WrongSnapshotTests
         Assert.Equal(HeldReason.Corrupt, world.Ledger.Hold?.Reason);
     });
 
-    [Fact]
-    public Task Wrong_digest_holds_the_subscriber_and_accepting_that_loses_nothing() => GrainScheduler.RunAsync(async () =>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Wrong_digest_holds_the_subscriber_and_accepting_that_loses_nothing(bool hasWrongSnapshot) => GrainScheduler.RunAsync(async () =>
     {
         await FillAsync();
-        await ChangeHeadAsync((head, _) => Task.FromResult(head.With([], "bad", digest: new LedgerDigest(1, 2))));
+        await ChangeHeadAsync(async (head, state) =>
+            (hasWrongSnapshot ? head.With(await WriteWrongSnapshotAsync(head, state, hasDigest: false)) : head).With([], "bad", digest: new(1, 2)));
         var world = new SubscriberWorld(_cluster);
 
         await Assert.ThrowsAsync<CorruptReplicasException>(() => world.CountItemsAsync());
-        Assert.Contains("which version bad wrote", Assert.Single(await VerifyAsync()), StringComparison.Ordinal);
+        Assert.Contains("which version bad wrote", (await VerifyAsync())[0], StringComparison.Ordinal);
         await _cluster.DriveAsync(new LossAcceptance(world.Ledger, world.Changes).RunAsync(salvages: true, Stop));
 
         Assert.Equal(Items, await new SubscriberWorld(_cluster).CountItemsAsync());
