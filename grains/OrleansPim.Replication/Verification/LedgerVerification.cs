@@ -111,8 +111,10 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
             Watcher?.Invoke(state, entry);
             state = state.Apply(entry);
             findings.Entries = chain.Sequence;
-            if (_hashes.ContainsKey(chain.Sequence))
-                (_hashes[chain.Sequence], _digests[chain.Sequence]) = (chain.Hash, state.Digest);
+            if (!_hashes.ContainsKey(chain.Sequence))
+                continue;
+            _hashes[chain.Sequence] = chain.Hash;
+            _digests[chain.Sequence] = state.Digest;
         }
 
         return (state, chain);
