@@ -292,7 +292,9 @@ public sealed class QuorumRegister : IAsyncDisposable
         {
             var began = _context.Clock.Timestamp;
             LastRead = null;
-            var read = await WithVotersAsync(() => AgreedRead.RunAsync(_context, _leadership, maySettle, cancellationToken));
+            var read = await ReadOnceAsync();
+            if (_context.Options.WriterWait is { } wait)
+                read = await wait.RepeatAsync(read, ReadOnceAsync, _context, cancellationToken);
             var answers = read.Answers;
             HasHole = Array.Exists(answers, static answer => answer.IsUnreadable || answer.Kind is AnswerKind.Damaged or AnswerKind.Absent or AnswerKind.Blank);
             return read.Decision switch
@@ -308,6 +310,8 @@ public sealed class QuorumRegister : IAsyncDisposable
         {
             _operationLock.Release();
         }
+
+        Task<AgreedRead> ReadOnceAsync() => WithVotersAsync(() => AgreedRead.RunAsync(_context, _leadership, maySettle, cancellationToken));
     }
 
     private RegisterValue Chosen(AgreedRead read, long began)

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Replication.Register;
 
@@ -28,6 +29,9 @@ public sealed class RegisterOptions
 
     /// <summary>Whether the stores repeat their requests and time them out themselves, so that a failed request is final.</summary>
     internal bool IsPaced { get; private set; }
+
+    /// <summary>Set if the stores refuse writes.</summary>
+    internal WriterWait? WriterWait { get; init; }
 
     /// <summary>Returns a copy with <see cref="IsPaced"/>.</summary>
     internal RegisterOptions ForPacedStores(TimeSpan timeout)

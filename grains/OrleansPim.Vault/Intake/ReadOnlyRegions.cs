@@ -11,14 +11,14 @@ internal static class ReadOnlyRegions
 {
     /// <summary>The same regions, with the votes that they have now, and with figures of their own.</summary>
     /// <remarks>
-    /// Where replicas differ, a read would settle it by a write. That is refused, and the reader waits for the next time, when those have settled it who may.
+    /// Where replicas differ, a read would settle it by a write. That is refused, so the read waits for the writer, and fails if none finishes.
     /// </remarks>
     public static LedgerSettings Of(LedgerSettings settings)
     {
         var regions = settings.Regions.With(settings.Regions.Regions.Select(NewView));
         var recoveries = settings.Regions.Recoveries;
         regions.Learn(recoveries.Latest, recoveries.Displaced);
-        var register = new RegisterOptions { ReplicaTimeout = settings.RegisterOptions.ReplicaTimeout, MaximumAcquireAttempts = 1 };
+        var register = new RegisterOptions { ReplicaTimeout = settings.RegisterOptions.ReplicaTimeout, MaximumAcquireAttempts = 1, WriterWait = new() };
         return settings with { Regions = regions, RegisterOptions = register, Logger = NullLogger.Instance };
     }
 

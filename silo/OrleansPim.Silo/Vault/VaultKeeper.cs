@@ -156,7 +156,7 @@ internal sealed partial class VaultKeeper(
     private async Task LoopAsync()
     {
         var isLast = false;
-        for (var delay = FirstDelay; !isLast; delay = Interval)
+        for (var delay = FirstDelay; !isLast; delay = _state.FindDelay(Interval))
         {
             await WaitAsync(delay, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -251,7 +251,7 @@ internal sealed partial class VaultKeeper(
             // What cannot be brought up to date is no touchstone, and neither are regions into which everybody is being brought back.
             if (_vault is null || _state.Error is not null || settings.Regions.Restore is { Cause: RecoveryCause.Restored })
                 return;
-            var note = await _vault.Writer.RehearseAsync(Interval, cancellationToken);
+            var note = await _vault.Writer.RehearseAsync(_state.FindDelay(Interval), cancellationToken);
             if (note.Differing.Count > (_state.Rehearsals?.Differing.Count ?? 0))
                 LogDiffers(note.Differing.Count);
             _state = _state with { Rehearsals = note, RestoreWork = _vault.Writer.Rehearsals.Work };

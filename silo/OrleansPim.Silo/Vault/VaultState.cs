@@ -10,6 +10,8 @@ namespace OrleansPim.Silo.Vault;
 /// <param name="CompleteAt">Everything that was acknowledged before is in the vault; <see langword="null"/> if no run since the start took all.</param>
 internal sealed record VaultState(DateTimeOffset? CompleteAt)
 {
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(15);
+
     /// <summary>How many packs can be used.</summary>
     public int Packs { get; init; }
 
@@ -46,6 +48,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>Whose ledgers could not be read in the last run, with the reason.</summary>
     public IReadOnlyDictionary<string, string> Postponed { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>How many runs in a row have postponed a ledger.</summary>
+    public int IncompleteRuns { get; init; }
+
     /// <summary>What was cut off or changed in the regions' trail of orders; <see langword="null"/> if nothing was.</summary>
     public string? Orders { get; init; }
 
@@ -64,6 +69,11 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>The last pruning and the overdue erasures; <see langword="null"/> before the first run.</summary>
     public PruningStatus? Pruning { get; init; }
 
+    /// <summary>The wait before the next run. Most causes of a postponement are brief, so it then begins short, and doubles with each run.</summary>
+    public TimeSpan FindDelay(TimeSpan interval) => IncompleteRuns == 0 || Error is not null
+        ? interval
+        : TimeSpan.FromSeconds(Math.Min(interval.TotalSeconds, FirstRetry.TotalSeconds * Math.Pow(2, IncompleteRuns - 1)));
+
     /// <summary>After a run that came to its end.</summary>
     public VaultState After(VaultRun run, VaultWriter writer)
     {
@@ -78,6 +88,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
             Damaged = [.. index.Damaged.Select(damage => damage.Message), .. index.Missing.Select(name => $"Pack {name} is missing.")],
             Unsealed = writer.Unsealed,
             Postponed = run.Postponed,
+            IncompleteRuns = run.IsComplete ? 0 : IncompleteRuns + 1,
             Rehearsals = Rehearsals,
             RestoreWork = RestoreWork,
             VerifiedSince = writer.VerifiedSince,

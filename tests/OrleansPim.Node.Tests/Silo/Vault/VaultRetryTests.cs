@@ -1,0 +1,11 @@
+using OrleansPim.Silo.Vault;
+
+namespace OrleansPim.Tests.Silo.Vault;
+
+/// <summary>Goal: a postponed subscriber is backed up soon, and a lasting cause adds only a few runs. Method: the wait after incomplete runs.</summary>
+public sealed class VaultRetryTests
+{
+    [Theory, InlineData(0, 300), InlineData(1, 15), InlineData(2, 30), InlineData(5, 240), InlineData(6, 300), InlineData(100_000, 300)]
+    public void The_wait_after_incomplete_runs_doubles_up_to_the_interval(int runs, int seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), new VaultState(CompleteAt: null) { IncompleteRuns = runs }.FindDelay(TimeSpan.FromMinutes(5)));
+}
