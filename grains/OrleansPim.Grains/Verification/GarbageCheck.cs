@@ -42,6 +42,20 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
         };
     }
 
+    /// <summary>Checks that an account is deleted, before the collector completes its interrupted deletion.</summary>
+    /// <param name="id">The ledger.</param>
+    /// <param name="seen">The entry after which the collector took the account for deleted.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns><see langword="false"/> if the account has returned since.</returns>
+    public async Task<bool> ConfirmDeletionAsync(LedgerId id, long seen, CancellationToken cancellationToken)
+    {
+        var blobs = settings.NewBlobs(id);
+        if (await settings.ReadHeadAsync(id, cancellationToken) is not { } head)
+            return false;
+        var isDeleted = (await LoadAsync(blobs, head, head.Sequence, cancellationToken)).Stored.Deletion is not null;
+        return isDeleted || head.Sequence != seen ? isDeleted : throw Fail(blobs, "would have deleted an account that is in use");
+    }
+
     /// <summary>Checks a truncation that the collector chose: it must keep the data, and have one of the three reasons for a truncation.</summary>
     /// <inheritdoc cref="RequireSameDataAsync"/>
     public async Task RequireDueAsync(LedgerBlobs blobs, LedgerHead head, LedgerHead next, CancellationToken cancellationToken)

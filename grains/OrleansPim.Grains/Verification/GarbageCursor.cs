@@ -55,6 +55,9 @@ internal sealed record GarbageCursor
     /// <summary>The subscriber at which a check stopped the collector, until a run has collected it. Versions before 0.6.0 drop it.</summary>
     public string? FailedCheck { get; init; }
 
+    /// <summary>The version that has deleted live blobs, until a page was collected again. Versions before 0.6.0 drop it.</summary>
+    public string? HaltedRelease { get; init; }
+
     /// <summary><see cref="Succeeded"/>, or the last complete run of an older version; <see langword="null"/> if there was neither.</summary>
     [JsonIgnore]
     public DateTimeOffset? LastSuccess => Succeeded ?? Since;
@@ -87,7 +90,17 @@ internal sealed record GarbageCursor
     public GarbageQuestion Ask(string id) => new(Unfinished.Contains(id) ? null : Since, Started, HistoryLimit, NearLimit.Contains(id));
 
     /// <summary>This cursor after a check has stopped the collector. The subscriber is due in every run until it was collected.</summary>
-    public GarbageCursor StopAt(string id) => this with { FailedCheck = id, Unfinished = [.. Unfinished.Prepend(id).Distinct().Take(MaximumListed)] };
+    /// <param name="id">The subscriber.</param>
+    /// <param name="halted">The collector's version, if it has deleted live blobs.</param>
+    public GarbageCursor StopAt(string id, string? halted) => this with
+    {
+        FailedCheck = id,
+        HaltedRelease = halted ?? HaltedRelease,
+        Unfinished = [.. Unfinished.Prepend(id).Distinct().Take(MaximumListed)],
+    };
+
+    /// <summary>Whether a failed check of this subscriber is no news. It then stops no others, or one ledger could block them for ever.</summary>
+    public bool IsReported(string id) => FailedCheck is not null && Unfinished.Contains(id);
 
     /// <summary>This run with what monitoring needs to know about a page. Call it before <see cref="Advance"/>.</summary>
     /// <param name="failed">The page's subscribers whose collection failed. A single failure is normal among many subscribers, such as a lost race.</param>
@@ -116,6 +129,7 @@ internal sealed record GarbageCursor
             Unfinished = [.. again.Take(MaximumListed)],
             HasOverflowed = hasOverflowed,
             FailedCheck = again.Contains(FailedCheck!) ? FailedCheck : null,
+            HaltedRelease = null,
             NearLimit = [.. NearLimit.Where(IsOutsidePage).Concat(nearLimit).Take(MaximumListed)],
         };
 

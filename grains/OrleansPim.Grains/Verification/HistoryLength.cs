@@ -49,7 +49,7 @@ internal sealed class HistoryLength(long limit)
         _put = bodies.Sum(item => item.Length);
         Bytes += entry.Bytes.Length - bodies.Sum(item => item.Body.Length);
         if (_last.Entry.Sequence > 0 && entry.Time.UtcDateTime.Date > _last.Time.UtcDateTime.Date)
-            _days.Add(_last);
+            _days.Add(_last with { Digest = before.Digest });
         _last = new HistoryMark(new EntryChain(entry.Sequence, entry.Hash), entry.Time);
     }
 
@@ -75,7 +75,7 @@ internal sealed class HistoryLength(long limit)
         IsNearLimit = Bytes + state.Bytes - limit > limit - (limit / GarbageSchedule.MarginsPerLimit);
         if (LostHistory.IsErasable(state, GoneBefore))
         {
-            (IsGone, Beginning) = (true, _last);
+            (IsGone, Beginning) = (true, _last with { Digest = state.Digest });
             _days.Clear();
             return;
         }
@@ -96,6 +96,6 @@ internal sealed class HistoryLength(long limit)
         Bytes += Math.Max(0, _put - (after.Bytes - _before));
         _before = after.Bytes;
         if (_last.Entry.Sequence > 0 && Bytes - (_marks.Count > 0 ? _marks[^1].Bytes : 0) >= limit / MarksPerLimit)
-            _marks.Add((_last, Bytes));
+            _marks.Add((_last with { Digest = after.Digest }, Bytes));
     }
 }

@@ -73,8 +73,8 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <param name="cancellationToken">Stops the collection between two steps.</param>
     /// <exception cref="InvalidException">No such subscriber was ever provisioned.</exception>
     /// <exception cref="UnavailableException">
-    /// The history cannot be read to its end, or no quorum can be listed, so the garbage is unknown. With <see cref="UnavailableException.IsFailedCheck"/>,
-    /// the collector is faulty, and must collect no further subscriber.
+    /// The history cannot be read to its end, or no quorum can be listed, so the garbage is unknown. With a <see cref="WrongDeletionException"/>
+    /// inside, the collector is faulty, and must collect no further subscriber.
     /// </exception>
     /// <exception cref="ConflictException">Other writers won every race, or replaced the history; try again.</exception>
     public async Task<CollectedGarbage> CollectAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
@@ -142,6 +142,24 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
     }
 
+    /// <inheritdoc cref="GarbageCheck.ConfirmDeletionAsync"/>
+    /// <exception cref="PimException">The check failed, or the ledger cannot be read.</exception>
+    public async Task<bool> ConfirmDeletionAsync(SubscriberId id, long seen, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await NewCheck().ConfirmDeletionAsync(new LedgerId(id.Value), seen, cancellationToken);
+        }
+        catch (WrongDeletionException exception)
+        {
+            throw FailedCheck(exception);
+        }
+        catch (ReplicationException exception)
+        {
+            throw ReplicationErrors.ToPim(exception);
+        }
+    }
+
     /// <summary>Lists the regions and reads the whole history, to find out what a collection would have to do. Changes nothing.</summary>
     /// <exception cref="PimException">The subscriber does not exist, or the history cannot be read to its end.</exception>
     /// <exception cref="ReplicationException">No quorum can be listed.</exception>
@@ -194,7 +212,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
     }
 
-    private static UnavailableException FailedCheck(WrongDeletionException exception) => new(exception.Message) { IsFailedCheck = true };
+    private static UnavailableException FailedCheck(WrongDeletionException exception) => new(exception.Message, exception) { IsFailedCheck = true };
 
     private static InvalidException Unknown() => new(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
 
@@ -222,11 +240,12 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         return await register.ReadAsync(cancellationToken) is { } value && LedgerHead.Read(keys.Id, value.Payload).Condemned.Count > 0;
     }
 
-    // Throws in the four cases in which the live set could be incomplete:
+    // Throws in the five cases in which the live set could be incomplete:
     // 1. A full restore is in its first phase. It writes blobs before a head references them.
     // 2. The history cannot be replayed to its end. That includes a pending history, whose blobs are also written before a head references them.
     // 3. The ledger is behind its high-water mark.
     // 4. A referenced blob is unreadable, so its own references are unknown.
+    // 5. The entries contradict the head's digest, so the state that is served may name other content.
     private async Task<IReadOnlySet<BlobKey>> FindLiveAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
         if (settings.Regions.Restore is { Cause: RecoveryCause.Restored })
@@ -251,6 +270,8 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
                 $"The history ends at entry {state.Sequence}, but entry {seen} was seen. Garbage is kept, because it may hold the missing data.");
         if (replicas.HasLost)
             throw new UnavailableException($"A blob is unreadable, so the data that it refers to is unknown: {findings.Problems[0]}");
+        if (ledger.Head!.Digest is { } digest && state.Digest != digest)
+            throw new UnavailableException("The entries do not add up to the digest in the head, so garbage is kept. Run 'pim verify'.");
         history?.End(state);
         var keys = new LedgerKeys(new LedgerId(id.Value));
         content.UnionWith(state.Chunks());

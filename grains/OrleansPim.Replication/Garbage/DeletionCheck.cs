@@ -71,7 +71,10 @@ internal sealed class DeletionCheck(
         var gone = listing is { Unlisted.Count: 0 } ? _bystanders.Count(key => !listing.Regions.Values.Any(region => region.ContainsKey(key))) : 0;
         _bystanders = [];
         if (gone > 0)
-            throw WrongDeletionException.Report(settings, blobs.Keys.Id, $"has deleted {gone} uncondemned blobs, which 'pim vault repair' brings back");
+        {
+            throw WrongDeletionException.Report(
+                settings, blobs.Keys.Id, $"has deleted {gone} uncondemned blobs, which 'pim vault repair' brings back", hasDeleted: true);
+        }
     }
 
     private void Refuse(IEnumerable<BlobHash> candidates, IReadOnlySet<BlobHash> referenced, string kind)

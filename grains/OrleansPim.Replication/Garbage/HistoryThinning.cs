@@ -11,6 +11,7 @@ namespace OrleansPim.Replication.Garbage;
 /// <para>1. The current state is unaffected, because the new head keeps all later entries and snapshots.</para>
 /// <para>
 /// 2. The dropped entries can never be replayed again, so each new snapshot is first read back from the regions and compared with the replayed state.
+/// That replay begins at a snapshot, so the state must also have the digest that the entries alone add up to.
 /// </para>
 /// <para>3. The new head is derived from the head that it directly follows, whose history continues the one that was replayed (<see cref="HeadRace"/>).</para>
 /// <para>
@@ -83,6 +84,8 @@ internal static class HistoryThinning
                 ? await replay.RunAsync(mark.Entry.Sequence, cancellationToken)
                 : await replay.ContinueAsync(known, mark.Entry.Sequence, cancellationToken);
             known = new LedgerMemory<TState>(state, mark.Entry);
+            if (mark.Digest is { } digest && state.Digest != digest)
+                throw new CorruptReplicasException($"A snapshot of ledger {blobs.Keys.Id} contradicts its entries, so they are kept. Run 'pim verify'.");
             kept.Add(await WriteVerifiedAsync(blobs, state, mark, cancellationToken));
         }
 
@@ -114,4 +117,8 @@ internal static class HistoryThinning
 /// <summary>A position at which a history can be truncated.</summary>
 /// <param name="Entry">The last entry before the position.</param>
 /// <param name="Time">That entry's time. It helps users to find the position, and orders nothing.</param>
-internal readonly record struct HistoryMark(EntryChain Entry, DateTimeOffset Time);
+internal readonly record struct HistoryMark(EntryChain Entry, DateTimeOffset Time)
+{
+    /// <summary>The digest of the state that the entries add up to; <see langword="null"/> if some are missing.</summary>
+    public LedgerDigest? Digest { get; init; }
+}

@@ -15,14 +15,21 @@ internal sealed partial class WrongDeletionException : Exception
     {
     }
 
+    /// <summary>Whether blobs are gone already. The next run would then lose more.</summary>
+    public bool HasDeleted { get; private init; }
+
     /// <summary>Logs the failed check, and returns the exception to throw.</summary>
     /// <param name="settings">The settings of all ledgers.</param>
     /// <param name="id">The ledger.</param>
     /// <param name="fault">What the collector did wrong, as the rest of a sentence.</param>
-    public static WrongDeletionException Report(LedgerSettings settings, LedgerId id, string fault)
+    /// <param name="hasDeleted">See <see cref="HasDeleted"/>.</param>
+    public static WrongDeletionException Report(LedgerSettings settings, LedgerId id, string fault, bool hasDeleted = false)
     {
         LogStopped(settings.Logger, settings.WriterRelease, id, fault);
-        return new WrongDeletionException($"The garbage collector of version {settings.WriterRelease} failed a check and was stopped: it {fault}.");
+        return new WrongDeletionException($"The garbage collector of version {settings.WriterRelease} failed a check and was stopped: it {fault}.")
+        {
+            HasDeleted = hasDeleted,
+        };
     }
 
     [LoggerMessage(StoppedId, LogLevel.Error,

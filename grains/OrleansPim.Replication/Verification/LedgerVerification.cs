@@ -147,7 +147,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
                 builder.Add(record.Memory);
         }
 
-        return builder.Build();
+        return LedgerDigest.Check(builder.Build(), LedgerDigest.Of(beginning.Digest), beginning.Sequence);
 
         async Task<ReadOnlyMemory<byte>> ReadPartAsync(BlobHash hash) =>
             await replicas.ReadAsync("snapshots", _keys.Snapshot(hash), hash, cancellationToken)

@@ -1,13 +1,18 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Subscribers.Garbage;
 using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Silo;
 
@@ -75,7 +80,7 @@ public sealed class GarbageRunTests
 
     /// <summary>Only a snapshot names Ann's chunk, so the collector, which follows the entries, takes it for garbage.</summary>
     [Fact]
-    public async Task Failed_check_ends_the_run_and_is_reported_until_a_run_has_collected_that_subscriber()
+    public async Task Failed_check_ends_one_run_and_is_reported_until_a_run_has_collected_that_subscriber()
     {
         await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Vault:Enabled=false"] };
         await node.InitializeAsync();
@@ -92,10 +97,48 @@ public sealed class GarbageRunTests
         Assert.True(stopped.ExitCode != 0 && stopped.Error.Contains("failed a check", StringComparison.Ordinal), stopped.Output + stopped.Error);
         Assert.True((await new GarbageCursorStore(settings).ReadAsync(Stop)).Cursor is { FailedCheck: "ann", Succeeded: null });
         Assert.Contains("A check has stopped the garbage collector", (await CommandLine.RunAsync(node, "check")).Output, StringComparison.Ordinal);
+        Assert.NotEqual(0, (await CommandLine.RunAsync(node, "gc", "--grace", "0")).ExitCode);
+        Assert.True((await new GarbageCursorStore(settings).ReadAsync(Stop)).Cursor is { FailedCheck: "ann", Succeeded: null, Since: not null });
         Assert.Contains("unreferenced blobs: 1 ", (await CommandLine.RunAsync(node, "gc", "--dry-run")).Output, StringComparison.Ordinal);
         (await phone.PutCardAsync("b.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:b\r\nFN:Rob\r\nEND:VCARD\r\n")).EnsureSuccess();
         await RunAsync(node);
         Assert.Null((await new GarbageCursorStore(settings).ReadAsync(Stop)).Cursor.FailedCheck);
+    }
+
+    /// <summary>No check can see a bug in the delete itself before the first loss.</summary>
+    [Fact]
+    public async Task Version_that_has_deleted_live_blobs_collects_no_more_until_an_operator_insists()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Vault:Enabled=false"] };
+        await node.InitializeAsync();
+        var (services, wiped) = (node.Node.Services, new ConcurrentDictionary<string, bool>());
+        foreach (var id in Enumerable.Range(0, 12).Select(index => $"user-{index}"))
+        {
+            var phone = await CommandLine.AddPhoneAsync(node, id);
+            (await phone.SendAsync("PUT", $"{phone.Photos}a.jpg", new ByteArrayContent(new byte[50_000]))).EnsureSuccess();
+            await services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>(id).WriteChunkAsync(new([1, 2, 3]), Stop);
+        }
+
+        var settings = services.GetRequiredService<LedgerSettings>();
+        var faulty = ActivatorUtilities.CreateInstance<GarbageSweep>(
+            services, new SubscriberGarbage(settings with { Regions = settings.Regions.With(settings.Regions.Regions.Select(NewView)) }));
+        await Assert.ThrowsAsync<UnavailableException>(() => faulty.RunPageAsync(null, 100, examinesAll: false, TimeSpan.Zero, Stop));
+        var cohort = wiped.Count;
+
+        await Record.ExceptionAsync(() => faulty.RunPageAsync(null, 100, examinesAll: false, TimeSpan.Zero, Stop));
+
+        Assert.InRange(cohort, 1, 8);
+        Assert.Equal(cohort, wiped.Count);
+        Assert.Contains("pim gc --all", (await CommandLine.RunAsync(node, "gc")).Error, StringComparison.Ordinal);
+        await RunAsync(node, "--all");
+        await RunAsync(node);
+
+        Region NewView(Region region)
+        {
+            var view = region.NewDetachedView(new GreedyStore(region.Store, wiped));
+            view.Judge(region.Standing);
+            return view;
+        }
     }
 
     private static async Task<(int Subscribers, int Examined)> RunAsync(RunningNode node, params string[] options)
@@ -104,5 +147,29 @@ public sealed class GarbageRunTests
         Assert.True(run.ExitCode == 0, run.Output + run.Error);
         using var report = JsonDocument.Parse(run.Output);
         return (report.RootElement.GetProperty("subscribers").GetInt32(), report.RootElement.GetProperty("examined").GetInt32());
+    }
+
+    /// <summary>Deletes all content of a subscriber together with any part of it.</summary>
+    private sealed class GreedyStore(IRegionStore store, ConcurrentDictionary<string, bool> wiped) : IRegionStore
+    {
+        public async ValueTask<bool> TryDeleteAsync(BlobKey key, BlobVersion expected, CancellationToken cancellationToken)
+        {
+            if (!await store.TryDeleteAsync(key, expected, cancellationToken))
+                return false;
+            var prefix = key.Value[..(key.Value.LastIndexOf('/') + 1)];
+            foreach (var other in (await store.ListAsync(prefix, after: null, 100, cancellationToken)).Blobs)
+                wiped[prefix] = await store.TryDeleteAsync(other.Key, other.Version, cancellationToken);
+            return true;
+        }
+
+        public ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken) => store.ReadAsync(key, cancellationToken);
+
+        public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) =>
+            store.ListAsync(prefix, after, limit, cancellationToken);
+
+        public ValueTask<BlobVersion?> TryWriteAsync(BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken) =>
+            store.TryWriteAsync(key, content, expected, cancellationToken);
+
+        public ValueTask CreateAsync(CancellationToken cancellationToken) => store.CreateAsync(cancellationToken);
     }
 }

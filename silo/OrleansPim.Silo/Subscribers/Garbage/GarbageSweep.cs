@@ -25,10 +25,10 @@ internal sealed partial class GarbageSweep(
 
     private readonly GarbageCursorStore _cursors = new(settings);
 
-    /// <summary>Handles the next page. A subscriber that fails is tried again by the next run. Only a failed check stops the others.</summary>
+    /// <summary>Handles the next page. A subscriber that fails is tried again by the next run. Only a newly failed check stops the others.</summary>
     /// <param name="after">Where the caller's previous page ended; <see langword="null"/> to begin a run, or to resume an interrupted one.</param>
     /// <param name="limit">The most subscribers in the page.</param>
-    /// <param name="examinesAll">Whether every subscriber is due.</param>
+    /// <param name="examinesAll">Whether every subscriber is due. It also lets a halted version run again.</param>
     /// <param name="grace">How long a blob stays condemned before it is deleted.</param>
     /// <param name="cancellationToken">Stops the page, which the next run then repeats.</param>
     /// <exception cref="UnavailableException">The subscribers cannot be listed, or the collector failed a check.</exception>
@@ -37,12 +37,19 @@ internal sealed partial class GarbageSweep(
     {
         RegionTraffic.AttributeTo(TrafficCause.Gc);
         var (cursor, version) = await _cursors.ReadAsync(cancellationToken);
+        if (cursor.HaltedRelease == settings.WriterRelease && !examinesAll)
+        {
+            throw new UnavailableException(
+                $"The garbage collector of version {settings.WriterRelease} has deleted live blobs, so only 'pim gc --all' starts it again. "
+                + "See the runbook PimIntegrityViolation.");
+        }
+
         var (run, isStored) = cursor.Continue(after, examinesAll, garbage.HistoryLimit ?? long.MaxValue, settings.Time.GetUtcNow());
         var page = await listing.ListAsync(run.After is null ? null : SubscriberListing.Key(run.After), limit, cancellationToken);
         var found = await round.AskAsync(
             page.Subscribers, Finding, (id, stop) => FindAsync(id, run.Ask(id), stop), static (_, _) => GarbageFinding.Everything, cancellationToken);
         var findings = page.Subscribers.Zip(found).ToDictionary(StringComparer.Ordinal);
-        var outcomes = await HandleAllAsync(page.Subscribers, findings, grace, cancellationToken);
+        var outcomes = await HandleAllAsync(run, page.Subscribers, findings, grace, cancellationToken);
         var recorded = run.Record(
             outcomes.Where(outcome => outcome.Failures.Count > 0).Select(outcome => outcome.Id),
             outcomes.Where(outcome => findings[outcome.Id].AwaitsErasure(outcome.Collected, outcome.Failures.Count > 0, run.Started))
@@ -72,17 +79,17 @@ internal sealed partial class GarbageSweep(
         {
             return await CollectOneAsync(id, work, grace, cancellationToken);
         }
-        catch (UnavailableException exception) when (exception.IsFailedCheck)
+        catch (UnavailableException exception) when (exception.InnerException is WrongDeletionException wrong)
         {
-            throw await StopAsync(id.Value, exception, cancellationToken);
+            throw await StopAsync(id.Value, wrong, cancellationToken);
         }
     }
 
     private async Task<Outcome[]> HandleAllAsync(
-        IReadOnlyList<string> ids, Dictionary<string, GarbageFinding> findings, TimeSpan grace, CancellationToken cancellationToken)
+        GarbageCursor run, IReadOnlyList<string> ids, Dictionary<string, GarbageFinding> findings, TimeSpan grace, CancellationToken cancellationToken)
     {
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var stopped = new TaskCompletionSource<(string Id, UnavailableException Failure)>();
+        var stopped = new TaskCompletionSource<(string Id, WrongDeletionException Failure)>();
         var handling = round.AskAsync(
             ids,
             Collecting,
@@ -101,9 +108,10 @@ internal sealed partial class GarbageSweep(
             {
                 return await HandleAsync(id, findings[id], grace, stop);
             }
-            catch (UnavailableException exception) when (exception.IsFailedCheck && !stop.IsCancellationRequested)
+            catch (UnavailableException exception) when (exception.InnerException is WrongDeletionException wrong
+                && (wrong.HasDeleted || !run.IsReported(id)) && !stop.IsCancellationRequested)
             {
-                if (stopped.TrySetResult((id, exception)))
+                if (stopped.TrySetResult((id, wrong)))
                     await stopping.CancelAsync();
                 throw;
             }
@@ -111,13 +119,13 @@ internal sealed partial class GarbageSweep(
     }
 
     // The cursor makes every silo report the failure, because the collector of a cluster ends with its job.
-    private async Task<UnavailableException> StopAsync(string id, UnavailableException failure, CancellationToken cancellationToken)
+    private async Task<UnavailableException> StopAsync(string id, WrongDeletionException failure, CancellationToken cancellationToken)
     {
         var message = $"{id}: {failure.Message} The run has ended. See the runbook PimIntegrityViolation.";
         try
         {
             var (cursor, version) = await _cursors.ReadAsync(cancellationToken);
-            await _cursors.WriteAsync(cursor.StopAt(id), version, cancellationToken);
+            await _cursors.WriteAsync(cursor.StopAt(id, failure.HasDeleted ? settings.WriterRelease : null), version, cancellationToken);
         }
         catch (ReplicationException exception)
         {
@@ -137,7 +145,7 @@ internal sealed partial class GarbageSweep(
                 $"The subscriber is on hold ({hold.Reason}). Garbage is not collected, because it may help to recover the missing data.");
         }
 
-        if (standing.IsLeaving)
+        if (standing.IsLeaving && await garbage.ConfirmDeletionAsync(id, standing.Sequence ?? 0, cancellationToken))
             await AccountRemoval.CompleteAsync(() => client.Subscriber(id).DeleteAccountAsync(cancellationToken));
         RegionTraffic.AttributeTo(TrafficCause.Gc);
         return work == GarbageWork.Collect

@@ -1,9 +1,13 @@
+using Google.Protobuf;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Garbage;
 using OrleansPim.Replication.Ledger;
@@ -91,6 +95,62 @@ public sealed class GarbageCheckTests : IDisposable
 
         Assert.Equal(isTruncated ? null : typeof(WrongDeletionException), failure?.GetType());
         Assert.Equal(isTruncated, (await Settings.ReadHeadAsync(Id, Stop))!.Beginning is not null);
+    });
+
+    [Fact]
+    public Task Only_a_deleted_account_has_its_deletion_completed() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.ChangeAsync("bob");
+        var (garbage, seen) = (new SubscriberGarbage(Settings), (await _ann.ReadAsync()).Sequence);
+
+        Assert.True((await Assert.ThrowsAsync<UnavailableException>(() => garbage.ConfirmDeletionAsync(Ann, seen, Stop))).IsFailedCheck);
+        Assert.False(await garbage.ConfirmDeletionAsync(Ann, seen - 1, Stop));
+        await new AccountRemoval(_ann.World.Ledger, _ann.World.Changes, _ann.World.HistoryRestore).DeleteAsync(Stop);
+        Assert.True(await garbage.ConfirmDeletionAsync(Ann, seen, Stop));
+    });
+
+    /// <summary>The snapshot has an item and a chunk that no entry names, and a later change records the digest of that state.</summary>
+    [Fact]
+    public Task A_history_that_contradicts_its_digest_stops_only_its_own_collection() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.ChangeAsync("bob");
+        await new ContentChunks(_ann.World.Ledger.Blobs).WriteAsync([1, 2, 3], condemnationsSeen: 0, Stop);
+        var hash = BlobHash.Of([1, 2, 3]).ToByteString();
+        await _cluster.DriveAsync(WrongSnapshot.WriteAsync(Settings, "ann", item => new StoredItem(item)
+        {
+            Name = "other",
+            Body = ByteString.Empty,
+            Length = 3,
+            Content = new() { Sha256 = hash, Chunks = { hash } },
+        }));
+        await new VaultedSubscriber(_cluster, _vault.Store).ChangeAsync("eve");
+
+        var failure = await Assert.ThrowsAsync<UnavailableException>(
+            () => _cluster.DriveAsync(new SubscriberGarbage(Settings).CollectAsync(Ann, TimeSpan.Zero, Stop)));
+
+        Assert.False(failure.IsFailedCheck, failure.Message);
+        Assert.Contains("digest", failure.Message, StringComparison.Ordinal);
+    });
+
+    /// <summary>An older version, which records no digest, has lost the photo in a snapshot. Only the entries still have it.</summary>
+    [Fact]
+    public Task A_truncation_does_not_replace_entries_by_a_snapshot_that_contradicts_them() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.PutPhotoAsync();
+        var photo = new LedgerKeys(Id).Content((await _ann.ReadAsync()).Chunks().Single());
+        await _cluster.DriveAsync(WrongSnapshot.WriteAsync(Settings, "ann", _ => null));
+        await new VaultedSubscriber(_cluster, _vault.Store).ChangeManyTimesAsync(60);
+        await _cluster.DriveAsync(WrongSnapshot.WriteAsync(Settings, "ann", item => item));
+
+        var failure = await Record.ExceptionAsync(
+            () => _cluster.DriveAsync(new SubscriberGarbage(Settings) { HistoryLimit = 60_000 }.CollectAsync(Ann, TimeSpan.Zero, Stop)));
+
+        Assert.All(_cluster.Stores, store => Assert.Contains(photo, store.TakeSnapshot()!.Keys));
+        Assert.Null((await Settings.ReadHeadAsync(Id, Stop))!.Beginning);
+        Assert.IsType<CorruptException>(failure);
     });
 
     [Theory, InlineData(false), InlineData(true)]
