@@ -69,6 +69,7 @@ internal sealed record BaseImage(SnapshotReference Reference, IReadOnlyDictionar
     /// <param name="keys">The subscribers' keys.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="Storage.VaultUnavailableException">The keys cannot be read.</exception>
+    /// <exception cref="CorruptReplicasException">The snapshot reads back as another state (rule D2).</exception>
     public static async Task<ReadOnlyMemory<byte>> WriteAsync(
         VaultHistory history, LedgerMemory<SubscriberState> verified, DateTimeOffset time, KeyRing keys, CancellationToken cancellationToken)
     {
@@ -88,6 +89,10 @@ internal sealed record BaseImage(SnapshotReference Reference, IReadOnlyDictionar
     private static async Task<byte[]> PackAsync(LedgerMemory<SubscriberState> memory, DateTimeOffset time, CancellationToken cancellationToken)
     {
         var (reference, blobs) = await SnapshotWriter.PackAsync(memory.State, memory.Chain, time, cancellationToken);
+        var readBack = new SnapshotReadBack();
+        foreach (var blob in blobs)
+            readBack.Add(BlobHash.Of(blob), blob);
+        await readBack.CheckAsync(memory.State, reference);
         return new BaseSnapshot { Reference = reference.ToByteString(), Blobs = { blobs.Select(blob => UnsafeByteOperations.UnsafeWrap(blob)) } }.ToByteArray();
     }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Files;
 using OrleansPim.Vault.Keys;
@@ -42,12 +43,20 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     /// <summary>Whether it has a number of bytes, or as many pieces as a pack may have.</summary>
     public bool Exceeds(int length) => _length >= length || _pieces.Count >= MaximumPieces;
 
-    /// <summary>A state as a pack holds it.</summary>
+    /// <summary>A state as a pack holds it. It replaces entries, so it is read back and compared first.</summary>
+    /// <exception cref="CorruptReplicasException">The records are not those of this state.</exception>
     public static Replication.Ledger.Format.SnapshotChunkRecord RecordsOf(SubscriberState state)
     {
-        var records = new Replication.Ledger.Format.SnapshotChunkRecord();
+        var (records, readBack) = (new Replication.Ledger.Format.SnapshotChunkRecord(), SubscriberState.NewBuilder());
         records.Records.AddRange(state.ToRecords().Select(record => Google.Protobuf.ByteString.CopyFrom(record.Span)));
-        return records;
+        foreach (var record in records.Records)
+            readBack.Add(record.Memory);
+        return state.CompareWith(readBack.Build()).All(isEqual => isEqual)
+            ? records
+            : throw new CorruptReplicasException($"The state at entry {state.Sequence} reads back as another one, so it is not written to the vault.")
+            {
+                IsContradiction = true,
+            };
     }
 
     /// <summary>Adds a run of entries, or of entries of a fork.</summary>

@@ -56,15 +56,14 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task RunAsync(List<StoredPiece> pieces, CancellationToken cancellationToken)
     {
-        var (before, after) = (HistoryOf(pieces, stored => !IsWritten(stored)), HistoryOf(pieces, stored => !IsGoing(stored)));
+        var (before, after) = HistoriesOf(pieces);
+        if (before.Content.Keys.All(after.Content.ContainsKey))
+            (before, after) = HistoriesOf(WithoutCommonEnd(pieces));
         var fault = !before.HasData && after.HasData ? "an erased history, which would count again"
             : !before.IsEnded && after.Forks.Count < before.Forks.Count ? "a fork"
             : await CompareAsync(before, after, pieces.FindAll(IsGoing), cancellationToken) ?? await ReadCopiesAsync(after, cancellationToken);
-        if (fault is null)
-            return;
-        var added = pieces.Where(IsWritten).Select(stored => stored.Pack.Name).Distinct().ToList();
-        throw DeletionGuard.Fail($"changed what subscriber {before.Subscriber} is restored to: {fault}"
-            + (added.Count > 0 ? $". It wrote that subscriber to {string.Join(", ", added)}" : string.Empty));
+        if (fault is not null)
+            throw DeletionGuard.Fail($"changed what subscriber {before.Subscriber} is restored to: {fault}");
     }
 
     private static bool AreEqual(SubscriberState one, SubscriberState? other) => other is not null
@@ -73,6 +72,21 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
     private bool IsGoing(StoredPiece stored) => going.Contains(stored.Pack.Name);
 
     private bool IsWritten(StoredPiece stored) => written.Contains(stored.Pack.Name);
+
+    private (VaultHistory Before, VaultHistory After) HistoriesOf(List<StoredPiece> pieces) =>
+        (HistoryOf(pieces, stored => !IsWritten(stored)), HistoryOf(pieces, stored => !IsGoing(stored)));
+
+    // Equal states stay equal under the same entries, which may be those of a year. The first of them stays, to show that it continues both histories.
+    // Only the later entries tell whether a chunk that is given up is needed, and what a fork, an acceptance or an end does.
+    private List<StoredPiece> WithoutCommonEnd(List<StoredPiece> pieces)
+    {
+        if (pieces.Exists(stored => stored.Piece.Kind is not (PieceKind.Entries or PieceKind.State or PieceKind.Content)))
+            return pieces;
+        var history = pieces.FindAll(stored => stored.Piece.Kind != PieceKind.Content);
+        var last = history.Where(stored => IsGoing(stored) || IsWritten(stored) || stored.Piece.Kind == PieceKind.State)
+            .Select(stored => stored.Piece.Last).DefaultIfEmpty().Max();
+        return pieces.FindAll(stored => stored.Piece.Kind != PieceKind.Entries || stored.Piece.First <= last + 1);
+    }
 
     // Whether a replay that begins before the horizon also leads to the newest state.
     private bool IsOneReplay(VaultHistory history) => history.At(horizon) == history

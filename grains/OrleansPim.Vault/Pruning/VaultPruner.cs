@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Errors;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Notes;
@@ -14,9 +15,9 @@ namespace OrleansPim.Vault.Pruning;
 /// <para>
 /// <b>Steps.</b> The rules P1 to P8 are in ARCHITECTURE.md. <see cref="PackSurvey"/> finds the old packs (P1). <see cref="SheetExpiry"/> chooses the key
 /// files (P6). <see cref="PackPlan"/> chooses the <i>going</i> packs and their order (P4). For one range of subscribers at a time,
-/// <see cref="RangePlanner"/> computes what replaces those packs (P2), and <see cref="PackReplacement"/> writes it, reads it back, and finally names the
-/// packs (P3). Only then does this class delete, through a <see cref="DeletionGuard"/> that checks the result (P8). A dry run computes the same plans, and
-/// checks nothing. After the first plan, the set of going packs only shrinks.
+/// <see cref="RangePlanner"/> computes what replaces those packs (P2), and <see cref="PlanCheck"/> checks it. <see cref="PackReplacement"/> writes it, reads
+/// it back, and finally names the packs (P3). Only then does this class delete, through a <see cref="DeletionGuard"/> that checks the result (P8). A dry run
+/// computes the same plans, and checks nothing. After the first plan, the set of going packs only shrinks.
 /// </para>
 /// <para>
 /// <b>Assumptions.</b> A1. Files never change, and a file that was read back is durable. A2. A listing ascends by name, and omits no file that exists
@@ -68,6 +69,9 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     private IReadOnlyList<string> _keptKeys = [];
     private DeletionGuard _guard = null!;
 
+    // The packs that this step has written, until the guard approves the deletion of those that they replace.
+    private List<Pack> _unapproved = [];
+
     /// <summary>Takes the names of the packs, the milestones, and the pieces of the packs that have no run.</summary>
     public ScratchSpace Scratch { get; init; } = ScratchSpace.In();
 
@@ -95,22 +99,30 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         }
         catch (VaultRefusedException failure) when (failure.IsFailedCheck)
         {
-            await RecordAsync(failure, cancellationToken);
-            throw;
+            throw await RecordAsync(failure, cancellationToken);
+        }
+        catch (CorruptReplicasException failure) when (failure.IsContradiction)
+        {
+            throw await RecordAsync(DeletionGuard.Fail($"written a wrong state. {failure.Message.TrimEnd('.')}"), cancellationToken);
         }
     }
 
     // The note makes the vault process report the failure, because a pruner ends with its job.
-    private async Task RecordAsync(VaultRefusedException failure, CancellationToken cancellationToken)
+    private async Task<VaultRefusedException> RecordAsync(VaultRefusedException failure, CancellationToken cancellationToken)
     {
+        var message = _unapproved.Count == 0
+            ? failure.Message
+            : $"{failure.Message} These new packs may be wrong: {string.Join(", ", _unapproved.Select(pack => pack.Name.Path))}.";
         try
         {
             await new PruningNote(PruningNote.FailedCheckFormat, time.GetUtcNow(), []).WriteAsync(vault, cancellationToken);
         }
         catch (VaultUnavailableException exception)
         {
-            throw new VaultRefusedException($"{failure.Message} No alert reports this failure: {exception.Message}") { IsFailedCheck = true };
+            message += $" No alert reports this failure: {exception.Message}";
         }
+
+        return new VaultRefusedException(message) { IsFailedCheck = true };
     }
 
     private async Task<PruningResult> RunStepsAsync(bool isDryRun, CancellationToken cancellationToken)
@@ -191,8 +203,14 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
             possible = await PackPlan.ComputeAsync(survey, source, cancellationToken);
             due = IsDue(possible.Going.Where(IsFresh)) ? possible : possible.Without(IsFresh);
             (replacement, var needed) = (new PackReplacement(survey, source.Packs, keys, now, isDryRun), new HashSet<PackName>());
+            _unapproved = replacement.Written;
             await foreach (var range in new RangePlanner(survey, source, keys, due).PlanAsync(cancellationToken))
+            {
+                if (!isDryRun)
+                    await PlanCheck.RunAsync(range, source.Packs, cancellationToken);
                 needed.UnionWith(await replacement.WriteAsync(range, cancellationToken));
+            }
+
             final = due.Without(pack => needed.Contains(pack.Name));
         }
 
@@ -206,6 +224,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
         if (!isDryRun)
             await _guard.ApprovePacksAsync(survey, replacement.Written, final.Going, cancellationToken);
+        _unapproved = [];
         var deleted = await DeletePacksAsync(final, isDryRun, cancellationToken);
         if (deleted > 0 && !isDryRun)
             await PruningMarks.WriteAsync(_guard, keys.Seals, time.GetUtcNow(), deleted, cancellationToken);

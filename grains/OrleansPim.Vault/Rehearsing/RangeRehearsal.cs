@@ -107,11 +107,23 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
     private async Task<ReadOnlyMemory<byte>> RecordOfAsync(RehearsalResult result, CancellationToken cancellationToken) => result switch
     {
         _ when Postponed.Contains(result.History.Subscriber.Value) => BaseImage.Unverified,
-        { Verified: { LastCommonTime: { } time } replay } =>
-            await BaseImage.WriteAsync(result.History, new(replay.State, replay.Chain), time, vault.Keys, cancellationToken),
+        { Verified: { LastCommonTime: { } time } replay } => await PackAsync(result.History, replay, time, cancellationToken),
         { Difference: null, History.IsEnded: true } => BaseImage.WriteEnded(result.History),
         _ => BaseImage.Unverified,
     };
+
+    private async Task<ReadOnlyMemory<byte>> PackAsync(VaultHistory history, HistoryReplay replay, DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await BaseImage.WriteAsync(history, new(replay.State, replay.Chain), time, vault.Keys, cancellationToken);
+        }
+        catch (CorruptReplicasException exception)
+        {
+            Tested.Add((history.Subscriber.Value, $"gets no base, because of a bug in this version: {exception.Message}"));
+            return BaseImage.Unverified;
+        }
+    }
 
     private void FindSuspects() =>
         Suspects.UnionWith(vault.Findings.Unusable.Select(text => PackName.TryParse(text, out var name) ? index.Packs.Find(name) : null).OfType<Pack>());

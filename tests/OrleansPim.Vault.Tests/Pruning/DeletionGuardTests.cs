@@ -36,10 +36,13 @@ public sealed class DeletionGuardTests : IDisposable
         var wrong = await pack.WriteAsync(Now, Stop);
         var before = _aged.FilesIn(PackName.Folder);
 
-        for (var attempt = 0; attempt < 2; attempt++)
-            await AssertFailsAsync("its state at the start of the retention", _aged.PruneAsync);
+        var first = await AssertFailsAsync("its state at the start of the retention", _aged.PruneAsync);
+        var added = _aged.FilesIn(PackName.Folder).Except(before).ToList();
+        await AssertFailsAsync("its state at the start of the retention", _aged.PruneAsync);
 
         Assert.All(before, path => Assert.True(File.Exists(path)));
+        Assert.NotEmpty(added);
+        Assert.All(added, path => Assert.Contains(Path.GetFileName(path), first, StringComparison.Ordinal));
         Assert.True((await _aged.Kept.AskAsync(writer => writer.ReadPruningAsync(Stop))).HasFailedCheck);
         File.Delete(_aged.Vault.PathOf(wrong));
         _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(1));
@@ -47,6 +50,48 @@ public sealed class DeletionGuardTests : IDisposable
         Assert.NotEqual(0, (await pruner.RunAsync(isDryRun: false, Stop)).Packs);
         await pruner.Note.WriteAsync(_aged.Vault.Store, Stop);
         Assert.False((await _aged.Kept.AskAsync(writer => writer.ReadPruningAsync(Stop))).HasFailedCheck);
+    });
+
+    /// <summary>The pruner derives a new state from a wrong one. Restores would begin with it as soon as it is written.</summary>
+    [Fact]
+    public Task A_wrong_state_is_not_written() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var (state, chain, time) = (await _aged.Ann.ReadAsync(), (await _aged.Vault.ReadHistoryAsync()).Tip, Now);
+        await _aged.PassAsync(days: 2);
+        var pack = new PackWriter(_aged.Vault.Store, VaultSample.Deployment, (await _aged.Vault.ReadIndexAsync()).Newest, await _aged.Vault.OpenKeysAsync());
+        pack.Add(Ann, chain, time, PackWriter.RecordsOf(state with { Collections = state.Collections.Remove(CollectionId.Photos) }));
+        await pack.WriteAsync(Now, Stop);
+        _aged.Kept.Reopen();
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.PassAsync(days: 1);
+        var before = _aged.FilesIn(PackName.Folder);
+
+        await AssertFailsAsync("subscriber", _aged.PruneAsync);
+
+        Assert.Equal(before, _aged.FilesIn(PackName.Folder));
+    });
+
+    [Fact]
+    public Task The_check_does_not_replay_the_entries_that_a_pruning_leaves_alone() => GrainScheduler.RunAsync(async () =>
+    {
+        await AgeAsync();
+        var recent = new List<string>();
+        for (var day = 0; day < 3; day++)
+        {
+            await _aged.Ann.ChangeManyTimesAsync(80);
+            await _aged.Kept.RunAsync();
+            recent.Add((await _aged.Vault.ReadIndexAsync()).Newest!.Name.Path);
+            await _aged.PassAsync(days: 1);
+        }
+
+        await _aged.PassAsync(days: 2);
+        await _aged.MergeAsync();
+        var store = new WatchedVault(_aged.Vault.Store);
+
+        Assert.NotEqual(0, (await new VaultPruner(store, _aged.Cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop)).Packs);
+
+        Assert.Empty(store.Reads.Intersect(recent));
     });
 
     [Theory]
@@ -111,11 +156,12 @@ public sealed class DeletionGuardTests : IDisposable
         Assert.Equal(before, _aged.FilesIn(KeySheet.Folder));
     });
 
-    private static async Task AssertFailsAsync(string fault, Func<Task> act)
+    private static async Task<string> AssertFailsAsync(string fault, Func<Task> act)
     {
         var refusal = await Assert.ThrowsAsync<VaultRefusedException>(act);
         Assert.Contains(fault, refusal.Message, StringComparison.Ordinal);
         Assert.True(refusal.IsFailedCheck);
+        return refusal.Message;
     }
 
     // Returns a pack to follow the newest, and the position and time of Ann's last change before the retention.
