@@ -34,6 +34,7 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <see cref="RingLossScenario.FirstSeed"/> on, they lose the key ring. From <see cref="LateDeleteScenario.FirstSeed"/> on, a collector's deletes are late.
     /// From <see cref="Invitations.InvitationScenario.FirstSeed"/> on, subscribers send invitations.
     /// From <see cref="EarlyRetryScenario.FirstSeed"/> on, a retry meets its failing first attempt.
+    /// From <see cref="SubscriberScenario.FirstSeedWithResyncs"/> on, an operator resyncs devices.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
@@ -47,6 +48,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new Invitations.InvitationScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
+        if (seed >= SubscriberScenario.FirstSeedWithResyncs)
+            return RunSubscribers(seed, isTraced, limits);
         if (seed >= EarlyRetryScenario.FirstSeed)
             return Run(seed, new EarlyRetryScenario(seed, isTraced));
         if (seed >= LateDeleteScenario.FirstSeed)

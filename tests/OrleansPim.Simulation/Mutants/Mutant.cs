@@ -35,6 +35,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on retries that meet their failing first attempt.</summary>
     public bool IsOfEarlyRetries { get; init; }
 
+    /// <summary>Whether it is tried on runs of subscribers whose devices are resynced.</summary>
+    public bool IsOfResyncs { get; init; }
+
     /// <summary>Whether it is tried on changes of the number of regions.</summary>
     public bool IsOfResizes { get; init; }
 

@@ -70,6 +70,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(LateDeleteScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfEarlyRetries)
             return SeedResult.Run(EarlyRetryScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfResyncs)
+            return SeedResult.Run(Subscribers.SubscriberScenario.FirstSeedWithResyncs + seed, isTraced, limits);
         if (mutant.IsOfInvitations)
             return SeedResult.Run(Invitations.InvitationScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)

@@ -123,5 +123,6 @@ internal static class SubscriberMutants
         new("linearizable read from memory", new MutantEdit(Grains + "Ledger/SubscriberLedger.cs",
             "if (consistency == ReadConsistency.Bounded && ",
             "if ((consistency == ReadConsistency.Bounded || MUTANT) && ")) { IsOfSubscribers = true },
+        .. ResyncMutants.All,
     ];
 }

@@ -120,8 +120,20 @@ internal abstract class ContactDevice(SubscriberBook subscribers, SimulatedProce
         }
         while (page.HasMore);
         _copies[history.Index] = copy;
-        history.Views.Add(new DeviceView("sync", invokedAt, invokedTime, page.Sequence, false, copy.Contents));
+
+        // An activation that is behind knows nothing of the resync yet.
+        var contents = page.Sequence >= copy.ResyncedAt ? copy.Contents : null;
+        history.Views.Add(new DeviceView("sync", invokedAt, invokedTime, page.Sequence, false, contents) { ReadAt = page.LedgerSequence });
         World.Reach("subscriber: synced");
+    }
+
+    /// <summary>Loses about half of the contacts, as if a bad version had reported them as removed, and has an operator resync the subscriber.</summary>
+    protected async Task ResyncAsync(SubscriberHistory history)
+    {
+        var sequence = await CallAsync(history, (grain, token) => grain.ResyncAsync(ResyncTags.Renew, token));
+        _copies[history.Index].Lose(names.Where(_ => Random.Chance(0.5)).ToList(), sequence);
+        history.AcknowledgedSequence = Math.Max(history.AcknowledgedSequence, sequence);
+        World.Reach("subscriber: resynced");
     }
 
     protected async Task ListAsync(SubscriberHistory history)

@@ -16,6 +16,12 @@ internal sealed class DeviceCopy
     /// <summary>The sequence that it has seen.</summary>
     public long Since { get; private set; }
 
+    /// <summary>The resync that must bring back the contacts that it has lost; 0 if it has lost none.</summary>
+    public long ResyncedAt { get; private set; }
+
+    /// <summary>Drops contacts, and keeps its token.</summary>
+    public void Lose(IEnumerable<string> names, long resyncedAt) => (Contents, ResyncedAt) = (Contents.RemoveRange(names), resyncedAt);
+
     /// <summary>The same once more, to be thrown away if the sync breaks off.</summary>
     public DeviceCopy Clone() => (DeviceCopy)MemberwiseClone();
 

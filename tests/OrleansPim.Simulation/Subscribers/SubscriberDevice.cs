@@ -28,6 +28,9 @@ internal sealed class SubscriberDevice : ContactDevice
         _photos = new SubscriberPhotos(book, process, _id);
     }
 
+    /// <summary>Whether the device sometimes loses contacts, and is resynced.</summary>
+    public bool HasResyncs { get; init; }
+
     /// <summary>Works until the world heals.</summary>
     public async Task RunAsync()
     {
@@ -69,6 +72,8 @@ internal sealed class SubscriberDevice : ContactDevice
         {
             if (!history.IsProvisioned || Random.Chance(0.02))
                 await ProvisionAsync(history);
+            else if (HasResyncs && Random.Chance(0.1))
+                await ResyncAsync(history);
             else if (Random.Chance(World.Profile.HasMuchGarbage ? 0.25 : 0.06))
                 await _photos.CollectAsync(history);
             else if (Random.Chance(World.Profile.HasMuchGarbage ? 0.6 : 0.15))

@@ -70,6 +70,9 @@ internal sealed record DeviceChange(ChangeRequest Request, long InvokedAt)
 internal sealed record DeviceView(
     string What, long InvokedAt, TimeSpan InvokedTime, long Sequence, bool IsNewest, IReadOnlyDictionary<string, string>? Contents)
 {
+    /// <summary>The newest entry of the state that the last page of a sync came from.</summary>
+    public long? ReadAt { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() => $"{What} at entry {Sequence}, asked for at {InvokedAt}";
 }

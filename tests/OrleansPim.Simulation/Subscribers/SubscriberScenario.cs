@@ -1,3 +1,4 @@
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Register;
 using OrleansPim.Simulation.Registers;
@@ -12,6 +13,9 @@ namespace OrleansPim.Simulation.Subscribers;
 /// </summary>
 internal sealed class SubscriberScenario : Scenario
 {
+    /// <summary>From this seed on, devices lose contacts, and an operator resyncs them.</summary>
+    public const ulong FirstSeedWithResyncs = 1_770_000_000;
+
     private readonly ulong _seed;
     private readonly SubscriberBook _book;
 
@@ -20,7 +24,7 @@ internal sealed class SubscriberScenario : Scenario
     {
         _seed = seed;
         _book = new SubscriberBook(World);
-        World.Work = (process, name) => new SubscriberDevice(_book, process, name).RunAsync();
+        World.Work = (process, name) => new SubscriberDevice(_book, process, name) { HasResyncs = seed >= FirstSeedWithResyncs }.RunAsync();
         World.CheckDurability = _book.CheckDurability;
         World.HasLedgers = true;
     }
@@ -38,7 +42,24 @@ internal sealed class SubscriberScenario : Scenario
         {
             foreach (var name in (RegisterName[])[history.Keys.Existence, history.Keys.Head])
                 Complete(() => ConvergeAsync(healer, name, !history.IsAcknowledged, register => register.ReadAsync(CancellationToken.None).AsTask()), $"{name} converges");
-            Complete(() => InsistAsync(healer, () => new SubscriberCheck(_book, history, healer).RunAsync()), $"{history.Id} is read back");
+            var check = new SubscriberCheck(_book, history, healer) { TryFold = (entry, model) => TryFoldResync(history, entry, model) };
+            Complete(() => InsistAsync(healer, () => check.RunAsync()), $"{history.Id} is read back");
         }
+    }
+
+    // The grain chooses the request id of a resync.
+    private static bool TryFoldResync(SubscriberHistory history, Entry entry, SubscriberModel model)
+    {
+        if (EntryContent.Parser.ParseFrom(entry.Content).Mutations is not [{ AccountRecordReplaced.Subscriber.Resync: { } resync }]
+            || resync.Sequence != entry.Sequence)
+        {
+            return false;
+        }
+
+        // An activation that lacks just this entry may end a sync that a newer one began. Items that changed since then come with the next sync.
+        for (var index = 0; index < history.Views.Count; index++)
+            history.Views[index] = history.Views[index].ReadAt == entry.Sequence - 1 ? history.Views[index] with { Contents = null } : history.Views[index];
+        model.Skip();
+        return true;
     }
 }
