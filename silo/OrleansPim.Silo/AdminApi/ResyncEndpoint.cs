@@ -4,6 +4,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sync;
+using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
@@ -21,7 +22,7 @@ internal static class ResyncEndpoint
 
     private static Task<IResult> ResyncAsync(
         [FromBody] string[] ids, bool? photos, bool? plainETags, SubscriberRound round, PimClient client, IGrainFactory grains, NodeSettings settings,
-        AdminRequest admin, CancellationToken cancellationToken)
+        [FromServices] UpgradeWatch? upgrade, AdminRequest admin, CancellationToken cancellationToken)
     {
         var tags = (photos == true, plainETags == true) switch
         {
@@ -32,14 +33,8 @@ internal static class ResyncEndpoint
         };
         return admin.RunAsync(KindOf(tags), ids, async () =>
         {
-            if (tags != ResyncTags.Plain && await FindOlderAsync(grains, settings, cancellationToken) is { Count: > 0 } older)
-            {
-                return TypedResults.Problem(
-                    $"These processes run a version before {FirstWithStamps}, and would refuse the edits of resynced devices: {string.Join(", ", older)}. "
-                    + "Upgrade them first.",
-                    statusCode: StatusCodes.Status412PreconditionFailed);
-            }
-
+            if (tags != ResyncTags.Plain && await FindObstacleAsync(upgrade, grains, settings, cancellationToken) is { } obstacle)
+                return TypedResults.Problem(obstacle, statusCode: StatusCodes.Status412PreconditionFailed);
             return await SubscriberListEndpoints.TreatAsync(
                 ids, round, (id, stop) => ResyncOneAsync(client, id, tags, stop), SubscriberListEndpoints.MaximumParallel, cancellationToken);
         });
@@ -54,6 +49,19 @@ internal static class ResyncEndpoint
             _ => "make all devices sync everything again, with plain ETags",
         },
     };
+
+    // An older version refuses a stamped ETag with 412, at which most phones discard their edit.
+    private static async Task<string?> FindObstacleAsync(
+        UpgradeWatch? upgrade, IGrainFactory grains, NodeSettings settings, CancellationToken cancellationToken) => upgrade?.Report switch
+        {
+            null => "This process does not know whether the upgrade is finalized. Use the admin API of a silo that is ready.",
+            { Finalized: false } => "The upgrade is not finalized, and after a rollback the old version would refuse the edits of resynced devices. "
+                + "Use --plain-etags, which brings back missing items, or run pim upgrade finalize first.",
+            _ => await FindOlderAsync(grains, settings, cancellationToken) is { Count: > 0 } older
+                ? $"These processes run a version before {FirstWithStamps}, and would refuse the edits of resynced devices: {string.Join(", ", older)}. "
+                    + "Upgrade them first."
+                : null,
+        };
 
     private static async Task<List<string>> FindOlderAsync(IGrainFactory grains, NodeSettings settings, CancellationToken cancellationToken)
     {

@@ -5,6 +5,7 @@ using OrleansPim.ClusterTests.Faults;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Sync;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Mail;
@@ -66,6 +67,45 @@ public sealed class PreviousReleaseTests() : ReleaseUpgradeTests(Version)
             Assert.Contains("SUMMARY:Lunch", invitation, StringComparison.Ordinal);
             return (await ReadSyncStateAsync(ann, ann.Contacts), invitation!);
         }
+    }
+
+    /// <summary>Ann gets plain ETags before the rollback, as the manual says. Ben does not, so his phone needs a new sync token key.</summary>
+    [Fact]
+    public async Task Resynced_phones_can_edit_after_a_rollback_by_either_documented_way()
+    {
+        const string Card = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:A\r\nEND:VCARD\r\n";
+        await using var node = await NodeProcess.StartNewAsync();
+        var (ann, ben) = (await AddAsync("ann"), await AddAsync("ben"));
+        await node.Administration.ResyncAsync(["ann", "ben"], ResyncTags.Renew, Stop);
+        await node.Administration.ResyncAsync(["ann"], ResyncTags.Plain, Stop);
+        var (ofAnn, ofBen) = (await ReadAsync(ann), await ReadAsync(ben));
+        Assert.Equal(0, await node.StopAsync());
+
+        node.Command = Release;
+        await node.StartAsync();
+
+        Assert.Empty((await ann.SyncAsync(ann.Contacts, ofAnn.Token)).Hrefs);
+        Assert.Equal(204, await EditAsync(ann, ofAnn.Tag));
+        Assert.Empty((await ben.SyncAsync(ben.Contacts, ofBen.Token)).Hrefs);
+        Assert.Equal(412, await EditAsync(ben, ofBen.Tag));
+        Assert.Equal(0, await node.StopAsync());
+        node.Set("Pim__Gateway__SyncTokenKey", Convert.ToBase64String(new byte[32].Select((_, index) => (byte)(7 * index)).ToArray()));
+        await node.StartAsync();
+        Assert.Equal(403, (await ben.SyncAsync(ben.Contacts, ofBen.Token)).Code);
+        Assert.Equal(204, await EditAsync(ben, (await ReadAsync(ben)).Tag));
+
+        async Task<Phone> AddAsync(string id)
+        {
+            var phone = new Phone(node.Gateway, SubscriberId.Parse(id), (await node.Administration.AddSubscriberAsync(id, "phone", Stop)).Password);
+            (await phone.PutCardAsync("a.vcf", Card)).EnsureSuccess();
+            return phone;
+        }
+
+        static async Task<(string Token, string Tag)> ReadAsync(Phone phone) =>
+            ((await ReadSyncStateAsync(phone, phone.Contacts)).Token, (await phone.GetAsync(phone.Contacts + "a.vcf")).ETag!);
+
+        static async Task<int> EditAsync(Phone phone, string tag) =>
+            (await phone.PutCardAsync("a.vcf", Card.Replace("FN:A", "FN:B", StringComparison.Ordinal), ("If-Match", tag))).Code;
     }
 
     private protected override Task CheckRollbackAsync(NodeProcess oldSilo, HttpClient http) => AssertEncryptedAsync(oldSilo);

@@ -58,6 +58,20 @@ public sealed class ResyncCommandTests(RunningNode node) : IClassFixture<Running
         (await CommandLine.RunAsync(node, "subscriber", "resync", "eve", "--photos")).Succeeded();
     }
 
+    [Fact]
+    public async Task Tags_get_no_stamp_before_the_upgrade_is_finalized()
+    {
+        await using var upgraded = new RunningNode { MoreArguments = ["--Pim:Replication:FormsFinalized=false"] };
+        await upgraded.InitializeAsync();
+        await CommandLine.AddPhoneAsync(upgraded, "ann");
+
+        var refused = await CommandLine.RunAsync(upgraded, "subscriber", "resync", "ann");
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("pim upgrade finalize", refused.Output, StringComparison.Ordinal);
+        (await CommandLine.RunAsync(upgraded, "subscriber", "resync", "ann", "--plain-etags")).Succeeded();
+    }
+
     [Theory, InlineData(""), InlineData("ann --all"), InlineData("ann --photos --plain-etags")]
     public async Task Contradictory_arguments_are_refused(string arguments) =>
         Assert.Equal(2, (await CommandLine.RunAsync(node, ["subscriber", "resync", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)])).ExitCode);
