@@ -135,18 +135,28 @@ internal sealed class RolloutInjection(
     private async Task AdvanceAsync(PollingPhone deleter, CancellationToken cancellationToken)
     {
         await AwaitStepAsync().ConfigureAwait(false);
-        say($"a subscriber of the cohort deletes all contacts, and region {region} becomes slow");
+        say($"a subscriber of the cohort deletes all contacts, and then region {region} becomes slow");
         var deletion = await PhoneTurn.RunAsync(() => deleter.DeleteContactsAsync(cancellationToken), time).ConfigureAwait(false);
         Check("a subscriber's own mass deletion is served", deletion.IsServed, deletion.Failure?.Message ?? "all contacts deleted");
+        var (compared, report) = (0L, await AwaitEvidenceAsync().ConfigureAwait(false));
         var slow = new FaultRequest("latency", (int)(2 * StepLength.TotalSeconds), LatencyMilliseconds: 300);
         await target.Silos.TellAllAsync(silo => silo.InjectFaultAsync(region, slow, cancellationToken)).ConfigureAwait(false);
-        var (compared, report) = (0L, await AwaitEvidenceAsync().ConfigureAwait(false));
         while (report.State == RolloutState.Running)
         {
-            compared += report.Evidence?.Checked ?? 0;
-            report = await target.Silos.AskAsync(silo => silo.AdvanceRolloutAsync(cancellationToken)).ConfigureAwait(false);
-            say(report.Describe());
-            report = report.State == RolloutState.Running ? await AwaitStepAsync().ConfigureAwait(false) : report;
+            try
+            {
+                var next = await target.Silos.AskAsync(silo => silo.AdvanceRolloutAsync(cancellationToken)).ConfigureAwait(false);
+                compared += report.Evidence?.Checked ?? 0;
+                say(next.Describe());
+                report = next.State == RolloutState.Running ? await AwaitStepAsync().ConfigureAwait(false) : next;
+            }
+            catch (AdministrationException refusal) when (refusal.Error == AdministrationError.Refused)
+            {
+                // A suspicion has come up since the status was read.
+                say(refusal.Message);
+                await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
+                report = await AwaitEvidenceAsync().ConfigureAwait(false);
+            }
         }
 
         Check("the old version checks the cohort's changes", compared > 0, Text($"{compared:N0} entries compared with their requests"));
