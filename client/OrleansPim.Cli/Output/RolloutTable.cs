@@ -57,7 +57,7 @@ internal static class RolloutTable
             printer.Line($"Affected subscribers: {string.Join(", ", report.Affected)}. Their changes are stored again as their devices sent them.");
         if (report.Unrepaired.Count > 0)
         {
-            printer.Line($"WARNING: a change of these subscribers could NOT be stored again: {string.Join(", ", report.Unrepaired)}. "
+            printer.Line($"WARNING: a change of these subscribers could NOT be stored again so far: {string.Join(", ", report.Unrepaired)}. "
                 + "Their devices may have the only good copy, which the commands below can overwrite. Ask them to save their last edits first.");
         }
 

@@ -34,8 +34,11 @@ internal sealed class ReleaseTrace(RevertRequest request)
     /// <param name="entry">The entry.</param>
     public void Follow(SubscriberState before, SubscriberState after, Entry entry)
     {
-        var isRestore = EntryContent.Parser.ParseFrom(entry.Content).Result?.Kind == RequestKind.Restore;
+        var content = EntryContent.Parser.ParseFrom(entry.Content);
+        var isRestore = content.Result?.Kind == RequestKind.Restore;
         var isItsOwn = IsMeant(entry) && !isRestore;
+        foreach (var kept in content.Kept.Where(kept => kept.Key is not null))
+            _items.GetValueOrDefault(kept.Key.ToId())?.Remove(kept.Name);
         foreach (var id in before.Collections.Keys.Union(after.Collections.Keys))
         {
             // Unchanged parts are shared between states.

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Regions;
@@ -28,6 +29,9 @@ internal sealed record LedgerSettings(
 
     /// <inheritdoc cref="Register.Acquiring.RecentReads"/>
     public RecentReads RecentReads { get; } = new();
+
+    /// <summary>The ledgers of which this process wrote a snapshot that read back differently. Beyond 100 unread ones, further ones are left out.</summary>
+    public Channel<LedgerId> DiscardedSnapshots { get; } = Channel.CreateBounded<LedgerId>(100);
 
     /// <summary>Makes a proposer for one register.</summary>
     public QuorumRegister NewRegister(RegisterName name) => new(name, Regions, Ids, Time, RegisterOptions, Logger);

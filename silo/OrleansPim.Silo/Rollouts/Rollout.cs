@@ -35,8 +35,11 @@ internal sealed record Rollout(
     /// <summary>The subscribers that a fault has named. A record of version 0.5.0 has only <see cref="Damaged"/>.</summary>
     public IReadOnlyList<string> Affected { get; init; } = [];
 
-    /// <inheritdoc cref="RolloutReport.Unrepaired"/>
+    /// <summary>The subscribers with a change that can never be stored again.</summary>
     public IReadOnlyList<string> Unrepaired { get; init; } = [];
+
+    /// <summary>The changes whose repair has failed so far. One stays here for good if its gateway loses the request.</summary>
+    public IReadOnlyList<WaitingRepair> Waiting { get; init; } = [];
 
     /// <inheritdoc cref="RolloutFault.Misled"/>
     public MisledDevices Misled { get; init; }
@@ -46,7 +49,7 @@ internal sealed record Rollout(
 
     /// <summary>Whether a record that was read has all its parts.</summary>
     public bool IsWellFormed() => this is { Version: not null, Previous: not null, Steps: not null, Subscribers: not null, Damaged: not null, Step: >= 0 }
-        && this is { Affected: not null, Unrepaired: not null }
+        && this is { Affected: not null, Unrepaired: not null, Waiting: not null } && Waiting.All(one => one is { Id: not null })
         && Step < Steps.Count && Enum.IsDefined(State) && Damaged.All(one => one is { Id: not null, Version: not null });
 
     /// <summary>Whether a full version is the new one. <c>0.6.0</c> names every commit of that version, and <c>0.6.0+1a</c> those that start so.</summary>
@@ -75,12 +78,23 @@ internal sealed record Rollout(
             [.. known.Union(found.Select(fault => fault.Subscriber).OfType<string>()).Take(MaximumDamaged)];
     }
 
+    /// <summary>Returns the record after attempts to repair changes; the same object if the record already says so.</summary>
+    public Rollout WithRepairs(IEnumerable<WaitingRepair> finished, IEnumerable<WaitingRepair> unfinished)
+    {
+        var waiting = Waiting.Except(finished).Union(unfinished).ToList();
+        var next = this with { Waiting = [.. waiting.Take(MaximumDamaged)], HasUncheckedChanges = HasUncheckedChanges || waiting.Count > MaximumDamaged };
+        return next.Waiting.SequenceEqual(Waiting) && next.HasUncheckedChanges == HasUncheckedChanges ? this : next;
+    }
+
     /// <summary>Whether the revert commands may undo an entry that the new version wrote at a time.</summary>
     public bool MayRevert(string subscriber, DateTimeOffset time) =>
-        Damaged.Any(one => one.Id == subscriber) && Damaged.Any(one => one.First - time <= ReportLag);
+        (Damaged.Count >= MaximumDamaged || Damaged.Any(one => one.Id == subscriber)) && Damaged.Any(one => one.First - time <= ReportLag);
 
     /// <inheritdoc cref="RolloutReport.Affected"/>
     public List<string> ListAffected() => [.. Affected.Union(Damaged.Select(one => one.Id)).Order(StringComparer.Ordinal)];
+
+    /// <inheritdoc cref="RolloutReport.Unrepaired"/>
+    public List<string> ListUnrepaired() => [.. Unrepaired.Union(Waiting.Select(one => one.Id)).Order(StringComparer.Ordinal)];
 
     /// <summary>Returns <see cref="Reason"/>, with a warning if the repair may miss damage.</summary>
     public string? DescribeReason() => HasUncheckedChanges && ListAffected().Count > 0
@@ -116,3 +130,8 @@ internal sealed record Rollout(
 /// <param name="First">The time of the first such entry.</param>
 /// <param name="Last">The time of the last one.</param>
 internal sealed record DamagedSubscriber(string Id, string Version, DateTimeOffset First, DateTimeOffset Last);
+
+/// <summary>A change that is not stored again yet.</summary>
+/// <param name="Id">The subscriber.</param>
+/// <param name="Request">The request id.</param>
+internal sealed record WaitingRepair(string Id, Guid Request);

@@ -4,13 +4,14 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication;
+using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Rollouts.Judging;
 
 namespace OrleansPim.Silo.Rollouts;
 
 /// <summary>The operator's actions on the rollout of this cluster.</summary>
 /// <remarks>Thread-safe. An action that is not possible now throws <see cref="RolloutRefusedException"/>, and changes nothing.</remarks>
-internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGrainFactory grains, IIdSource ids, TimeProvider time)
+internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, KnownProcesses processes, IGrainFactory grains, IIdSource ids, TimeProvider time)
 {
     private const int MaximumVersionLength = 64;
 
@@ -43,6 +44,8 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGr
         await watch.RefreshAsync(cancellationToken);
         var report = watch.Report();
         report = report with { MissingEvidence = report.State == RolloutState.Running ? ["Nothing was compared in this step."] : [] };
+        if (report.State is RolloutState.Stopped or RolloutState.Aborted && GatewayLoad.NeedsNewGateways(watch.Known, processes.All))
+            report = With(report, $"Too few old gateways run, so those of version {report.Version} keep serving. Start more old ones, or stop new ones.");
         if (report.State == RolloutState.None || !watch.Plan.HasNewSilos)
             return report;
         try

@@ -19,6 +19,12 @@ internal sealed record RolloutFault(string Reason)
     public static RolloutFault OfUnrepaired(string subscriber) =>
         new("An acknowledged change could not be stored again.") { Subscriber = subscriber, IsUnrepaired = true };
 
+    public static RolloutFault OfUnreadable(string subscriber) =>
+        new("The old version cannot load a ledger that the new version wrote.") { Subscriber = subscriber };
+
+    public static RolloutFault OfWrongSnapshot(string subscriber) =>
+        new("The new version wrote a snapshot that contradicts its ledger.") { Subscriber = subscriber };
+
     // Only a sample of the reads is compared, so the fault may have reached anybody in the cohort.
     public static RolloutFault OfWrongRead(string subscriber) =>
         new("A response to a read differs from the old version's.") { Subscriber = subscriber, Misled = MisledDevices.Cohort };

@@ -17,7 +17,7 @@ internal static class RolloutServiceCollectionExtensions
         services.AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>());
         services.AddSingleton<RequestRepair>().AddSingleton<IHostingRule>(node => node.GetRequiredService<SubscriberMover>());
         services.AddHostedService(node => node.GetRequiredService<RolloutInstruments>());
-        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<SubscriberMover>();
+        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<SubscriberMover>().AddPeriodicJob<SnapshotWatch>();
     }
 
     public static void AddGatewayRollouts(this IServiceCollection services)

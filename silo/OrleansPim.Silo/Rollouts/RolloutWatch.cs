@@ -62,7 +62,7 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
             Damaged = [.. rollout.Damaged.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal)],
             RevertCommands = rollout.ListRevertCommands(),
             Affected = rollout.ListAffected(),
-            Unrepaired = [.. rollout.Unrepaired.Order(StringComparer.Ordinal)],
+            Unrepaired = rollout.ListUnrepaired(),
             ResyncCommand = rollout.FindResyncCommand(),
         };
     }

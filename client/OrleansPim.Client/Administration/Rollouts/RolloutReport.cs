@@ -41,7 +41,7 @@ public sealed record RolloutReport(RolloutState State, IReadOnlyDictionary<strin
     /// <summary>Gets the subscribers that are known to be affected: by a damaged entry, a change that was not stored, or a wrong response.</summary>
     public IReadOnlyList<string> Affected { get; init; } = [];
 
-    /// <summary>Gets the affected subscribers with a change that could not be stored again. Their devices may have the only good copy.</summary>
+    /// <summary>Gets the subscribers with a change that could not be stored again so far. Their devices may have the only good copy.</summary>
     public IReadOnlyList<string> Unrepaired { get; init; } = [];
 
     /// <summary>Gets the command that repairs the copies on devices after the revert, or <see langword="null"/> if there is no sign of wrong ones.</summary>

@@ -149,6 +149,9 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
         }
         catch (CorruptReplicasException exception) when (exception.IsContradiction)
         {
+            // If the state is still partial, the replay has failed, and the fault may be an earlier writer's.
+            if (!state.IsPartial)
+                settings.DiscardedSnapshots.Writer.TryWrite(blobs.Keys.Id);
             _hasDiscardedSnapshot = true;
             blobs.Blobs.Violations.Add(IntegrityViolation.Ledger);
             LedgerLog.Contradicted(settings.Logger, blobs.Keys.Id, head.WriterRelease, exception.Message);

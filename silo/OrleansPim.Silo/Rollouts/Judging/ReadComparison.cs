@@ -32,15 +32,34 @@ internal sealed class ReadComparison(LedgerSettings ledgers)
     private double _credit = MaximumLength;
     private long _creditAt = ledgers.Time.GetTimestamp();
 
-    /// <summary>Compares the samples of one subscriber. A sample that is too expensive or cannot be decided is in neither count.</summary>
+    /// <summary>Compares the samples of one subscriber, and checks the snapshot and the digest that the new version wrote.</summary>
     /// <exception cref="ReplicationException">The ledger cannot be read now.</exception>
-    public async Task<(int Same, int Different)> RunAsync(IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken)
+    public async Task<ReadFindings> RunAsync(Rollout rollout, IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken)
     {
         var id = new LedgerId(samples[0].Subscriber);
         if (!TrySpend(HeadCost) || await ledgers.ObserveHeadAsync(id, cancellationToken) is not { LoadLength: <= MaximumLength, Sequence: > 0 } head)
             return default;
         _credit -= head.LoadLength;
-        var blobs = ledgers.NewBlobs(id);
+        var (blobs, isNew) = (ledgers.NewBlobs(id), rollout.IsNew(head.WriterRelease));
+        try
+        {
+            var (same, different) = await CompareAsync(blobs, head, samples, cancellationToken);
+
+            // A snapshot does not name its writer. One from before the rollout is no fault of the new version.
+            var hasWrongSnapshot = isNew && head.Snapshots.Any(snapshot =>
+                blobs.WrongSnapshots.Contains(snapshot.Sha256) && snapshot.TimeUnixMs >= rollout.StartedAt.ToUnixTimeMilliseconds());
+            return new ReadFindings(
+                same, different, different > 0 ? RolloutFault.OfWrongRead(id.Value) : hasWrongSnapshot ? RolloutFault.OfWrongSnapshot(id.Value) : null);
+        }
+        catch (CorruptReplicasException exception) when (isNew && (exception.IsContradiction || exception.IsTooNew))
+        {
+            return new ReadFindings(0, 0, RolloutFault.OfUnreadable(id.Value));
+        }
+    }
+
+    private async Task<(int Same, int Different)> CompareAsync(
+        LedgerBlobs blobs, LedgerHead head, IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken)
+    {
         var replay = new LedgerReplay<SubscriberState>(blobs, head, ledgers.Logger);
         var newest = await replay.RunAsync(cancellationToken);
         var open = samples.Where(sample => !sample.Matches(newest)).ToList();
@@ -84,3 +103,9 @@ internal sealed class ReadComparison(LedgerSettings ledgers)
         return true;
     }
 }
+
+/// <summary>The result of a <see cref="ReadComparison"/>. A sample that is too expensive or cannot be decided is in neither count.</summary>
+/// <param name="Same">The right responses.</param>
+/// <param name="Different">The wrong responses.</param>
+/// <param name="Fault">The reason to stop the rollout; <see langword="null"/> if there is none.</param>
+internal readonly record struct ReadFindings(int Same, int Different, RolloutFault? Fault);

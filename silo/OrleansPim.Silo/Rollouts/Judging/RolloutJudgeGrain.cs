@@ -10,22 +10,26 @@ using OrleansPim.Silo.Rollouts.Repair;
 namespace OrleansPim.Silo.Rollouts.Judging;
 
 /// <inheritdoc cref="IRolloutJudgeGrain"/>
-/// <remarks>It keeps only counts in memory. A gateway keeps each receipt until it was checked, so the loss of this grain's silo loses none.</remarks>
+/// <remarks>It keeps no request. A gateway keeps each receipt until it was checked, so the loss of this grain's silo loses none.</remarks>
 [Reentrant]
 internal sealed partial class RolloutJudgeGrain(
-    RolloutWatch watch, RolloutStore store, RolloutInstruments instruments, RestartHistory restarts, RequestRepair repair, LedgerSettings ledgers,
-    TimeProvider time, ILogger<RolloutJudgeGrain> logger)
+    RolloutWatch watch, RolloutStore store, RolloutInstruments instruments, RestartHistory restarts, KnownProcesses processes, RequestRepair repair,
+    LedgerSettings ledgers, TimeProvider time, ILogger<RolloutJudgeGrain> logger)
     : Grain, IRolloutJudgeGrain, IDisposable
 {
     /// <summary>How long the cohort is still observed after the last new process has gone, so that its crash counts against it.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan MaximumSilence = TimeSpan.FromSeconds(10), CheckTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaximumSilence = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time for the checks of one call, and for its checks and repairs together. So no slow ledger prevents the repair of the others.</summary>
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(10), CallTimeout = TimeSpan.FromSeconds(25);
 
     /// <summary>Limit the ledgers whose newest entries are read at once, and those that are loaded whole, for all gateways together.</summary>
     private readonly SemaphoreSlim _reads = new(16), _loads = new(2);
 
     private readonly ReadComparison _comparison = new(ledgers);
+    private readonly CheckedRequests _checked = new();
     private readonly long _activatedAt = time.GetTimestamp();
     private StepEvidence _step = new(Guid.Empty, 0, time);
     private long? _newSiloAt, _newGatewayAt, _oldGatewayAt;
@@ -44,16 +48,20 @@ internal sealed partial class RolloutJudgeGrain(
         _newSiloAt = plan.HasNewSilos ? now : _newSiloAt;
         if (rollout.State == RolloutState.None)
             return null;
+
+        // After a wait, the rollout may be at another step, whose evidence this one must not replace.
+        var step = StepOf(rollout);
         if (dropped > 0 && !rollout.HasUncheckedChanges)
             await ChangeAsync(rollout, stored => stored.HasUncheckedChanges ? stored : stored with { HasUncheckedChanges = true }, cancellationToken);
-        StepOf(rollout).Unchecked += dropped;
+        step.Unchecked += dropped;
         instruments.Checked("unknown", dropped);
-        if (rollout.State == RolloutState.Running && (FindRestarts(rollout) ?? Add(rollout, observed, counts, isNew)) is { } fault)
+        if (rollout.State == RolloutState.Running && (FindRestarts(rollout) ?? Add(step, observed, counts, isNew)) is { } fault)
             rollout = await StopAsync(rollout, [fault], cancellationToken);
         return !IsWithin(_newSiloAt, Aftermath) && !IsWithin(_newGatewayAt, Aftermath) ? null : plan.Observed with
         {
             ComparesReads = rollout.State == RolloutState.Running && plan.HasNewSilos,
-            RefusesRequests = isNew && rollout.State != RolloutState.Running && IsWithin(_oldGatewayAt, MaximumSilence),
+            RefusesRequests = isNew && rollout.State != RolloutState.Running && IsWithin(_oldGatewayAt, MaximumSilence)
+                && !GatewayLoad.NeedsNewGateways(rollout, processes.All),
             Damaged = [.. rollout.Damaged.Select(one => one.Id)],
         };
     }
@@ -63,8 +71,8 @@ internal sealed partial class RolloutJudgeGrain(
     {
         if (RequireJudge(receipts.Count) is not { } rollout)
             return [];
-        using var timeout = new CancellationTokenSource(CheckTimeout, time);
-        var own = receipts.ToLookup(receipt => receipt.Subscriber);
+        using CancellationTokenSource timeout = new(CheckTimeout, time), deadline = new(CallTimeout, time);
+        var (step, own) = (StepOf(rollout), receipts.ToLookup(receipt => receipt.Subscriber));
         var checks = own.Select(async group =>
             (group.Key, Found: await TryAsync(_reads, stop => EntryCheck.RunAsync(ledgers, rollout, [.. group], stop), timeout.Token))).ToList();
 
@@ -86,13 +94,13 @@ internal sealed partial class RolloutJudgeGrain(
 
         var found = (await Task.WhenAll(checks)).Where(check => check.Found is not null).ToDictionary(check => check.Key, check => check.Found!);
         var faults = found.Values.SelectMany(one => one.Faults).ToList();
+        foreach (var one in found.Values)
+            _checked.Add(one.OfNewVersion.Select(written => written.Receipt), one.Faulty);
         judged = await StopAsync(judged, faults, cancellationToken);
-        StepOf(rollout).Checked += found.Values.Sum(one => one.OfNewVersion.Count);
+        step.Checked += found.Values.Sum(one => one.OfNewVersion.Count);
         instruments.Checked("damaged", faults.Count);
         instruments.Checked("good", Math.Max(0, found.Keys.Sum(subscriber => own[subscriber].Count()) - faults.Count));
-        var repairs = await Task.WhenAll(found.Select(async one => (one.Key, Result: await RepairAsync(judged, one.Value, own[one.Key], timeout.Token))));
-        await StopAsync(judged, [.. repairs.Where(one => one.Result.IsLossy).Select(one => RolloutFault.OfUnrepaired(one.Key))], cancellationToken);
-        return own.Select(group => group.Key).Except(repairs.Where(one => one.Result.IsFinished).Select(one => one.Key)).ToList();
+        return [.. own.Select(group => group.Key).Except(found.Keys), .. await RepairAsync(judged, found, deadline.Token, cancellationToken)];
     }
 
     /// <inheritdoc/>
@@ -104,10 +112,10 @@ internal sealed partial class RolloutJudgeGrain(
         var step = StepOf(rollout);
         foreach (var group in samples.GroupBy(sample => sample.Subscriber))
         {
-            var (same, different) = await TryAsync(_loads, stop => _comparison.RunAsync([.. group], stop), timeout.Token);
-            step.Reads += same + different;
-            if (different > 0)
-                rollout = await StopAsync(rollout, [RolloutFault.OfWrongRead(group.Key)], cancellationToken);
+            var found = await TryAsync(_loads, stop => _comparison.RunAsync(rollout, [.. group], stop), timeout.Token);
+            step.Reads += found.Same + found.Different;
+            if (found.Fault is { } fault)
+                rollout = await StopAsync(rollout, [fault], cancellationToken);
         }
     }
 
@@ -169,11 +177,10 @@ internal sealed partial class RolloutJudgeGrain(
     private StepEvidence StepOf(Rollout rollout) =>
         _step.Step == (rollout.Id, rollout.Step) ? _step : _step = new StepEvidence(rollout.Id, rollout.Step, time);
 
-    private RolloutFault? Add(Rollout rollout, Cohort? observed, CallCounts? counts, bool isNewGateway)
+    private RolloutFault? Add(StepEvidence step, Cohort? observed, CallCounts? counts, bool isNewGateway)
     {
-        if (observed?.Rollout != rollout.Id || counts is null)
+        if (observed is null || observed.Rollout != step.Step.Rollout || counts is null)
             return null;
-        var step = StepOf(rollout);
         return (IsWithin(_newSiloAt, Aftermath) ? step.AddCalls(counts, observed.Share, isNewGateway) : null)
             ?? (counts.Requests is { } requests ? step.AddRequests(requests, isNewGateway) : null);
     }
@@ -185,13 +192,25 @@ internal sealed partial class RolloutJudgeGrain(
             ? new RolloutFault(worst.Describe())
             : null;
 
-    private async Task<RepairResult> RepairAsync(Rollout rollout, EntryFindings found, IEnumerable<ChangeReceipt> all, CancellationToken timeout)
+    // Returns the subscribers whose repair must be tried again.
+    private async Task<List<string>> RepairAsync(
+        Rollout rollout, Dictionary<string, EntryFindings> found, CancellationToken timeout, CancellationToken cancellationToken)
     {
-        // The revert undoes the good changes in its period too, unless the old version has written them since.
-        var endangered = found.OfNewVersion.Where(one => rollout.MayRevert(one.Receipt.Subscriber, one.Time)).Select(one => one.Receipt).ToList();
-        return found.Faulty.Count + endangered.Count == 0
-            ? new RepairResult(IsFinished: true, IsLossy: false)
-            : await TryAsync(_loads, stop => repair.RunAsync(found.Faulty, endangered, [.. all], stop), timeout);
+        // The revert undoes the good changes in its period too.
+        var needs = found.Select(one => (Id: one.Key, one.Value.Faulty, All: one.Value.OfNewVersion
+            .Where(written => rollout.MayRevert(one.Key, written.Time)).Select(written => written.Receipt).Union(one.Value.Faulty).ToList()));
+        var repairs = await Task.WhenAll(needs.Where(need => need.All.Count > 0).Select(async need =>
+            (need.Id, need.All, Result: await TryAsync(_loads, stop => repair.RunAsync(new(rollout, _checked), need.All, need.Faulty, stop), timeout))));
+        if (repairs.Length == 0)
+            return [];
+        await StopAsync(rollout, [.. repairs.Where(one => one.Result.IsLossy).Select(one => RolloutFault.OfUnrepaired(one.Id))], cancellationToken);
+        var changes = repairs.SelectMany(one => one.All, (one, receipt) => (one.Result.IsFinished, Change: new WaitingRepair(one.Id, receipt.Request)))
+            .ToLookup(one => one.IsFinished, one => one.Change);
+        await ChangeAsync(rollout, stored => stored.WithRepairs(finished: changes[true], unfinished: changes[false]), cancellationToken);
+        await watch.RefreshAsync(cancellationToken);
+        var unfinished = repairs.Where(one => !one.Result.IsFinished).Select(one => one.Id).ToList();
+        LogRepaired(rollout.Version, repairs.Length - unfinished.Count, unfinished.Count);
+        return unfinished;
     }
 
     private async Task<Rollout> StopAsync(Rollout judged, List<RolloutFault> faults, CancellationToken cancellationToken)
@@ -219,4 +238,7 @@ internal sealed partial class RolloutJudgeGrain(
 
     [LoggerMessage(5452, LogLevel.Error, "The rollout of version {Version} was stopped. {Reason} Run pim rollout status for the revert command.")]
     private partial void LogStopped(string version, string reason);
+
+    [LoggerMessage(5453, LogLevel.Information, "Repaired changes of version {Version}. Subscribers done: {Finished}; to be tried again: {Unfinished}.")]
+    private partial void LogRepaired(string version, int finished, int unfinished);
 }

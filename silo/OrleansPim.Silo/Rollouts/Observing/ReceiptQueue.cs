@@ -36,7 +36,7 @@ internal sealed class ReceiptQueue(TimeProvider time)
     public void Add(ChangeReceipt receipt) => Return(new WaitingReceipt(receipt, time.GetTimestamp()));
 
     /// <summary>Removes the oldest receipts that wait. Each must come back through <see cref="Return"/> or <see cref="Finish"/>.</summary>
-    /// <param name="damaged">The subscribers that the revert will cover.</param>
+    /// <param name="damaged">The subscribers that the revert will cover. If the list is full, it covers everybody.</param>
     public List<WaitingReceipt> Take(IEnumerable<string> damaged)
     {
         var (ids, taken) = (damaged.ToHashSet(), new List<WaitingReceipt>());
@@ -45,7 +45,7 @@ internal sealed class ReceiptQueue(TimeProvider time)
             var (earlier, kept) = (_checked, new Queue<WaitingReceipt>());
             foreach (var one in earlier)
             {
-                if (ids.Contains(one.Receipt.Subscriber) && _waiting.Count < MaximumWaiting)
+                if ((ids.Count >= Rollout.MaximumDamaged || ids.Contains(one.Receipt.Subscriber)) && _waiting.Count < MaximumWaiting)
                     _waiting.Enqueue(one with { IsRepeated = true });
                 else if (time.GetElapsedTime(one.Since) < CheckedAge)
                     kept.Enqueue(one);
@@ -86,7 +86,13 @@ internal sealed class ReceiptQueue(TimeProvider time)
     {
         lock (_gate)
         {
-            if (waiting.IsRepeated || _checked.Count >= MaximumWaiting || _bytes + waiting.Bytes > MaximumBytes)
+            if (waiting.IsRepeated)
+                return;
+
+            // The newest stay, because a revert covers the last seconds before a stop.
+            while ((_checked.Count >= MaximumWaiting || _bytes + waiting.Bytes > MaximumBytes) && _checked.TryDequeue(out var oldest))
+                _bytes -= oldest.Bytes;
+            if (_bytes + waiting.Bytes > MaximumBytes)
                 return;
             _checked.Enqueue(waiting);
             _bytes += waiting.Bytes;

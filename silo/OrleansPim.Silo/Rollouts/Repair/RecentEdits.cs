@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.State;
@@ -14,11 +12,13 @@ namespace OrleansPim.Silo.Rollouts.Repair;
 /// An edit is later than a request if its entry follows the request's. If the request has no entry, the times decide, unless its ETag condition still holds.
 /// A repair counts at the time of the request that it repeats. Not thread-safe.
 /// </remarks>
-/// <param name="known">Receipts of the subscriber. What their entries did without being asked is damage, and no edit.</param>
-internal sealed class RecentEdits(IReadOnlyList<ChangeReceipt> known)
+/// <param name="rollout">Names the new version.</param>
+/// <param name="known">The new version's entries that were compared. What they did without being asked is damage, and no edit.</param>
+internal sealed class RecentEdits(Rollout rollout, CheckedRequests known)
 {
     private readonly List<Edit> _edits = [];
     private readonly Dictionary<Guid, long> _requests = [];
+    private readonly HashSet<uint> _repairs = [];
     private Entry? _first;
 
     /// <summary>The sequence of the last entry that was added; <see langword="null"/> before the first.</summary>
@@ -34,53 +34,93 @@ internal sealed class RecentEdits(IReadOnlyList<ChangeReceipt> known)
         var content = EntryContent.Parser.ParseFrom(entry.Content);
         if (content.Result?.Kind != RequestKind.RefusedChange)
             _requests[entry.RequestId] = entry.Sequence;
-
-        // The service's own upkeep is no edit, and neither is a revert that an operator ran before the repair.
-        if (content.Result is null || (content.Result is { Kind: RequestKind.Restore, Restore.By: "" } && entry.Device == DeviceId.Administration.Value))
+        var repair = RepairId.Read(entry.RequestId);
+        if (repair is { Hash: var hash })
+            _repairs.Add(hash);
+        var edit = new Edit(entry.Sequence, entry.Time, repair?.SentAt, default, null, IsReplacement: true);
+        _edits.AddRange(content.Kept.Where(kept => kept.Key is not null).Select(kept => edit with { Collection = kept.Key.ToId(), Name = kept.Name }));
+        if (!IsEdit(entry, content))
             return this;
-        var (asked, repeats) = (known.FirstOrDefault(receipt => receipt.Request == entry.RequestId)?.Sent?.Changes, RepairId.TimeOf(entry.RequestId));
+        var isChange = content.Result?.Kind == RequestKind.Change;
+        var isDoubted = isChange && rollout.IsNew(entry.WriterRelease) && !known.Contains(entry.RequestId);
         foreach (var (collection, name, isPlain) in content.Mutations.SelectMany(TargetsOf))
         {
-            if (asked?.Any(change => ItemOf(change) is not { } item || (item == name && change.Collection == collection)) != false)
-                _edits.Add(new Edit(entry.Sequence, entry.Time, repeats, collection, name, isPlain && content.Result?.Kind == RequestKind.Change));
+            if (!known.HasDamaged(entry.RequestId, collection, name))
+                _edits.Add(edit with { Collection = collection, Name = name, IsReplacement = isPlain && isChange && !isDoubted, IsDoubted = isDoubted });
         }
 
         return this;
     }
 
-    /// <summary>Returns the changes to store again, and whether every other change of the request is in place or was replaced on purpose.</summary>
-    public (List<Change> Changes, bool IsComplete) Plan(ChangeReceipt receipt, ChangeRequest sent, SubscriberState state)
+    /// <summary>Whether the ledger has this entry of a repair, for any attempt of its request.</summary>
+    public bool Has(RepairId id) => _repairs.Contains(id.Hash);
+
+    /// <summary>Decides the repair of one request.</summary>
+    /// <param name="receipt">Its receipt.</param>
+    /// <param name="sent">The request.</param>
+    /// <param name="isRight">Whether its entry does what it asked for.</param>
+    /// <param name="state">The state after the last entry that was added.</param>
+    public RepairPlan Plan(ChangeReceipt receipt, ChangeRequest sent, bool isRight, SubscriberState state)
     {
         long? sequence = _requests.TryGetValue(receipt.Request, out var found) ? found : null;
 
         // Without an entry, nothing shows that a share's recipient was allowed to make the change.
         if (sequence is null && (sent.Device.Person() is not null || _first is null || (_first.Sequence > 1 && _first.Time > receipt.SentAt)))
-            return ([], false);
-        var later = _edits.FindAll(edit => edit.Repeats is { } time ? time > receipt.SentAt
-            : sequence is null ? edit.Time > receipt.SentAt
-            : edit.Sequence > sequence);
-        var (changes, isComplete) = (new List<Change>(), true);
-        foreach (var change in sent.Changes)
+            return new RepairPlan { IsComplete = false };
+        var later = _edits.FindAll(edit => edit.Sequence > (sequence ?? 0)
+            && (edit.Repeats is { } time ? time > receipt.SentAt : sequence is not null || edit.Time > receipt.SentAt));
+        var (plan, others) = (new RepairPlan(), sent.Changes.Where(change => ItemOf(change) is null).ToList());
+        if (others.Count > 0 && sequence is null && later.Count == 0)
         {
-            if (ItemOf(change) is not { } name)
-            {
-                // A move or a change of a collection cannot be done twice.
-                var isRepeatable = sequence is null && later.Count == 0;
-                changes.AddRange(isRepeatable ? [change] : []);
-                isComplete &= isRepeatable;
-                continue;
-            }
-
-            var present = state.FindCollection(change.Collection)?.Items.Find(name);
-            var rivals = later.FindAll(edit => edit.Covers(change.Collection, name));
-            if (rivals.Count > 0 && !(sequence is null && present is not null && ConditionOf(change) == ItemTag.Of(present).ToETag()))
-                isComplete &= rivals.Exists(edit => edit.IsReplacement);
-            else if (change is PutItem || present is not null || sent.Changes.Any(other => other is PutItem && ItemOf(other) == name))
-                changes.Add(Repeat(change, keepsConditions: sequence is null));
+            plan.Changes.AddRange(sent.Changes);
+            return plan;
         }
 
-        return (changes, isComplete);
+        // A move or a change of a collection cannot be done twice. A revert undoes it, unless it only created a collection.
+        plan.IsComplete = others.TrueForAll(change => isRight && change is CreateCollection);
+        foreach (var (index, change) in sent.Changes.Index())
+        {
+            if (ItemOf(change) is not { } name || others.Exists(other => Involves(other, change.Collection, name)))
+                continue;
+            var same = sent.Changes.Index().Where(other => other.Item.Collection == change.Collection && ItemOf(other.Item) == name).ToList();
+            if (sequence is not null && same[^1].Index != index)
+                continue;
+            var present = state.FindCollection(change.Collection)?.Items.Find(name);
+            var holds = sequence is null && present is not null && ConditionOf(change) == ItemTag.Of(present).ToETag();
+            var rivals = holds ? [] : later.FindAll(edit => edit.Covers(change.Collection, name));
+            if (rivals.Exists(edit => edit.IsReplacement))
+                continue;
+            var isInPlace = change is PutItem ? isRight && IsFrom(present, state.Requests.Find(new RequestId(receipt.Request)), index)
+                : present is null && rivals.Count == 0 && (sequence is not null || same.Count == 1);
+            if (isInPlace)
+                plan.Kept.Add(change);
+            else if (rivals.Count == 0)
+                plan.Changes.Add(Repeat(change, keepsConditions: sequence is null));
+            else
+                (plan.IsComplete, plan.DoubtedAt) = (false, rivals.FindLast(edit => edit.IsDoubted)?.Time ?? plan.DoubtedAt);
+        }
+
+        return plan;
     }
+
+    // The service's own upkeep is no edit, and neither is a revert that an operator ran before the repair. A received invitation or answer is one.
+    private static bool IsEdit(Entry entry, EntryContent content) => content.Result is { } result
+        ? !(result is { Kind: RequestKind.Restore, Restore.By: "" } && entry.Device == DeviceId.Administration.Value)
+        : content.Mutations.Any(mutation => mutation.SchedulingChanged is { Received.Count: > 0 });
+
+    // Whether an item is still what a request's change stored, except for the answers and statuses that scheduling has added since.
+    private static bool IsFrom(StoredItem? item, (long Sequence, RequestResult Result)? request, int index) => item is not null && request is { } done
+        && (item.Sequence == done.Sequence
+            || (item.Version is not null && done.Result.Outcomes.ElementAtOrDefault(index)?.Tag is { } tag && ItemTag.OfVersion(item) == ItemTag.Of(tag)));
+
+    // Without such a change, a put or a deletion of the same request would hit another item than it was meant for.
+    private static bool Involves(Change change, CollectionId collection, string name) => change switch
+    {
+        MoveItem move => (move.Collection == collection && move.Name.Value == name) || (move.Destination == collection && move.DestinationName.Value == name),
+        TransferCollection transfer => FolderTree.Contains(transfer.Collection, collection) || FolderTree.Contains(transfer.Destination, collection),
+        DeleteCollection delete => FolderTree.Contains(delete.Collection, collection),
+        _ => false,
+    };
 
     private static ETag? ConditionOf(Change change) => (change as PutItem)?.IfMatch ?? (change as DeleteItem)?.IfMatch;
 
@@ -115,33 +155,26 @@ internal sealed class RecentEdits(IReadOnlyList<ChangeReceipt> known)
     /// <param name="IsReplacement">Whether a person has replaced or deleted it, so that nothing of an earlier version is left.</param>
     private sealed record Edit(long Sequence, DateTimeOffset Time, DateTimeOffset? Repeats, CollectionId Collection, string? Name, bool IsReplacement)
     {
+        /// <summary>Whether the new version wrote it, and its entry was not compared yet.</summary>
+        public bool IsDoubted { get; init; }
+
         public bool Covers(CollectionId collection, string name) =>
             Name is null ? FolderTree.Contains(Collection, collection) : Collection == collection && Name == name;
     }
 }
 
-/// <summary>The request id of a repair. It is the same in every attempt, and tells later repairs when the repeated request was sent.</summary>
-internal static class RepairId
+/// <summary>What the repair of one request does.</summary>
+internal sealed class RepairPlan
 {
-    // 4 bytes of this mark, 4 of a hash of the request's id, and 8 of the time in ticks.
-    private const uint Mark = 0x72657072;
+    /// <summary>The changes to store again.</summary>
+    public List<Change> Changes { get; } = [];
 
-    public static RequestId Of(ChangeReceipt receipt)
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        BinaryPrimitives.WriteUInt32BigEndian(bytes, Mark);
-        SHA256.HashData(receipt.Request.ToByteArray()).AsSpan(0, 4).CopyTo(bytes[4..]);
-        BinaryPrimitives.WriteInt64BigEndian(bytes[8..], receipt.SentAt.UtcTicks);
-        return new RequestId(new Guid(bytes, bigEndian: true));
-    }
+    /// <summary>The changes that are in place, and that a revert must leave alone.</summary>
+    public List<Change> Kept { get; } = [];
 
-    /// <summary>The time of the repeated request; <see langword="null"/> if the id is not a repair's.</summary>
-    public static DateTimeOffset? TimeOf(Guid id)
-    {
-        var bytes = id.ToByteArray(bigEndian: true);
-        var ticks = BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(8));
-        return BinaryPrimitives.ReadUInt32BigEndian(bytes) == Mark && ticks <= (ulong)DateTimeOffset.MaxValue.UtcTicks
-            ? new DateTimeOffset((long)ticks, TimeSpan.Zero)
-            : null;
-    }
+    /// <summary>Whether every other change of the request was replaced on purpose.</summary>
+    public bool IsComplete { get; set; } = true;
+
+    /// <summary>The time of the newest later change that is not compared yet, and so may be an edit or damage; <see langword="null"/> if none.</summary>
+    public DateTimeOffset? DoubtedAt { get; set; }
 }

@@ -6,6 +6,7 @@ using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
@@ -15,33 +16,31 @@ namespace OrleansPim.Silo.Rollouts.Repair;
 
 /// <summary>Stores acknowledged changes again from their requests, as entries of this silo's version. A revert of the new version leaves those alone.</summary>
 /// <remarks>
-/// It opens the ledger itself, because the subscriber's activation may still be on a new silo. That is safe like any second activation (rule B5). It may run
-/// any number of times for one receipt. Thread-safe; each call stays on its caller's scheduler.
+/// A change that is in place is not written again: an entry without mutations tells the revert to keep it. The repair opens the ledger itself, because the
+/// subscriber's activation may still be on a new silo. That is safe like any second activation (rule B5). It may run any number of times for one receipt.
+/// Thread-safe; each call stays on its caller's scheduler.
 /// </remarks>
 internal sealed class RequestRepair(LedgerSettings ledgers, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos)
 {
-    /// <summary>How long a refused change is tried again. Its precondition may be an earlier lost change, whose receipt another gateway has.</summary>
+    /// <summary>How long a repair waits for another gateway's receipt: of a lost change that is its precondition, or of a later entry.</summary>
     public static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(30);
 
     /// <summary>Repairs one subscriber.</summary>
-    /// <param name="faulty">The receipts whose entries are wrong or missing.</param>
-    /// <param name="endangered">Receipts whose entries a revert would undo. With <paramref name="faulty"/>, there is at least one.</param>
-    /// <param name="known">All receipts of the subscriber that are at hand.</param>
+    /// <param name="edits">Has no entries yet.</param>
+    /// <param name="receipts">The receipts whose entries are wrong or missing, or would be undone by a revert; at least one.</param>
+    /// <param name="faulty">Those whose entries are wrong or missing.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">The ledger cannot be read or written now.</exception>
     /// <exception cref="UnavailableException">The subscriber is on hold.</exception>
     public async Task<RepairResult> RunAsync(
-        IReadOnlyList<ChangeReceipt> faulty, IReadOnlyList<ChangeReceipt> endangered, IReadOnlyList<ChangeReceipt> known, CancellationToken cancellationToken)
+        RecentEdits edits, IReadOnlyList<ChangeReceipt> receipts, IReadOnlyList<ChangeReceipt> faulty, CancellationToken cancellationToken)
     {
-        var receipts = faulty.Union(endangered).OrderBy(receipt => receipt.SentAt).ToList();
         await using var subscriber = new SubscriberLedger(SubscriberId.Parse(receipts[0].Subscriber), ledgers, instruments, witness, silos);
-        var chunks = new ContentChunks(subscriber.Blobs);
-        var items = new ItemChanges(subscriber, new SubscriberChanges(subscriber), chunks, new InlineBodies(chunks));
-        var (edits, isFinished, isLossy) = (new RecentEdits(known), true, false);
-        foreach (var receipt in receipts)
+        var (isFinished, isLossy) = (true, false);
+        foreach (var receipt in receipts.OrderBy(receipt => receipt.SentAt))
         {
-            var result = await StoreAsync(subscriber, items, edits, receipt, cancellationToken);
-            (isFinished, isLossy) = (isFinished && result.IsFinished, isLossy || (result.IsLossy && faulty.Contains(receipt)));
+            var result = await StoreAsync(subscriber, edits, receipt, isRight: !faulty.Contains(receipt), cancellationToken);
+            (isFinished, isLossy) = (isFinished && result.IsFinished, isLossy || result.IsLossy);
         }
 
         await subscriber.FinishAsync(SubscriberGrain.FlushTimeout);
@@ -54,30 +53,53 @@ internal sealed class RequestRepair(LedgerSettings ledgers, GrainInstruments ins
         : state.FindCollection(change.Collection)?.Items is not { } items ? -1
         : items.Find(name)?.Sequence ?? -items.Tombstones.GetValueOrDefault(name));
 
+    // A guard sees the state that the entry is appended to, so no edit can come between the plan and the commit.
+    private static bool IsOutdated(SubscriberState planned, SubscriberState state, List<Change> changes) =>
+        !VersionsIn(state, changes).SequenceEqual(VersionsIn(planned, changes));
+
+    private static Decision<bool> Keep(List<Change> changes) => Decision<bool>.Commit(
+        new EntryContent { Kept = { changes.Select(change => new KeptItem { Key = change.Collection.ToKey(), Name = RecentEdits.ItemOf(change) }) } },
+        _ => true);
+
     private async Task<RepairResult> StoreAsync(
-        SubscriberLedger subscriber, ItemChanges items, RecentEdits edits, ChangeReceipt receipt, CancellationToken cancellationToken)
+        SubscriberLedger subscriber, RecentEdits edits, ChangeReceipt receipt, bool isRight, CancellationToken cancellationToken)
     {
         if (receipt.Sent is not { } sent)
             return new RepairResult(IsFinished: true, IsLossy: true);
         try
         {
             var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-            var (planned, id, isOutdated) = (ledger.Committed, RepairId.Of(receipt), false);
+            var (planned, keepId, storeId, isOutdated) = (ledger.Committed, RepairId.Of(receipt, keeps: true), RepairId.Of(receipt, keeps: false), false);
             var after = edits.Last ?? Math.Max(0, planned.Sequence - RequestId.Remembered);
             await ledger.AggregateAsync(after, DateTimeOffset.MinValue, edits, static (all, entry) => all.Add(entry), cancellationToken);
-            var (changes, isComplete) = edits.Plan(receipt, sent, planned);
-            if (changes.Count == 0 || planned.Requests.Find(id) is not null)
-                return new RepairResult(IsFinished: true, IsLossy: !isComplete);
+            var plan = edits.Plan(receipt, sent, isRight, planned);
+            var (done, changes) = (new RepairResult(IsFinished: true, IsLossy: !plan.IsComplete), new SubscriberChanges(subscriber));
+            if (ledgers.Time.GetUtcNow() - plan.DoubtedAt < RefusalPatience)
+                return default;
+            if (edits.Has(storeId))
+                return done;
+            if (plan.Kept.Count > 0 && !edits.Has(keepId)
+                && !await changes.RunAsync(keepId.ToRequestId(), DeviceId.Administration, DecideKeeping, cancellationToken))
+            {
+                return default;
+            }
+
+            if (plan.Changes.Count == 0)
+                return done;
 
             // The request names no gateway's version, or a revert of that version would undo the entry.
-            var result = await items.RunAsync(new ChangeRequest { RequestId = id, Device = sent.Device, Changes = changes }, Guard, cancellationToken);
-            return result.IsCommitted ? new RepairResult(IsFinished: true, IsLossy: !isComplete)
+            var request = new ChangeRequest { RequestId = storeId.ToRequestId(), Device = sent.Device, Changes = plan.Changes };
+            var chunks = new ContentChunks(subscriber.Blobs);
+            var result = await new ItemChanges(subscriber, changes, chunks, new InlineBodies(chunks)).RunAsync(request, Guard, cancellationToken);
+            return result.IsCommitted ? done
                 : isOutdated || ledgers.Time.GetUtcNow() - receipt.SentAt < RefusalPatience ? default
-                : new RepairResult(IsFinished: true, IsLossy: true);
+                : done with { IsLossy = true };
 
-            // It sees the state that the entry is appended to, so no edit can come between the plan and the commit.
-            RefusalReason? Guard(SubscriberState state) =>
-                (isOutdated = !VersionsIn(state, changes).SequenceEqual(VersionsIn(planned, changes))) ? RefusalReason.PreconditionFailed : null;
+            Decision<bool> DecideKeeping(SubscriberState state, DateTimeOffset time) =>
+                IsOutdated(planned, state, plan.Kept) ? Decision<bool>.Nothing(false) : Keep(plan.Kept);
+
+            // A denial commits nothing, and no device hears of it. Every other decision passes the silo's own check.
+            RefusalReason? Guard(SubscriberState state) => (isOutdated = IsOutdated(planned, state, plan.Changes)) ? RefusalReason.PreconditionFailed : null;
         }
         catch (InvalidException)
         {

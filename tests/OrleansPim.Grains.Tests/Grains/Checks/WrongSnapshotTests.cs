@@ -113,7 +113,7 @@ public sealed class WrongSnapshotTests
             await _cluster.DriveAsync(ledger.FinishAsync(TimeSpan.FromMinutes(1)));
         }
 
-        Assert.Equal((0, 1), (ledger.Head.Snapshots.Count, Violations));
+        Assert.Equal((0, 1, 1), (ledger.Head.Snapshots.Count, Violations, settings.DiscardedSnapshots.Reader.Count));
     });
 
     private LedgerBlobs NewBlobs() => new SubscriberWorld(_cluster).Ledger.Blobs;

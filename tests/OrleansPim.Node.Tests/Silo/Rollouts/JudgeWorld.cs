@@ -25,10 +25,12 @@ internal sealed class JudgeWorld : IDisposable
         Store = new RolloutStore(NewDocuments(), Options.Create(new ClusterOptions { ClusterId = "east" }));
         Watch = new RolloutWatch(Store, Members, Cluster.Time, NullLogger<RolloutWatch>.Instance);
         Restarts = new RestartHistory(Cluster.Time);
+        Processes = new KnownProcesses(Cluster.Time);
         var old = new SubscriberWorld(Cluster, Cluster.NewProcess(), release: Old);
         var repair = new RequestRepair(old.Ledger.Settings, old.Ledger.Instruments, new NoWitness(), old.Silos);
         Judge = new RolloutJudgeGrain(
-            Watch, Store, new RolloutInstruments(Watch, _meters), Restarts, repair, old.Ledger.Settings, Cluster.Time, NullLogger<RolloutJudgeGrain>.Instance);
+            Watch, Store, new RolloutInstruments(Watch, _meters), Restarts, Processes, repair, old.Ledger.Settings, Cluster.Time,
+            NullLogger<RolloutJudgeGrain>.Instance);
     }
 
     public SimulatedCluster Cluster { get; } = new(regions: 3, seed: 54);
@@ -40,6 +42,8 @@ internal sealed class JudgeWorld : IDisposable
     public RolloutWatch Watch { get; }
 
     public RestartHistory Restarts { get; }
+
+    public KnownProcesses Processes { get; }
 
     public RolloutJudgeGrain Judge { get; }
 

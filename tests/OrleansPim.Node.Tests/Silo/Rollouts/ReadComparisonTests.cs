@@ -101,7 +101,8 @@ public sealed class ReadComparisonTests : IAsyncDisposable
         ReadSample[] samples = [Sample(List, await _cluster.DriveAsync(_grain.ListAsync(List, Stop)))];
         var comparison = new ReadComparison(_world.Ledger.Settings);
 
-        var results = await _cluster.DriveAsync(Task.WhenAll(Enumerable.Range(0, 200).Select(_ => comparison.RunAsync(samples, Stop))));
+        var results = await _cluster.DriveAsync(
+            Task.WhenAll(Enumerable.Range(0, 200).Select(_ => comparison.RunAsync(RolloutPlanTests.Running, samples, Stop))));
 
         Assert.InRange(results.Sum(result => result.Same), 1, 128);
     });
@@ -145,6 +146,11 @@ public sealed class ReadComparisonTests : IAsyncDisposable
 
     private Task<ChangeResult> ChangeAsync(params Change[] changes) => _cluster.DriveAsync(_grain.ChangeAsync(NewRequest(changes), Stop));
 
-    private Task<(int Same, int Different)> CompareAsync(params ReadSample[] samples) =>
-        _cluster.DriveAsync(new ReadComparison(_world.Ledger.Settings with { Regions = _cluster.NewProcess() }).RunAsync(samples, Stop));
+    private async Task<(int Same, int Different)> CompareAsync(params ReadSample[] samples)
+    {
+        var comparison = new ReadComparison(_world.Ledger.Settings with { Regions = _cluster.NewProcess() });
+        var found = await _cluster.DriveAsync(comparison.RunAsync(RolloutPlanTests.Running with { Version = "1.0" }, samples, Stop));
+        Assert.Equal(found.Different > 0, found.Fault is not null);
+        return (found.Same, found.Different);
+    }
 }

@@ -4,6 +4,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Silo.Rollouts.Judging;
 using OrleansPim.Silo.Rollouts.Repair;
 using OrleansPim.TestKit;
@@ -120,6 +121,133 @@ public sealed class RequestRepairTests : IDisposable
     });
 
     [Fact]
+    public Task Revert_brings_back_no_item_that_a_device_deleted_and_good_edits_are_not_written_again() => RunAsync(async () =>
+    {
+        ChangeReceipt[] receipts =
+        [
+            await SendAsync(Put("n", "sent"), Put("n", "?")), await SendAsync(Delete("b"), Delete("b")), await SendAsync(Put("a", "good"), Put("a", "good")),
+        ];
+
+        Assert.Empty(await CheckAsync(receipts));
+        await RevertAsync();
+
+        Assert.Equal(("a=good n=sent", ""), (await DescribeAsync(), Names().Unrepaired));
+        Assert.Equal(receipts[2].Sequence, (await InspectAsync()).FindCollection(CollectionId.Contacts)!.Items.Find("a")!.Sequence);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task Deletion_is_not_repeated_without_the_move_that_belongs_to_it(bool isMissing) => RunAsync(async () =>
+    {
+        Change[] asked = isMissing ? [Move("a", "c") with { Copy = true }, Delete("a")] : [Delete("b"), Move("a", "b")];
+        ChangeReceipt[] receipts = [await SendAsync(asked, isMissing ? [] : asked), await SendAsync(Put("n", "sent"), Put("n", "?"))];
+
+        Assert.Empty(await CheckAsync(receipts));
+
+        Assert.Equal((isMissing ? "a=old b=old n=sent" : "b=old n=sent", "ann"), (await DescribeAsync(), Names().Unrepaired));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task Damage_that_another_gateway_reports_is_not_taken_for_a_later_edit(bool isDamageFirst) => RunAsync(async () =>
+    {
+        var edit = await SendAsync(Put("a", "sent"), Put("a", "?"));
+        var damage = await SendAsync(Put("n", "new"), Put("n", "new"), Put("a", "garbage"));
+
+        var unfinished = await CheckAsync(isDamageFirst ? damage : edit);
+        Assert.Empty(await CheckAsync(isDamageFirst ? edit : damage));
+        if (unfinished.Count > 0)
+            Assert.Empty(await CheckAsync(edit));
+        await RevertAsync();
+
+        Assert.Equal(("a=sent b=old n=new", ""), (await DescribeAsync(), Names().Unrepaired));
+    });
+
+    [Fact]
+    public Task Later_message_of_an_organizer_or_a_guest_is_not_overwritten() => RunAsync(async () =>
+    {
+        var receipt = await SendAsync(Put("a", "sent"), Put("a", "?"));
+        await ReceiveAsync(NewOld(), Put("a", "answered"), version: Put("a", "?"));
+
+        Assert.Empty(await CheckAsync(receipt));
+
+        Assert.Equal(("a=answered b=old", "ann"), (await DescribeAsync(), Names().Unrepaired));
+    });
+
+    [Fact]
+    public Task Good_edit_survives_the_revert_with_the_answers_that_it_got_since() => RunAsync(async () =>
+    {
+        ChangeReceipt[] receipts = [await SendAsync(Put("n", "sent"), Put("n", "?")), await SendAsync(Put("a", "good"), Put("a", "good"))];
+        await ReceiveAsync(_new, Put("a", "answered"), version: Put("a", "good"));
+
+        Assert.Empty(await CheckAsync(receipts));
+        await RevertAsync();
+
+        Assert.Equal(("a=answered b=old n=sent", ""), (await DescribeAsync(), Names().Unrepaired));
+    });
+
+    [Fact]
+    public Task Good_edit_that_cannot_be_saved_from_the_revert_is_named() => RunAsync(async () =>
+    {
+        ChangeReceipt[] receipts = [await SendAsync(Put("n", "sent"), Put("n", "?")), await SendAsync(Put("a", "good"), Put("a", "good")) with { Sent = null }];
+
+        Assert.Empty(await CheckAsync(receipts));
+
+        Assert.Equal("ann", Names().Unrepaired);
+    });
+
+    [Fact]
+    public Task Subscriber_is_named_for_as_long_as_its_repair_has_not_succeeded() => RunAsync(async () =>
+    {
+        var older = await SendAsync(Put("a", "one") with { IfMatch = TagOf("old") });
+        var newer = await SendAsync(Put("a", "two") with { IfMatch = TagOf("one") });
+
+        Assert.Equal(["ann"], await CheckAsync(newer));
+        Assert.Empty(await CheckAsync(older));
+        Assert.Equal("ann", Names().Unrepaired);
+
+        Assert.Empty(await CheckAsync(newer));
+        Assert.Equal("", Names().Unrepaired);
+    });
+
+    [Fact]
+    public Task Repair_does_not_hide_a_later_edit_if_the_clock_of_its_gateway_is_ahead() => RunAsync(async () =>
+    {
+        var first = await SendAsync(Put("a", "one"), Put("a", "?"));
+        Assert.Empty(await CheckAsync(first with { SentAt = first.SentAt.AddMinutes(1) }));
+
+        Assert.Empty(await CheckAsync(await SendAsync(Put("a", "two"), Put("a", "??"))));
+
+        Assert.Equal("a=two b=old", await DescribeAsync());
+    });
+
+    [Fact]
+    public Task Lost_request_that_two_attempts_acknowledged_is_stored_once() => RunAsync(async () =>
+    {
+        var swap = await SendAsync([Move("a", "c"), Move("b", "a"), Move("c", "b")], []);
+
+        Assert.Empty(await CheckAsync(swap, swap with { SentAt = swap.SentAt.AddMilliseconds(1) }));
+
+        Assert.Equal("uid-b", (await InspectAsync()).FindCollection(CollectionId.Contacts)!.Items.Find("a")!.Uid);
+    });
+
+    [Fact]
+    public Task Checks_that_run_out_of_time_leave_time_for_the_repair() => RunAsync(async () =>
+    {
+        var receipt = await SendAsync(Put("a", "sent"), Put("a", "?"));
+        var others = Enumerable.Range(1, IRolloutJudgeGrain.MaximumReceipts - 1).Select(number => receipt with { Subscriber = $"s{number}" });
+        foreach (var region in _world.Cluster.Faults)
+            region.Latency = TimeSpan.FromSeconds(0.75);
+
+        var unfinished = await CheckAsync([receipt, .. others]);
+
+        Assert.Contains($"s{IRolloutJudgeGrain.MaximumReceipts - 1}", unfinished);
+        Assert.Equal("a=sent b=old", await DescribeAsync());
+    });
+
+    [Fact]
     public Task Receipt_is_kept_while_the_regions_are_away() => RunAsync(async () =>
     {
         var receipt = await SendAsync(Put("a", "sent"), Put("a", "?"));
@@ -150,9 +278,8 @@ public sealed class RequestRepairTests : IDisposable
             "unknown account" => receipt with { Subscriber = "nobody" },
             _ => receipt,
         };
-        var move = new MoveItem { Collection = CollectionId.Contacts, Name = new("a"), Destination = CollectionId.Contacts, DestinationName = new("c") };
         if (cause == "moved")
-            await _world.Cluster.DriveAsync(NewOld().ChangeAsync(move));
+            await _world.Cluster.DriveAsync(NewOld().ChangeAsync(Move("a", "c")));
         var sequence = (await InspectAsync()).Sequence;
         _world.Cluster.Time.Advance(RequestRepair.RefusalPatience);
 
@@ -166,6 +293,9 @@ public sealed class RequestRepairTests : IDisposable
     private static PutItem Put(string name, string body) => StateWorld.NewContact(name, body: body);
 
     private static DeleteItem Delete(string name) => new() { Collection = CollectionId.Contacts, Name = new ItemName(name) };
+
+    private static MoveItem Move(string name, string to) =>
+        new() { Collection = CollectionId.Contacts, Name = new(name), Destination = CollectionId.Contacts, DestinationName = new(to) };
 
     private static ETag TagOf(string body) => ItemTag.Of(Put("", body)).ToETag();
 
@@ -181,15 +311,34 @@ public sealed class RequestRepairTests : IDisposable
 
     private SubscriberWorld NewOld() => new(_world.Cluster, _world.Cluster.NewProcess(), release: Old);
 
+    private ChangeRequest NewRequest(Change[] changes) =>
+        new() { RequestId = new RequestId(_world.Cluster.Ids.NextId()), Device = SubscriberWorld.Device, Changes = changes };
+
+    private Task<ChangeReceipt> SendAsync(Change asked, params Change[] done) => SendAsync([asked], done);
+
     // The new version acknowledges the request, and commits other changes, or none.
-    private async Task<ChangeReceipt> SendAsync(Change asked, params Change[] done)
+    private async Task<ChangeReceipt> SendAsync(Change[] asked, Change[] done)
     {
-        var request = new ChangeRequest { RequestId = new RequestId(_world.Cluster.Ids.NextId()), Device = SubscriberWorld.Device, Changes = [asked] };
+        var request = NewRequest(asked);
         var sentAt = _world.Cluster.Time.GetUtcNow();
         var result = done.Length == 0 ? null : await _world.Cluster.DriveAsync(_new.Changes.RunAsync(
             request.RequestId, request.Device, (state, time) => ChangeDecider.Decide(state, request with { Changes = done }, time), Stop));
         _world.Cluster.Time.Advance(TimeSpan.FromMilliseconds(10));
         return ChangeReceipt.Of("ann", request, result?.Sequence ?? 0, sentAt);
+    }
+
+    // Writes the entry of a received message, which has no result.
+    private Task<bool> ReceiveAsync(SubscriberWorld silo, PutItem put, PutItem version)
+    {
+        var request = NewRequest([put]);
+        return _world.Cluster.DriveAsync(silo.Changes.RunAsync(request.RequestId, DeviceId.Scheduling, Decide, Stop));
+
+        Decision<bool> Decide(SubscriberState state, DateTimeOffset time)
+        {
+            var mutation = ChangeDecider.Decide(state, request, time).Mutations[0];
+            (mutation.ItemPut.Item.Version, mutation.ItemPut.Item.HasOrganizer) = (ItemTag.Of(version).ToStored(), true);
+            return Decision<bool>.Commit(new() { Mutations = { mutation, new Mutation { SchedulingChanged = new() { Received = { 1 } } } } }, _ => true);
+        }
     }
 
     private Task<IReadOnlyList<string>> CheckAsync(params ChangeReceipt[] receipts) => _world.Cluster.DriveAsync(_world.Judge.CheckAsync(receipts, Stop));

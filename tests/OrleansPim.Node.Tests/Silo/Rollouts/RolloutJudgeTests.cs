@@ -68,6 +68,54 @@ public sealed class RolloutJudgeTests : IDisposable
         Assert.False(bad.Requests.IsRefusing);
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public async Task Stopped_gateways_keep_serving_if_one_old_gateway_would_get_more_than_three_shares(int newGateways, bool refuses)
+    {
+        await _world.StartAsync();
+        _world.Processes.Add([Gateway(Old, 0), Gateway(Old, 9) with { HasEnded = true }, .. Enumerable.Range(1, newGateways).Select(at => Gateway(New, at))]);
+        await _world.Cluster.DriveAsync(_world.Store.ChangeAsync(stored => stored with { State = RolloutState.Aborted }, Stop));
+        await _world.Cluster.DriveAsync(_world.Watch.RefreshAsync(Stop));
+
+        await NewGatewayAsync(Old);
+
+        Assert.Equal(refuses, (await NewGatewayAsync(New)).Requests.IsRefusing);
+
+        // Without new silos, the report asks no grain.
+        _world.Members.Set(Old, Old);
+        var control = new RolloutControl(_world.Store, _world.Watch, _world.Processes, grains: null!, _world.Cluster.Ids, _world.Cluster.Time);
+        Assert.Equal(refuses ? 0 : 1, (await _world.Cluster.DriveAsync(control.ReportAsync(Stop))).Problems.Count);
+
+        static ProcessSighting Gateway(string version, int host) => new(new ProcessNote("gateway", $"host{host}", null, null, version, default), TimeSpan.Zero);
+    }
+
+    [Fact]
+    public Task Check_that_began_in_the_step_before_keeps_the_evidence_of_this_one() => GrainScheduler.RunAsync(async () =>
+    {
+        await _world.StartAsync();
+        var (gateway, silo) = (await NewGatewayAsync(Old), new SubscriberWorld(_world.Cluster, release: New));
+        await _world.Cluster.DriveAsync(silo.ProvisionAsync());
+        var receipt = await CommitOneAsync(silo);
+        SetLatency(TimeSpan.FromSeconds(1));
+        var check = _world.Judge.CheckAsync([receipt], Stop);
+        for (var turn = 0; turn < 100; turn++)
+            await Task.Yield();
+        SetLatency(TimeSpan.Zero);
+
+        // The clock stands still, so the check waits.
+        await _world.Store.ChangeAsync(stored => stored with { Step = 1 }, Stop);
+        await _world.Watch.RefreshAsync(Stop);
+        gateway.Calls.Counter.Add(isCohort: true, group: 0, CallSignal.Read, outcome: null, TimeSpan.Zero);
+        await gateway.ReportAsync();
+        Assert.False(check.IsCompleted);
+        await _world.Cluster.DriveAsync(check);
+
+        Assert.Equal(1, (await _world.Judge.GetFindingsAsync(Stop)).Calls[0]);
+
+        void SetLatency(TimeSpan latency) => _world.Cluster.Faults.ToList().ForEach(region => region.Latency = latency);
+    });
+
     [Fact]
     public async Task Outage_is_not_blamed_on_a_new_gateway_that_reports_first_or_has_only_just_got_requests()
     {
@@ -179,6 +227,17 @@ public sealed class RolloutJudgeTests : IDisposable
         Assert.Empty(queue.Take(["s1"]));
     }
 
+    [Fact]
+    public void Busy_gateway_keeps_its_newest_checked_requests_for_a_revert_of_everybody()
+    {
+        var (queue, request) = (new ReceiptQueue(_world.Cluster.Time), NewRequest(StateWorld.NewContact("a")));
+        for (var number = 0; number <= ReceiptQueue.MaximumWaiting; number++)
+            queue.Finish(new WaitingReceipt(ChangeReceipt.Of($"s{number}", request, 1, default), _world.Cluster.Time.GetTimestamp()));
+
+        Assert.Single(queue.Take([$"s{ReceiptQueue.MaximumWaiting}"]));
+        Assert.NotEmpty(queue.Take(Enumerable.Range(0, Rollout.MaximumDamaged).Select(number => $"other{number}")));
+    }
+
     public void Dispose() => _world.Dispose();
 
     private ChangeRequest NewRequest(Change change) =>
@@ -187,12 +246,15 @@ public sealed class RolloutJudgeTests : IDisposable
     private async Task CommitAsync(SubscriberWorld silo)
     {
         for (var number = 0; number < StepEvidence.MinimumChanges; number++)
-        {
-            var request = NewRequest(StateWorld.NewContact("a"));
-            var result = await _world.Cluster.DriveAsync(silo.Changes.RunAsync(
-                request.RequestId, request.Device, (state, time) => ChangeDecider.Decide(state, request, time), Stop));
-            await _world.Cluster.DriveAsync(_world.Judge.CheckAsync([ChangeReceipt.Of("ann", request, result.Sequence, default)], Stop));
-        }
+            await _world.Cluster.DriveAsync(_world.Judge.CheckAsync([await CommitOneAsync(silo)], Stop));
+    }
+
+    private async Task<ChangeReceipt> CommitOneAsync(SubscriberWorld silo)
+    {
+        var request = NewRequest(StateWorld.NewContact("a"));
+        var result = await _world.Cluster.DriveAsync(silo.Changes.RunAsync(
+            request.RequestId, request.Device, (state, time) => ChangeDecider.Decide(state, request, time), Stop));
+        return ChangeReceipt.Of("ann", request, result.Sequence, default);
     }
 
     private async Task<List<string>> FindMissingAsync() => [.. StepEvidence.FindMissing(await _world.Judge.GetFindingsAsync(Stop), _world.Watch.Plan)];

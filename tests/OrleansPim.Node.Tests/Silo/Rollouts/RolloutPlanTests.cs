@@ -106,6 +106,7 @@ public sealed class RolloutPlanTests
         Assert.Same(stopped, stopped.WithFaults(FaultsOf("Third.", found)));
         Assert.Equal(RolloutState.Aborted, (Running with { State = RolloutState.Aborted }).WithFaults(FaultsOf("Late.", found)).State);
         var many = stopped.WithFaults(FaultsOf("", Subscribers.Select(id => found[0] with { Id = id })));
+        Assert.Equal((false, true), (stopped.MayRevert("eve", time), many.MayRevert("eve", time)));
         Assert.EndsWith("--all", many.ListRevertCommands()[0], StringComparison.Ordinal);
         Assert.Equal(("pim subscriber resync ann bob", "pim subscriber resync --all"), (stopped.FindResyncCommand(), many.FindResyncCommand()));
 

@@ -24,7 +24,7 @@ public sealed class RolloutWatchTests : IDisposable
         (_cluster, _members, _store, _watch) = (_world.Cluster, _world.Members, _world.Store, _world.Watch);
 
         // Only the report and a step without force ask a grain.
-        _control = new RolloutControl(_store, _watch, grains: null!, _cluster.Ids, _cluster.Time);
+        _control = new RolloutControl(_store, _watch, _world.Processes, grains: null!, _cluster.Ids, _cluster.Time);
     }
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
