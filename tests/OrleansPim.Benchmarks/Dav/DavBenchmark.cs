@@ -82,7 +82,7 @@ internal static partial class DavBenchmark
 
     private const string Propfind = "<propfind xmlns=\"DAV:\"><prop><getetag/><getcontenttype/><resourcetype/></prop></propfind>";
 
-    private static byte[] SyncRequest(DavServer server, string token) => server.NewRequest(
+    public static byte[] SyncRequest(DavServer server, string token) => server.NewRequest(
         "REPORT",
         "",
         $"<sync-collection xmlns=\"DAV:\"><sync-token>{token}</sync-token><sync-level>1</sync-level><prop><getetag/></prop></sync-collection>",

@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Benchmarks.Dav;
 
-/// <summary>Sends requests to this build's node and to another, in turns: GETs of contacts, or beside a node without scheduling, PUTs of events.</summary>
+/// <summary>Sends requests to this build's node and to another, in turns: GETs and syncs, or beside a node without scheduling, PUTs of events.</summary>
 internal static class DavComparison
 {
     private const int Turns = 15;
@@ -14,20 +14,28 @@ internal static class DavComparison
     /// <param name="cancellationToken">Stops it.</param>
     public static async Task RunAsync(string folder, CancellationToken cancellationToken)
     {
-        var (beside, method) = (OtherNode.Parse(folder), folder == OtherNode.Unscheduled ? "PUT" : "GET");
-        AnsiConsole.MarkupLineInterpolated($"[bold]{method}[/]: this build and that in {folder}, {Turns} turns each; ratios are medians of neighbouring turns");
+        var (beside, isOfEvents) = (OtherNode.Parse(folder), folder == OtherNode.Unscheduled);
+        AnsiConsole.MarkupLineInterpolated($"[bold]dav[/]: this build and that in {folder}, {Turns} turns each; ratios are medians of neighbouring turns");
         await using var own = await BenchmarkNode.StartAsync(cancellationToken);
         await using var other = await BenchmarkNode.StartAsync(cancellationToken, beside.Program, beside.Settings);
-        var (measureOwn, measureOther) = (await PrepareAsync(own, method, cancellationToken), await PrepareAsync(other, method, cancellationToken));
+        var (ownLoads, otherLoads) = (await PrepareAsync(own, isOfEvents, cancellationToken), await PrepareAsync(other, isOfEvents, cancellationToken));
+        foreach (var (ownLoad, otherLoad) in ownLoads.Zip(otherLoads))
+            Compare(ownLoad, otherLoad);
+    }
+
+    private static void Compare(Load own, Load other)
+    {
+        own.Measure(CompileTime);
+        other.Measure(CompileTime);
         var turns = new List<(double[] Own, double[] Other)>();
         while (turns.Count < Turns)
         {
-            var first = turns.Count % 2 == 0 ? measureOwn() : null;
-            var second = measureOther();
-            turns.Add((first ?? measureOwn(), second));
+            var first = turns.Count % 2 == 0 ? own.Measure(Duration) : null;
+            var second = other.Measure(Duration);
+            turns.Add((first ?? own.Measure(Duration), second));
         }
 
-        var table = new Table().AddColumns(method, "a second", "p99 ms", "node CPU us");
+        var table = new Table().AddColumns(own.Name, "a second", "p99 ms", "node CPU us");
         AddRow("this build", (turn, figure) => turn.Own[figure]);
         AddRow("the other", (turn, figure) => turn.Other[figure]);
         AddRow("ratio", (turn, figure) => turn.Own[figure] / turn.Other[figure]);
@@ -47,20 +55,26 @@ internal static class DavComparison
             + "END:VEVENT\r\nEND:VCALENDAR\r\n")),
     ];
 
-    private static async Task<Func<double[]>> PrepareAsync(BenchmarkNode node, string method, CancellationToken cancellationToken)
+    private static async Task<Load[]> PrepareAsync(BenchmarkNode node, bool isOfEvents, CancellationToken cancellationToken)
     {
-        var server = await (method == "GET" ? DavServer.OpenAsync(node, cancellationToken) : DavServer.OpenCalendarAsync(node, cancellationToken));
-        Func<DavServer, int, byte[][]> newRequests = method == "GET" ? DavBenchmark.NewGets : NewEventPuts;
-        if (method == "GET")
-            DavBenchmark.Fill(server);
-        Measure(CompileTime);
-        return () => Measure(Duration);
+        var server = await (isOfEvents ? DavServer.OpenCalendarAsync(node, cancellationToken) : DavServer.OpenAsync(node, cancellationToken));
+        if (isOfEvents)
+            return [new Load("PUT", node, server, worker => NewEventPuts(server, worker))];
+        var token = DavBenchmark.Fill(server);
+        return
+        [
+            new Load("GET", node, server, worker => DavBenchmark.NewGets(server, worker)),
+            new Load("sync with 10 changes", node, server, _ => [DavBenchmark.SyncRequest(server, token)]),
+        ];
+    }
 
-        double[] Measure(TimeSpan duration)
+    private sealed record Load(string Name, BenchmarkNode Node, DavServer Server, Func<int, byte[][]> NewRequests)
+    {
+        public double[] Measure(TimeSpan duration)
         {
-            var before = node.Process.ProcessorTime;
-            var run = DavMeasurement.Take(server, DavBenchmark.Workers, TimeSpan.Zero, duration, worker => newRequests(server, worker));
-            return [run.Rate, run.P99.TotalMilliseconds, (node.Process.ProcessorTime - before).TotalMicroseconds / (run.Rate * duration.TotalSeconds)];
+            var before = Node.Process.ProcessorTime;
+            var run = DavMeasurement.Take(Server, DavBenchmark.Workers, TimeSpan.Zero, duration, NewRequests);
+            return [run.Rate, run.P99.TotalMilliseconds, (Node.Process.ProcessorTime - before).TotalMicroseconds / (run.Rate * duration.TotalSeconds)];
         }
     }
 }
