@@ -20,6 +20,8 @@ internal static class PimProgram
     public static async Task<int> RunAsync(string[] arguments, CliEnvironment environment)
     {
         var parsed = PimCommand.Create(environment).Parse(arguments);
+        if (FindUnknownOption(parsed, arguments) is { } unknown)
+            return await FailAsync(environment, ExitCode.Usage, $"This command has no option {unknown}. Nothing was changed.").ConfigureAwait(false);
         var shortened = Shorten(parsed);
         var console = new InvocationConfiguration
         {
@@ -61,6 +63,12 @@ internal static class PimProgram
             return await FailAsync(environment, ExitCode.Failed, "Canceled.").ConfigureAwait(false);
         }
     }
+
+    // The parser takes an unknown option for an argument, such as one more subscriber. The command would then run for the others, even with --dry-run.
+    private static string? FindUnknownOption(ParseResult parsed, string[] arguments) => parsed.CommandResult.Children.OfType<ArgumentResult>()
+        .SelectMany(result => result.Tokens.Select(token => token.Value).Where(value => value.StartsWith(
+            result.Argument.Arity.MaximumNumberOfValues > 1 && result.Argument.Name == "id" ? "-" : "--", StringComparison.Ordinal)))
+        .Intersect(arguments.TakeWhile(argument => argument != "--")).FirstOrDefault();
 
     /// <summary>
     /// Leaves the help out where something is wrong with the command line: it is ten times as long, and would push that off the screen.

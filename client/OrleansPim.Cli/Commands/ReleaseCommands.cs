@@ -62,7 +62,7 @@ internal static class ReleaseCommands
         command.Validators.Add(result =>
         {
             if (result.GetValue(all) == (result.GetValue(ids) is { Length: > 0 }))
-                result.AddError("Specify subscriber ids or --all.");
+                result.AddError("Specify subscriber ids or --all, but not both.");
         });
         context.SetAction(
             command,

@@ -26,7 +26,7 @@ internal static class ResyncCommand
         command.Validators.Add(result =>
         {
             if (result.GetValue(all) == subscribers.IsGiven(result))
-                result.AddError("Specify subscriber ids, --from FILE or --all.");
+                result.AddError("Specify subscriber ids, --from FILE or --all, but only one of them.");
             if (result.GetValue(photos) && result.GetValue(plain))
                 result.AddError("--photos cannot be combined with --plain-etags.");
         });
@@ -61,6 +61,6 @@ internal static class ResyncCommand
     {
         run.Print(printer, static (report, _) => $"{report.Id}: the devices fetch everything at their next sync.");
         if (run.Done.Count > 0)
-            printer.Hint("Before a rollback to version 0.5.0, these subscribers need a resync with --plain-etags: see docs/disaster-recovery.md.");
+            printer.Hint("Before a rollback to version 0.5.0, the last resync of each subscriber must have --plain-etags: see docs/disaster-recovery.md.");
     }
 }

@@ -50,7 +50,8 @@ internal static class ReleaseTables
 
         // A shortened name is that of another release, and nobody should take it for one that did no harm.
         printer.Line(items == 0 && run.Failures.Count == 0
-            ? $"Nothing to revert for version {run.Release}. Run `pim release list` for the full version names."
+            ? $"Nothing to revert for version {run.Release}. It is reverted already, or replaced no item of these subscribers in that period. "
+                + "If you expected more, run `pim release list` for the full version names."
             : string.Create(
                 CultureInfo.InvariantCulture, $"Reverted version {run.Release}. Subscribers: {run.Reverted.Count:N0}; items restored: {items:N0}."));
     }

@@ -25,6 +25,8 @@ internal static class RolloutTable
         foreach (var problem in report.Problems)
             printer.Line($"PROBLEM: {problem}");
         PrintDamage(printer, report);
+        if (report.RevertCommands.Count > 0 || report.ResyncCommand is not null)
+            printer.Line("This list stays after the repair, which is done once these commands have exited with 0. To see who ran them: pim audit list");
         if (NextStep(report) is { } step)
             printer.Hint(step);
     }
@@ -83,8 +85,8 @@ internal static class RolloutTable
     {
         { State: RolloutState.Running, Evidence: null, Problems.Count: 0 } => $"Next: start a silo of version {report.Version}.",
         { State: RolloutState.Running, Problems.Count: 0 } => "Next: when the evidence is enough, run pim rollout advance.",
-        { State: RolloutState.Stopped } => "Next: stop the processes of the new version, and run pim rollout status a minute later for the final list. "
-            + "Then run the commands that it prints, and pim rollout abort to end the alert.",
+        { State: RolloutState.Stopped } => "Next: stop any remaining process of the new version. A minute after the last one, this list is final. "
+            + "Then run its commands, and pim rollout abort to end the alert.",
         { State: RolloutState.Aborted } => $"Silos of version {report.Version} get no subscribers until the next pim rollout start.",
         _ => null,
     };

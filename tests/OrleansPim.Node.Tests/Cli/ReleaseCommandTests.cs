@@ -123,6 +123,17 @@ public sealed class ReleaseCommandTests(RunningNode node)
     public async Task A_wrong_command_line_reverts_nothing(params string[] arguments) =>
         Assert.Equal(2, (await CommandLine.RunAsync(node, arguments)).ExitCode);
 
+    [Theory]
+    [InlineData("release", "revert", Bad, "ann", "--dry-run"), InlineData("release", "revert", Bad, "ann", "-n")]
+    [InlineData("subscriber", "resync", "ann", "--plain-etag"), InlineData("verify", "--all")]
+    public async Task An_unknown_option_is_not_taken_for_a_subscriber(params string[] arguments)
+    {
+        var refused = await CommandLine.RunAsync(node, arguments);
+
+        Assert.Equal((2, string.Empty), (refused.ExitCode, refused.Output));
+        Assert.Contains($"no option {arguments[^1]}. Nothing was changed.", refused.Error, StringComparison.Ordinal);
+    }
+
     private Task WriteAsync(string release, PutItem change) => GrainScheduler.RunAsync(async () =>
     {
         var settings = node.Node.Services.GetRequiredService<LedgerSettings>() with { WriterRelease = release };
