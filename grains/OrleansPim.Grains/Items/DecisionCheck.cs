@@ -29,10 +29,24 @@ internal static class DecisionCheck
 
         if (decision.Content is not { } content)
             return "is acknowledged without an entry";
-        return NameOf(first) is { } name && !Holds(first, FindTag(state, first.Collection, name))
-            ? "is accepted although its condition does not hold"
-            : RequestEffects.Of(request.Changes).FindDifference(EntryContent.Parser.ParseFrom(content.Span));
+        if (!MayAccept(state, first))
+            return "is accepted although its condition does not hold";
+
+        // A calendar query finds an item only by its component.
+        var entry = EntryContent.Parser.ParseFrom(content.Span);
+        var components = entry.Mutations.Select(mutation => mutation.ItemPut?.Item.Component).Where(component => component is { Length: > 0 });
+        return components.SequenceEqual(request.Changes.Select(change => (change as PutItem)?.Component).Where(component => component is { Length: > 0 }))
+            ? RequestEffects.Of(request.Changes).FindDifference(entry)
+            : "stores an item as another component";
     }
+
+    private static bool MayAccept(SubscriberState state, Change change) => change switch
+    {
+        MoveItem move => (move.Overwrite || FindTag(state, move.Destination, move.DestinationName) is null)
+            && (move.IfMatch is not { } tag || FindTag(state, move.Collection, move.Name)?.ToETag() == tag),
+        TransferCollection transfer => transfer.Overwrite || state.FindCollection(transfer.Destination) is null,
+        _ => NameOf(change) is not { } name || Holds(change, FindTag(state, change.Collection, name)),
+    };
 
     private static bool IsJustified(SubscriberState state, Change change, RefusalReason reason) => NameOf(change) is not { } name || reason switch
     {

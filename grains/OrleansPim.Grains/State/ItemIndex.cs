@@ -15,6 +15,9 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
 {
     private const int BytesPerHidden = 60;
 
+    /// <summary>The most items and tombstones that a check visits for one page of changes.</summary>
+    private const int MaximumVisited = 4_096;
+
     public static ItemIndex Empty { get; } = new(PackedItems.None, [], 0, ItemTrees.Empty);
 
     /// <summary>In the order of names.</summary>
@@ -55,20 +58,25 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
         ? trees.ChangedSince(sequence)
         : Merge(packed.ChangedSince(sequence).Where(IsVisible).Select(packed.ChangeAt), trees.ChangedSince(sequence), Comparer<SequencedName>.Default);
 
-    /// <summary>Visits every item, and returns those that changed above a sequence, in no order. For checks: it uses no search, order or merge.</summary>
-    public IEnumerable<ScannedItem> Scan(long sequence = long.MinValue)
+    /// <summary>Returns the items between two names (inclusive), in no order. For checks: it shares no search, comparer or merge with the reads.</summary>
+    /// <param name="first">The lowest name.</param>
+    /// <param name="last">The highest name; <see langword="null"/> if there is no limit.</param>
+    public IEnumerable<ScannedItem> Scan(string first, string? last)
     {
-        for (var position = 0; position < packed.Count; position++)
-        {
-            if (packed.SequenceAt(position) > sequence && !hidden.Contains(position))
-                yield return new ScannedItem(packed.NameAt(position), packed.TagAt(position), packed.SequenceAt(position));
-        }
+        foreach (var position in Locate(packed.Count, packed.NameAt, first, last).Where(position => !hidden.Contains(position)))
+            yield return new ScannedItem(packed.NameAt(position), packed.TagAt(position));
+        foreach (var item in Locate(trees.Items.Count, position => trees.Items[position].Name, first, last).Select(position => trees.Items[position]))
+            yield return new ScannedItem(item.Name, ItemTag.Of(item));
+    }
 
-        foreach (var item in trees.Items)
-        {
-            if (item.Sequence > sequence)
-                yield return new ScannedItem(item.Name, ItemTag.Of(item), item.Sequence);
-        }
+    /// <summary>Returns the items and tombstones that changed above one sequence and up to another, in no order. For checks.</summary>
+    /// <remarks>It uses the index of changes only in a large collection. A bug in that index also shows in the small ones.</remarks>
+    public IEnumerable<ScannedItem> ScanChanges(long after, long through)
+    {
+        if (packed.Count + trees.Items.Count + trees.Tombstones.Count <= MaximumVisited)
+            return VisitAll(after, through);
+        return ChangedSince(after).TakeWhile(change => change.Sequence <= through)
+            .Select(change => new ScannedItem(change.Name, Find(change.Name) is { } item ? ItemTag.Of(item) : null));
     }
 
     /// <summary>With an item, new or in place of the one of that name.</summary>
@@ -95,6 +103,36 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
             yield return others.Current;
     }
 
+    private static IEnumerable<int> Locate(int count, Func<int, string> nameAt, string first, string? last)
+    {
+        var start = CountWhile(name => string.CompareOrdinal(name, first) < 0);
+        return Enumerable.Range(start, Math.Max(0, (last is null ? count : CountWhile(name => string.CompareOrdinal(name, last) <= 0)) - start));
+
+        int CountWhile(Func<string, bool> holds)
+        {
+            var found = 0;
+            for (var step = 1 << int.Log2(count); step > 0; step /= 2)
+                found += found + step <= count && holds(nameAt(found + step - 1)) ? step : 0;
+            return found;
+        }
+    }
+
+    private IEnumerable<ScannedItem> VisitAll(long after, long through)
+    {
+        for (var position = 0; position < packed.Count; position++)
+        {
+            if (IsInRange(packed.SequenceAt(position)) && !hidden.Contains(position))
+                yield return new ScannedItem(packed.NameAt(position), packed.TagAt(position));
+        }
+
+        foreach (var item in trees.Items.Where(item => IsInRange(item.Sequence)))
+            yield return new ScannedItem(item.Name, ItemTag.Of(item));
+        foreach (var (name, _) in trees.Tombstones.Where(tombstone => IsInRange(tombstone.Value)))
+            yield return new ScannedItem(name, Tag: null);
+
+        bool IsInRange(long sequence) => sequence > after && sequence <= through;
+    }
+
     private bool IsVisible(int position) => position >= 0 && !hidden.Contains(position);
 
     private ItemIndex Hide(string name, ItemTrees next) => packed.IndexOf(name) is var position && IsVisible(position)
@@ -111,5 +149,5 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     }
 }
 
-/// <summary>What a check needs of an item.</summary>
-internal readonly record struct ScannedItem(string Name, ItemTag Tag, long Sequence);
+/// <summary>What a check needs of an item. A tombstone has no tag.</summary>
+internal readonly record struct ScannedItem(string Name, ItemTag? Tag);

@@ -4,8 +4,8 @@ namespace OrleansPim.Grains.State;
 
 /// <summary>Checks the result of a read against the state, before a device may delete or overwrite anything because of it (rule D3). Pure.</summary>
 /// <remarks>
-/// It shares no search, paging or conversion with <see cref="StateReads"/>: it visits all items of the collection, and compares sums of hashes. Each method
-/// returns what is wrong, without naming an item, or <see langword="null"/>.
+/// It shares no search, paging or conversion with <see cref="StateReads"/>: it finds the items of a page again, and compares sums of hashes. Each
+/// method returns what is wrong, without naming an item, or <see langword="null"/>.
 /// </remarks>
 internal static class ReadCheck
 {
@@ -27,9 +27,11 @@ internal static class ReadCheck
         var (after, through) = (request.After?.Value, page.After?.Value);
         var expected = after is null && through is null
             ? new Total(collection.ItemCount, collection.Items.Sum)
-            : Total.Of(collection.Items.Scan().Where(item => (after is null || string.CompareOrdinal(item.Name, after) > 0)
-                && (through is null || string.CompareOrdinal(item.Name, through) <= 0)));
+            : Total.Of(collection.Items.Scan(after ?? string.Empty, through).Where(item => item.Name != after));
+
+        // All items are converted alike, so one shows whether their other fields are right.
         return Agrees(page.Collection, collection) && Total.Of(page.Items.Select(item => Read(item.Info))) == expected
+            && (page.Items is not [var first, ..] || Has(collection, first.Info))
             ? null
             : "lists other items than the collection has";
     }
@@ -40,23 +42,20 @@ internal static class ReadCheck
         if (items.Count > names.Count || (items.Count == 0 && names.Count > 0))
             return "has another number of items than was requested";
         var collection = Find(state, id);
-        HashSet<string>? missing = null;
         for (var index = 0; index < items.Count; index++)
         {
-            if (items[index] is not { Info: var info })
-                (missing ??= []).Add(names[index].Value);
-            else if (info.Name != names[index] || !Has(collection, info))
+            if (items[index] is { Info: var info } && (info.Name != names[index] || !Has(collection, info)))
                 return "has another item than was requested";
+            if (items[index] is null && FindTag(collection, names[index]) is not null)
+                return "reports an existing item as missing";
         }
 
-        return missing is not null && collection is not null && collection.Items.Scan().Any(item => missing.Contains(item.Name))
-            ? "reports an existing item as missing"
-            : null;
+        return null;
     }
 
-    /// <summary>Checks that a page removes only what was deleted, and has every item that changed between the request's position and its own.</summary>
+    /// <summary>Checks that a page removes only what was deleted, and has every change between the request's position and its own.</summary>
     /// <param name="state">The state that the page was made from.</param>
-    /// <param name="request">The request as it arrived. The page may begin earlier, as it does after an accepted loss.</param>
+    /// <param name="request">The request as it arrived. After an accepted loss, the page must begin no later than the last common entry.</param>
     /// <param name="page">The page.</param>
     public static string? FindFault(SubscriberState state, SyncRequest request, SyncPage? page)
     {
@@ -66,12 +65,12 @@ internal static class ReadCheck
             return page is null ? MissingCollection : null;
         if (page.Sequence > state.Sequence || page.Epoch != state.Epoch)
             return "has a sync token that is not a position of this ledger";
-        return FindFolderFault(state, request, page) ?? FindItemFault(state, collection, request.Since, page);
+        var since = Math.Min(request.Since, (request.Epoch is { } epoch ? FormerEpochs.LastCommon(state, epoch) : null) ?? long.MaxValue);
+        return FindFolderFault(state, request, page) ?? FindItemFault(state, collection, since, page);
     }
 
-    /// <summary>Finds an item without the indexes, by a visit of all items of its collection.</summary>
-    public static ItemTag? FindTag(SubscriberState state, CollectionId id, ItemName name) =>
-        Find(state, id)?.Items.Scan().Where(item => item.Name == name.Value).Select(item => (ItemTag?)item.Tag).FirstOrDefault();
+    /// <summary>Finds an item without the search that reads and decisions use.</summary>
+    public static ItemTag? FindTag(SubscriberState state, CollectionId id, ItemName name) => FindTag(Find(state, id), name);
 
     /// <summary>Finds a collection without the index.</summary>
     public static CollectionState? Find(SubscriberState state, CollectionId id)
@@ -84,6 +83,8 @@ internal static class ReadCheck
 
         return null;
     }
+
+    private static ItemTag? FindTag(CollectionState? collection, ItemName name) => collection?.Items.Scan(name.Value, name.Value).FirstOrDefault().Tag;
 
     private static string? FindItemFault(SubscriberState state, CollectionState collection, long since, SyncPage page)
     {
@@ -99,6 +100,8 @@ internal static class ReadCheck
             {
                 if (!collection.Items.Tombstones.ContainsKey(change.Name.Value) || collection.Items.Find(change.Name.Value) is not null)
                     return "removes an item that was not deleted";
+                if (since > 0 && change.Sequence > since)
+                    listed = listed.Add(new ScannedItem(change.Name.Value, Tag: null));
             }
             else if (info.Name != change.Name || (info.Sequence <= since && !Has(collection, info)))
             {
@@ -110,7 +113,10 @@ internal static class ReadCheck
             }
         }
 
-        return listed == Total.Of(collection.Items.Scan(since).Where(item => !page.HasMore || item.Sequence <= page.Sequence)) ? null : Incomplete;
+        // A first sync needs no removals, and those of folders are not among the items.
+        var expected = collection.Items.ScanChanges(since, page.HasMore ? page.Sequence : long.MaxValue)
+            .Where(item => item.Tag is not null || (since > 0 && FolderTombstone.Read(collection.Id, item.Name) is null));
+        return listed == Total.Of(expected) ? null : Incomplete;
     }
 
     // A folder is reported at the newest sequence of anything below it, which is at least its own. So the last page has those whose own is newer.
@@ -134,18 +140,23 @@ internal static class ReadCheck
     private static bool Agrees(CollectionInfo info, CollectionState collection) =>
         info.Id == collection.Id && info.ItemCount == collection.ItemCount && info.Sequence >= collection.Stored.Sequence;
 
+    // Devices select items by their type, and no hash of the whole protects a long body.
     private static bool Has(CollectionState? collection, ItemInfo info) =>
-        collection?.Items.Find(info.Name.Value) is { } item && item.Name == info.Name.Value && ItemTag.Of(item) == Read(info).Tag;
+        collection?.Items.Find(info.Name.Value) is { } item && item.Name == info.Name.Value && ItemTag.Of(item) == Read(info).Tag
+        && (item.Component, item.ContentType, item.Length) == (info.Component ?? string.Empty, info.ContentType, info.Length)
+        && (item.Content is null ? info.Content is null : info.Content is { } content && content.Length == item.Length
+            && item.Content.Chunks.Select(chunk => Convert.ToHexStringLower(chunk.Span)).SequenceEqual(content.Chunks.Select(chunk => chunk.Value)));
 
-    private static ScannedItem Read(ItemInfo info) =>
+    private static ScannedItem Read(ItemInfo info) => new(
+        info.Name.Value,
         UInt128.TryParse(info.ETag.Value, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var tag)
-            ? new ScannedItem(info.Name.Value, new ItemTag((ulong)(tag >> 64), (ulong)tag), info.Sequence)
-            : new ScannedItem(info.Name.Value, default, info.Sequence);
+            ? new ItemTag((ulong)(tag >> 64), (ulong)tag)
+            : null);
 
     private readonly record struct Total(int Count, ulong Sum)
     {
         public static Total Of(IEnumerable<ScannedItem> items) => items.Aggregate(default(Total), static (total, item) => total.Add(item));
 
-        public Total Add(ScannedItem item) => new(Count + 1, Sum + StateDigests.Of(item.Name, item.Tag));
+        public Total Add(ScannedItem item) => new(Count + 1, Sum + StateDigests.Of(item.Name, item.Tag.GetValueOrDefault()));
     }
 }

@@ -3,7 +3,10 @@ using OrleansPim.Grains.State.Format;
 namespace OrleansPim.Grains.State;
 
 /// <summary>Checks that applying an entry has changed the items that it names, and lost no other (rule D4). Pure.</summary>
-/// <remarks>It shares no code with <see cref="EntryTransition"/>. An entry that creates, deletes or transfers a collection is not checked.</remarks>
+/// <remarks>
+/// It shares no code with <see cref="EntryTransition"/>. An entry that creates, deletes or transfers a collection is checked by whole collections, without
+/// the items of those in which it also names an item.
+/// </remarks>
 internal static class TransitionCheck
 {
     /// <summary>Returns what is wrong, without naming an item; <see langword="null"/> if nothing is.</summary>
@@ -13,7 +16,7 @@ internal static class TransitionCheck
         foreach (var mutation in mutations)
         {
             if (mutation is { CollectionCreated: not null } or { CollectionDeleted: not null } or { CollectionTransferred: not null })
-                return null;
+                return FindCollectionFault(before, mutations, after);
             if (mutation.ItemPut is { } put)
                 expected[(put.Key.ToId(), put.Item.Name)] = ItemTag.Of(put.Item);
             if (mutation.ItemDeleted is { } deletion)
@@ -38,12 +41,44 @@ internal static class TransitionCheck
         return count == Count(after) && before.Collections.Count == after.Collections.Count ? null : "changes items that it does not name";
     }
 
-    // Without the new sequences, no device would hear of the change.
+    private static string? FindCollectionFault(SubscriberState before, IReadOnlyList<Mutation> mutations, SubscriberState after)
+    {
+        // The sum over each collection's items; null once the entry has named one of them.
+        var sums = before.Collections.ToDictionary(pair => pair.Key, pair => (ulong?)pair.Value.Items.Sum);
+        foreach (var mutation in mutations)
+        {
+            if (mutation.CollectionCreated is { } creation && !sums.TryAdd(creation.Collection.Key.ToId(), 0))
+                return "replaces an existing collection";
+            if ((mutation.CollectionDeleted?.Key ?? mutation.CollectionTransferred?.Key) is { } top)
+                DeleteOrTransfer(sums, top.ToId(), mutation.CollectionTransferred);
+            if ((mutation.ItemPut?.Key ?? mutation.ItemDeleted?.Key ?? mutation.ItemMoved?.Key) is { } key)
+                sums[key.ToId()] = sums[(mutation.ItemMoved?.Destination ?? key).ToId()] = null;
+        }
+
+        return sums.Count == after.Collections.Count
+            && sums.All(pair => after.FindCollection(pair.Key) is { } collection && (pair.Value is null || pair.Value == collection.Items.Sum))
+            ? null
+            : "changes collections that it does not name";
+    }
+
+    private static void DeleteOrTransfer(Dictionary<CollectionId, ulong?> sums, CollectionId top, CollectionTransferred? transfer)
+    {
+        var prefix = top.Name.Length == 0 ? string.Empty : $"{top.Name}/";
+        foreach (var (id, sum) in sums.Where(pair => pair.Key.Kind == top.Kind && $"{pair.Key.Name}/".StartsWith(prefix, StringComparison.Ordinal)).ToList())
+        {
+            if (transfer is not { Copy: true })
+                sums.Remove(id);
+            if (transfer is not null && (id == top || !transfer.WithoutItems))
+                sums[id with { Name = transfer.Destination.Name + id.Name[top.Name.Length..] }] = transfer.WithoutItems ? 0 : sum;
+        }
+    }
+
+    // Without the new sequences or the tombstone, no device would hear of the change.
     private static bool HasChanged(SubscriberState after, (CollectionId Collection, string Name) place, ItemTag? tag)
     {
         var item = Find(after, place);
-        return after.FindCollection(place.Collection)?.Stored.Sequence == after.Sequence && TagOf(item) == tag
-            && (item is null || item.Sequence == after.Sequence);
+        return after.FindCollection(place.Collection) is { } collection && collection.Stored.Sequence == after.Sequence && TagOf(item) == tag
+            && (item?.Sequence ?? collection.Items.Tombstones.GetValueOrDefault(place.Name, collection.Stored.SyncFloor)) == after.Sequence;
     }
 
     private static StoredItem? Find(SubscriberState state, (CollectionId Collection, string Name) place) =>

@@ -43,6 +43,84 @@ public sealed class ChangeCheckTests
     public void Entry_with_another_body_fails() => Assert.NotNull(FindFault(Bob with { Body = "Zoé"u8.ToArray() }, Bob with { Body = "Zo?"u8.ToArray() }));
 
     [Fact]
+    public void Entry_with_another_component_fails() => Assert.NotNull(FindFault(Bob, Bob with { Component = null }));
+
+    [Fact]
+    public void Move_that_replaces_something_without_permission_fails()
+    {
+        var (work, home) = (Bob.Collection with { Name = "work" }, Bob.Collection with { Name = "home" });
+        _world.Change(new CreateCollection { Collection = work }, new CreateCollection { Collection = home }, Bob with { Collection = work });
+        var move = new MoveItem { Collection = work, Name = Bob.Name, Destination = Bob.Collection, DestinationName = Bob.Name, Overwrite = true };
+        var transfer = new TransferCollection { Collection = home, Destination = work, Overwrite = true };
+        Change[] refused = [move with { Overwrite = false }, move with { IfMatch = OtherTag }, transfer with { Overwrite = false }];
+
+        Assert.All(refused.Append(move).Append(transfer), change => Assert.Null(FindFault(change, change)));
+        Assert.All(refused, change => Assert.NotNull(FindFault(change, change is MoveItem ? move : transfer)));
+    }
+
+    [Theory, MemberData(nameof(Seeds))]
+    public void Entry_for_a_collection_passes_only_if_it_keeps_every_other_collection(int seed)
+    {
+        var (random, spoiled) = (new Random(seed), 0);
+        string[] names = ["a", "ab", "b", "a/b", "a/b/a", "ab/b"];
+        CollectionId NewFolder() => new(CollectionKind.Photos, names[random.Next(names.Length)]);
+        Change NewChange() => (random.Next(8), random.Next(3)) switch
+        {
+            (< 3, _) => new CreateCollection { Collection = NewFolder() },
+            (< 5, _) => new PutItem { Collection = NewFolder(), Name = new ItemName($"{random.Next(3)}"), ContentType = "image/png", Body = [1] },
+            (5, _) => new DeleteCollection { Collection = NewFolder() },
+            var (_, form) => new TransferCollection
+            {
+                Collection = NewFolder(), Destination = NewFolder(), Overwrite = true, Copy = form > 0, WithoutItems = form == 2,
+            },
+        };
+
+        for (var step = 0; step < 400; step++)
+        {
+            var (before, request) = (_world.State, Request([.. Enumerable.Range(0, random.Next(1, 3)).Select(_ => NewChange())]));
+            var decision = ChangeDecider.Decide(before, request, _world.Now);
+            _world.Take(decision, request.RequestId);
+            var after = _world.State;
+            Assert.Null(DecisionCheck.FindFault(before, request, decision) ?? TransitionCheck.FindFault(before, decision.Mutations, after));
+            if (decision.Content is null)
+                continue;
+            var losses = after.Collections.Keys.Select(id => after with { Collections = after.Collections.Remove(id) })
+                .Append(after.With(after.FindCollection(Bob.Collection)! with { Items = ItemIndex.Empty }));
+            Assert.All(losses, wrong => Assert.NotNull(TransitionCheck.FindFault(before, decision.Mutations, wrong)));
+            spoiled++;
+        }
+
+        Assert.InRange(spoiled, 50, 400);
+    }
+
+    [Fact]
+    public void Entry_that_replaces_a_collection_or_moves_it_without_its_items_fails()
+    {
+        var work = Bob.Collection with { Name = "work" };
+        var creation = ChangeDecider.Decide(_world.State, Request(new CreateCollection { Collection = work }), _world.Now);
+        _world.Change(new CreateCollection { Collection = work }, Bob with { Collection = work });
+        var (before, other) = (_world.State, _world.Copy());
+        var move = ChangeDecider.Decide(before, Request(new TransferCollection { Collection = work, Destination = work with { Name = "new" } }), _world.Now);
+        _world.Take(creation, new RequestId(_world.Ids.NextId()));
+        other.Take(move, new RequestId(other.Ids.NextId()));
+        var emptied = other.State.With(other.State.FindCollection(work with { Name = "new" })! with { Items = ItemIndex.Empty });
+
+        Assert.NotNull(TransitionCheck.FindFault(before, creation.Mutations, _world.State));
+        Assert.NotNull(TransitionCheck.FindFault(before, move.Mutations, emptied));
+    }
+
+    [Fact]
+    public void Deletion_without_a_tombstone_fails()
+    {
+        var (before, request) = (_world.State, Request(new DeleteItem { Collection = Bob.Collection, Name = Bob.Name }));
+        var decision = ChangeDecider.Decide(before, request, _world.Now);
+        _world.Take(decision, request.RequestId);
+        var wrong = _world.State.With(_world.State.FindCollection(Bob.Collection)! with { Items = ItemIndex.Empty });
+
+        Assert.NotNull(TransitionCheck.FindFault(before, decision.Mutations, wrong));
+    }
+
+    [Fact]
     public void Success_without_an_entry_fails() =>
         Assert.NotNull(DecisionCheck.FindFault(_world.State, Request(Bob), Decision<ChangeResult>.Nothing(new ChangeResult { Sequence = 2 })));
 
