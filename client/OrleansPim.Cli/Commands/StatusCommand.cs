@@ -39,7 +39,7 @@ internal static class StatusCommand
     }
 
     private static bool IsWell(RegionsReport report) => report is { Healthy: true, CommitsNothing: false, RecoveringSince: null, Vault: null or { Healthy: true }, Silos: null or { IsComplete: true }, VaultElsewhere: null or { IsWell: true } }
-        && report is { Gateways: null or { IsComplete: true }, SilosConnected: not 0, MassDeletions: 0, Restoring: null }
+        && report is { Gateways: null or { IsComplete: true }, SilosConnected: not 0, MassDeletions: 0, Restoring: null, FailedChecks: null }
         && report.Advice?.Alert != "PimRolloutStopped"
         && report.Regions.All(region => DiagnosisText.IsWell(region.Diagnosis));
 }

@@ -48,6 +48,8 @@ internal static class StatusTable
             printer.Line($"{silos.Describe()} {SilosReport.Step}");
         if (report.Gateways is { IsComplete: false } gateways)
             printer.Line($"{gateways.Describe()} {GatewaysReport.Step}");
+        if (report.FailedChecks is { } failed)
+            printer.Line($"FAILED CHECKS: {failed} Follow the runbook PimIntegrityViolation.");
         if (report.MassDeletions > 0)
             printer.Line(
                 $"MASS DELETIONS: devices deleted much of {report.MassDeletions} collections in the last ten minutes. "

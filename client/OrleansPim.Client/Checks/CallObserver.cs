@@ -126,7 +126,8 @@ internal static class ObservedCalls
     /// <summary>Removes an inline body that does not hash to its ETag. The item stays listed and can be replaced or deleted; only reading it fails.</summary>
     public static Item WithVerifiedBody(this SubscriberClient subscriber, Item item)
     {
-        if (item.Body is not { } body || BodyDigest.HasTag(body, item.Info.ETag))
+        // The ETag of content is only what its writer declared.
+        if (item.Body is not { } body || BodyDigest.HasTag(body, item.Info.Content is { Chunks: [var chunk] } ? new ETag(chunk.Value) : item.Info.ETag))
             return item;
         subscriber.Fail(CheckKind.Body, "a stored body does not hash to its ETag");
         return item with { Body = null };

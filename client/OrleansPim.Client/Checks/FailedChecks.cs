@@ -19,6 +19,7 @@ internal sealed partial class FailedChecks
     private readonly ILogger _logger;
     private long _minuteStart;
     private int _logged;
+    private long _count;
 
     public FailedChecks(Meter meter, TimeProvider time, ILogger logger)
     {
@@ -29,6 +30,9 @@ internal sealed partial class FailedChecks
         foreach (var kind in Enum.GetValues<CheckKind>())
             _failures.Add(0, Label(kind));
     }
+
+    /// <summary>How many checks have failed in this process.</summary>
+    public long Count => Interlocked.Read(ref _count);
 
     /// <summary>The exception that replaces a withheld result.</summary>
     public static UnavailableException ExceptionOf(string finding) =>
@@ -43,6 +47,7 @@ internal sealed partial class FailedChecks
     public UnavailableException Report(CheckKind kind, SubscriberId subscriber, string route, string finding)
     {
         _failures.Add(1, Label(kind));
+        Interlocked.Increment(ref _count);
         if (TryLog())
             LogFailed(kind, route, subscriber.Value, finding);
         return ExceptionOf(finding);

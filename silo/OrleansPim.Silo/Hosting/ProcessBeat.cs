@@ -4,6 +4,7 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.AdminApi.Debugging;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
@@ -13,7 +14,7 @@ namespace OrleansPim.Silo.Hosting;
 /// <summary>Says now and then that this process lives, so that operators find it, and miss a gateway that does not.</summary>
 internal sealed class ProcessBeat(
     IGrainFactory grains, NodeSettings settings, AdministrationServer administration, IServer phones, IHostApplicationLifetime lifetime, TimeProvider time,
-    IServiceProvider node, ILocalSiloDetails? silo = null) : IPeriodicJob
+    IServiceProvider node, RecentFailedChecks checks, ILocalSiloDetails? silo = null) : IPeriodicJob
 {
     /// <summary>How long one sign is waited for: a silo that hangs must not make this process look silent, or keep it from ending.</summary>
     private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(2);
@@ -29,8 +30,12 @@ internal sealed class ProcessBeat(
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if ((_note ??= await DescribeAsync(cancellationToken)) is { } note)
-            await TellAsync(list => list.NoteAsync(note, cancellationToken), cancellationToken);
+        var hasFailedCheck = checks.Exist();
+        if ((_note ??= await DescribeAsync(cancellationToken)) is not { } note)
+            return;
+        await TellAsync(list => list.NoteAsync(note, cancellationToken), cancellationToken);
+        if (hasFailedCheck)
+            await TellAsync(list => list.NoteFailedCheckAsync(note, cancellationToken), cancellationToken);
     }
 
     /// <inheritdoc/>

@@ -14,6 +14,7 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     private readonly RestartHistory _restarts;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private volatile IReadOnlyList<string> _failingChecks = [];
     private volatile GatewaysReport? _report;
     private volatile IReadOnlyList<string> _versions = [];
 
@@ -34,6 +35,9 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     /// <summary>The version of each running silo and gateway, from the same check.</summary>
     public IReadOnlyList<string> Versions => _versions;
 
+    /// <summary>The silos and gateways in which a check has recently withheld a result, with their versions.</summary>
+    public IReadOnlyList<string> FailingChecks => _failingChecks;
+
     /// <summary>Also the timeout of one check.</summary>
     public TimeSpan Period => TimeSpan.FromSeconds(2);
 
@@ -51,6 +55,7 @@ internal sealed partial class GatewayWatch : IPeriodicJob
         _known.Add(processes);
         _restarts.Add(processes);
         _versions = [.. processes.Where(seen => !seen.HasEnded).Select(seen => seen.Process.Release)];
+        _failingChecks = [.. processes.Where(seen => seen.HasFailedCheck).Select(seen => $"{seen.Process.Role} {seen.Process.Host} ({seen.Process.Release})")];
         var report = _attendance.Hear(processes, _time.GetUtcNow());
         if (report.Missing.Count > (_report?.Missing.Count ?? 0))
             LogMissing(report.Describe());

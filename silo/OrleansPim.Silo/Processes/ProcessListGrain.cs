@@ -14,6 +14,7 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
 
     private readonly Dictionary<ProcessNote, long> _processes = [];
     private readonly HashSet<ProcessNote> _left = [];
+    private readonly Dictionary<ProcessNote, long> _failedChecks = [];
     private readonly long _activatedAt = time.GetTimestamp();
 
     /// <inheritdoc/>
@@ -34,11 +35,25 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
     }
 
     /// <inheritdoc/>
+    public Task NoteFailedCheckAsync(ProcessNote note, CancellationToken cancellationToken)
+    {
+        if (_processes.ContainsKey(note))
+            _failedChecks[note] = time.GetTimestamp();
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
     public Task<IReadOnlyList<ProcessSighting>> GetAsync(CancellationToken cancellationToken)
     {
         Forget();
         return Task.FromResult<IReadOnlyList<ProcessSighting>>(
-            [.. _processes.Select(seen => new ProcessSighting(seen.Key, time.GetElapsedTime(seen.Value)) { HasEnded = HasEnded(seen.Key) })]);
+        [
+            .. _processes.Select(seen => new ProcessSighting(seen.Key, time.GetElapsedTime(seen.Value))
+            {
+                HasEnded = HasEnded(seen.Key),
+                HasFailedCheck = _failedChecks.ContainsKey(seen.Key),
+            }),
+        ]);
     }
 
     /// <inheritdoc/>
@@ -53,6 +68,8 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
     {
         foreach (var (note, _) in _processes.Where(seen => time.GetElapsedTime(seen.Value) > Memory).ToList())
             _processes.Remove(note);
+        foreach (var (note, _) in _failedChecks.Where(seen => time.GetElapsedTime(seen.Value) > 3 * HeartbeatInterval).ToList())
+            _failedChecks.Remove(note);
         _left.RemoveWhere(note => !_processes.ContainsKey(note));
     }
 }
@@ -69,7 +86,11 @@ internal interface IProcessListGrain : IGrainWithIntegerKey
     [Alias("Leave")]
     Task LeaveAsync(ProcessNote note, CancellationToken cancellationToken);
 
-    /// <summary>All that did either lately.</summary>
+    /// <summary>A listed process reports that one of its checks has recently failed. It repeats that with each heartbeat. New in 0.6.0.</summary>
+    [Alias("NoteFailedCheck")]
+    Task NoteFailedCheckAsync(ProcessNote note, CancellationToken cancellationToken);
+
+    /// <summary>All processes that have reported lately.</summary>
     [Alias("Get")]
     Task<IReadOnlyList<ProcessSighting>> GetAsync(CancellationToken cancellationToken);
 
@@ -87,4 +108,8 @@ internal sealed record ProcessSighting([property: Id(0)] ProcessNote Process, [p
     /// <summary>Whether it has left its cluster, or is a silo that was declared dead.</summary>
     [Id(2)]
     public bool HasEnded { get; init; }
+
+    /// <summary>Whether one of its checks has withheld a result in the last few minutes.</summary>
+    [Id(3)]
+    public bool HasFailedCheck { get; init; }
 }

@@ -10,6 +10,9 @@ namespace OrleansPim.Silo.StatusPage;
 /// <remarks>Pure. The limits are those of the alerts, whose rules stand in <c>k8s/monitoring/alerts.yaml</c>.</remarks>
 internal static class Adviser
 {
+    /// <summary>The next step after a check has withheld a result.</summary>
+    public const string FailedCheckStep = "Roll the version back, and report the bug with pim debug bundle. Log events 3081 and 8010 name the check.";
+
     private const double ErrorBudget = 0.000_5;
     private const double FastBurn = 14.4;
     private const double LateVault = 3;
@@ -139,6 +142,8 @@ internal static class Adviser
             };
         if (view.Rollout is { State: RolloutState.Stopped } stopped)
             yield return Now("PimRolloutStopped", stopped.Describe());
+        if (view.FailedChecks is { } failed)
+            yield return Now("PimIntegrityViolation", failed) with { Step = FailedCheckStep };
         if (view.Rollout is { Problems: [var problem, ..] })
             yield return Soon("PimRolloutUnprotected", problem);
         if (view.CrashLoop is { } loop)

@@ -2,13 +2,14 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Settings.Certificates;
 
 namespace OrleansPim.Silo.StatusPage;
 
 /// <summary>What the page of a gateway shows that knows no regions.</summary>
 internal sealed class GatewayStatus(
-    SiloContact contact, Readiness readiness, CertificateWatch certificates, IOptions<PimGrainsOptions> grains, TimeProvider time)
+    SiloContact contact, Readiness readiness, CertificateWatch certificates, RecentFailedChecks checks, IOptions<PimGrainsOptions> grains, TimeProvider time)
 {
     private static readonly SafetyView Nothing = new(0, 0, 0, 0, TimeSpan.Zero, 0, 0);
 
@@ -20,5 +21,6 @@ internal sealed class GatewayStatus(
         Version = grains.Value.WriterRelease,
         Silos = contact.Count,
         Certificates = certificates.Troubles,
+        FailedChecks = checks.Describe([]),
     };
 }

@@ -28,6 +28,7 @@ internal sealed class StatusReader(
     ReplicationGauges gauges,
     CommitMeter meter,
     NodeHistory history,
+    RecentFailedChecks checks,
     DrillRecord drills,
     Readiness readiness,
     IOptions<NodeOptions> options,
@@ -68,6 +69,7 @@ internal sealed class StatusReader(
             Scheduling = scheduling?.Report,
             Encryption = view.Encryption,
             Rollout = view.Rollout is { } rollout ? string.Join(' ', [rollout.Describe(), .. rollout.Problems]) : null,
+            FailedChecks = view.FailedChecks,
             MassDeletions = Adviser.WaveOfDeletions(view),
             Advice = Adviser.Judge(view) is [var first, ..] ? new AdviceReport(first.Runbook, first.Finding, first.FirstStep) : null,
         };
@@ -95,6 +97,7 @@ internal sealed class StatusReader(
             Cluster = silos?.Report,
             Gateways = gateways?.Report,
             CrashLoop = restarts?.CrashLoop?.Describe(),
+            FailedChecks = checks.Describe(gateways?.FailingChecks ?? []),
             Silos = contact?.Count,
             SettingsFault = report.SettingsFault,
             Room = room?.Report,

@@ -48,6 +48,9 @@ internal sealed record StatusView(
     /// <summary>The process of the cluster that keeps restarting; <see langword="null"/> if there is none, and in all but silos.</summary>
     public string? CrashLoop { get; init; }
 
+    /// <inheritdoc cref="RegionsReport.FailedChecks"/>
+    public string? FailedChecks { get; init; }
+
     /// <summary>Why its settings keep this process from the regions, and what to do; <see langword="null"/> if they do not.</summary>
     public string? SettingsFault { get; init; }
 

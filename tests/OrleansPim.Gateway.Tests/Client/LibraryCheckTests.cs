@@ -61,15 +61,16 @@ public sealed class LibraryCheckTests : IAsyncDisposable
         await AssertFailsAsync(async () => await ann.ReadContentAsync(content, Stop).CountAsync(Stop));
     }
 
-    [Fact]
-    public async Task Content_whose_writer_declared_a_wrong_hash_stays_readable()
+    [Theory, InlineData(2_000), InlineData(20_000)]
+    public async Task Content_whose_writer_declared_a_wrong_hash_stays_readable(int length)
     {
         var ann = await AddAsync();
-        var content = await ann.WriteContentAsync(new MemoryStream(new byte[20_000]), Stop) with { Sha256 = new string('0', ChunkId.Length) };
+        var content = await ann.WriteContentAsync(new MemoryStream(new byte[length]), Stop) with { Sha256 = new string('0', ChunkId.Length) };
         var put = new PutItem { Collection = CollectionId.Photos, Name = Photo, ContentType = "image/jpeg", Content = content };
 
         Assert.True((await ann.ChangeAsync(CountedPim.Phone, [put], Stop)).IsCommitted);
-        Assert.Equal(new byte[20_000], (await ann.ReadItemAsync(CollectionId.Photos, Photo, Stop))!.Body);
+        Assert.Equal(new byte[length], (await ann.ReadItemAsync(CollectionId.Photos, Photo, Stop))!.Body);
+        Assert.Equal(length <= PutItem.MaximumInlineLength, (await ann.GetItemAsync(CollectionId.Photos, Photo, Stop))!.Body is not null);
     }
 
     [Fact]

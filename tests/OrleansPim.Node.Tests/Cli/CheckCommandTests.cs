@@ -1,9 +1,16 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Client.Checks;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Replication.Figures;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
 using OrleansPim.Tests.Silo;
@@ -100,6 +107,36 @@ public sealed class CheckCommandTests
         AssertResults(third, "fail", "processes");
         AssertResults(third, "unverified", "recovery-key", "vault-recent", "vault-separate", "restore-time", "vault-memory", "admin-port");
         foreach (var process in new[] { plain, secure, silo })
+            await process.StopAsync(Stop);
+    }
+
+    [Theory, InlineData("silo"), InlineData("gateway")]
+    public async Task Status_and_check_of_a_silo_name_the_process_whose_check_failed(string role)
+    {
+        await using var template = new RunningNode { MoreArguments = [$"--Pim:Admin:Token={Secret}", $"--Pim:Replication:RecordKeys:0={Secret}"] };
+        var shared = template.Arguments;
+        Assert.Equal(0, await NodeProgram.RunAsync([.. shared, "--Pim:Role=init"], TextWriter.Null, TextWriter.Null));
+        await using var silo = await StartAsync([.. shared, "--Pim:Role=silo"]);
+        await using var gateway = await StartAsync([.. shared, "--Pim:Role=gateway"]);
+        Task<CommandLine> CheckAsync() => RunAtAsync(silo.AdministrationAddress, "check", "--json");
+        var check = await AwaitAsync(CheckAsync, "self-checks", "pass");
+
+        if (role == "silo")
+            silo.Services.GetRequiredService<RegionSet>().Violations.Add(IntegrityViolation.Response);
+        else
+            gateway.Services.GetRequiredService<ChangeInstruments>().Checks.Report(CheckKind.Sync, SubscriberId.Parse("ann"), "REPORT", "a test");
+
+        var named = $"a check in {role} {Environment.MachineName} (";
+        await Eventually.HoldsAsync(
+            "the process is named",
+            async () => Line(check = await CheckAsync(), "self-checks").Detail.Contains(named, StringComparison.Ordinal),
+            () => check.Output);
+        AssertResults(check, "fail", "self-checks");
+        var status = await RunAtAsync(silo.AdministrationAddress, "status");
+        Assert.Equal(1, status.ExitCode);
+        Assert.Contains(named, status.Output, StringComparison.Ordinal);
+        Assert.Equal(0, silo.Services.GetRequiredService<ReplicationGauges>().ViolationCount);
+        foreach (var process in new[] { gateway, silo })
             await process.StopAsync(Stop);
     }
 

@@ -80,6 +80,9 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// <summary>Gets the number of mass deletions in the cluster in the last ten minutes if there are far more than usual, and otherwise 0.</summary>
     public long MassDeletions { get; init; }
 
+    /// <summary>Gets a sentence that names the processes whose checks withheld a result in the last ten minutes, or <see langword="null"/>.</summary>
+    public string? FailedChecks { get; init; }
+
     /// <summary>Gets the first piece of advice on the status page, or <see langword="null"/> if the page reports no problem.</summary>
     public AdviceReport? Advice { get; init; }
 

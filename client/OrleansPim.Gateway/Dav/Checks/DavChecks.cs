@@ -14,6 +14,7 @@ internal static class DavChecks
     {
         "GET" or "HEAD" => new ContentCheck(request, FormOf(request)),
         "PUT" or "DELETE" => new ItemChangeCheck(request),
+        "COPY" or "MOVE" => new TransferCheck(request),
         "PROPFIND" or "REPORT" => new PendingCheck(request),
         _ => null,
     };

@@ -78,7 +78,11 @@ internal sealed class ExpectedMembers
 /// <param name="IsRequired">Whether the response must show it.</param>
 /// <param name="Tag">The hash of an item's ETag.</param>
 /// <param name="Body">The hash of an item's body; <see langword="null"/> if the response may hold another form of it.</param>
-internal record struct ExpectedMember(MemberKind Kind, bool IsRequired = true, ulong Tag = 0, ulong? Body = null);
+internal record struct ExpectedMember(MemberKind Kind, bool IsRequired = true, ulong Tag = 0, ulong? Body = null)
+{
+    /// <summary>Whether an item is stored with the media type of its collection. Some clients take one with another type for deleted.</summary>
+    public bool HasUsualType { get; init; }
+}
 
 /// <summary>What the grain said about a name.</summary>
 internal enum MemberKind : byte

@@ -1,4 +1,6 @@
+using System.Text;
 using OrleansPim.Client.Checks;
+using OrleansPim.Gateway.Dav.Rfc6578Sync;
 using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Xml;
 
@@ -28,7 +30,7 @@ internal abstract class ListedItemsCheck(CheckedRequest request, DavElement? bod
         foreach (var item in page.Items)
         {
             _known?.Add(item.Info.Name);
-            Expect(item.Info, item.Body, IsRequired(item.Info));
+            Expect(item.Info, item.Body, IsRequired(item));
         }
     }
 
@@ -44,16 +46,17 @@ internal abstract class ListedItemsCheck(CheckedRequest request, DavElement? bod
         if (item is null)
             return;
         _known?.Add(name);
-        Expect(item.Info, item.Body, IsRequired(item.Info));
+        Expect(item.Info, item.Body, IsRequired(item));
     }
 
     /// <summary>Whether the response must show an item.</summary>
-    protected abstract bool IsRequired(ItemInfo item);
+    protected abstract bool IsRequired(Item item);
 }
 
 /// <summary>Checks PROPFIND of an item, of a collection with its items and folders, and of a home with its collections, shares and feeds.</summary>
 internal sealed class PropfindCheck(CheckedRequest request, DavElement? body) : ListedItemsCheck(request, body, hasBodies: false)
 {
+    private readonly Dictionary<ulong, CollectionInfo> _children = [];
     private SubscriberInfo? _info;
 
     protected override CollectionId Parent => Request.Item is null ? Request.Target.Listed : Request.Target.Collection;
@@ -71,20 +74,46 @@ internal sealed class PropfindCheck(CheckedRequest request, DavElement? body) : 
             Expect(photo.Info, body: null, isRequired: true);
         if (IsListing && _info is not null)
         {
+            var own = _info.Collections.ToLookup(collection => collection.Id);
             foreach (var child in ChildrenIn(_info))
-                Members.Add(ExpectedMembers.KeyOf(child), new ExpectedMember(MemberKind.Collection));
+            {
+                var key = ExpectedMembers.KeyOf(child);
+                Members.Add(key, new ExpectedMember(MemberKind.Collection));
+                if (own[child].FirstOrDefault() is { } collection)
+                    _children[key] = collection;
+            }
         }
 
         return true;
     }
 
-    protected override bool IsRequired(ItemInfo item) => true;
+    protected override bool IsRequired(Item item) => true;
 
     // A home also holds the scheduling boxes, and shares that ended a moment ago.
     protected override bool AllowsOther(ReadOnlySpan<byte> segment, int status) => Request.Target.IsHome && status == 0;
 
+    // A phone that finds the tag which it already has does not sync.
+    protected override void VerifyCollection(ScannedResponse response, ReadOnlySpan<byte> segment)
+    {
+        var collection = segment.IsEmpty
+            ? _info?.Collections.FirstOrDefault(one => one.Id == Parent)
+            : _children.GetValueOrDefault(ExpectedMembers.Hash(segment));
+        if (!segment.IsEmpty || collection is { Origin: null })
+            VerifyType(response);
+        if (collection is null)
+            return;
+        var hasTag = response.TryFind("<s:getctag>"u8, out var tag);
+        Require(
+            (!hasTag || IsCurrent(tag, collection))
+                && (!response.TryFind("<d:sync-token>"u8, out var token) || (hasTag && token.SequenceEqual(tag)) || IsCurrent(token, collection)),
+            "a collection's tag is not its current one");
+    }
+
     protected override void VerifyEnd(ReadOnlySpan<byte> tail) =>
         Require(!IsTruncated && (!IsListing || (_info is not null && (Request.Target.IsHome || IsListed))), SkippedPage);
+
+    private bool IsCurrent(ReadOnlySpan<byte> token, CollectionInfo collection) => Request.Http.RequestServices.GetRequiredService<SyncTokenCodec>()
+        .Read(Request.Target.Owner, collection.Id, Encoding.ASCII.GetString(token))?.Sequence == collection.Sequence;
 
     private IEnumerable<CollectionId> ChildrenIn(SubscriberInfo info)
     {
@@ -100,32 +129,4 @@ internal sealed class PropfindCheck(CheckedRequest request, DavElement? body) : 
         return own.Where(id => (parent.Kind, id.Kind) is (CollectionKind.Photos, CollectionKind.Photos) && id.Name.Length > prefix.Length
             && id.Name.StartsWith(prefix, StringComparison.Ordinal) && !id.Name.AsSpan(prefix.Length).Contains('/'));
     }
-}
-
-/// <summary>Checks addressbook-query and calendar-query. Items may be missing only if the filter looks at their contents.</summary>
-internal sealed class QueryCheck : ListedItemsCheck
-{
-    private readonly bool _hasLimit;
-    private readonly bool _wantsAll;
-    private readonly string? _component;
-
-    public QueryCheck(CheckedRequest request, DavElement body)
-        : base(request, body, hasBodies: true)
-    {
-        _hasLimit = body.Elements.Any(part => part.Name.Local == "limit");
-        var filter = body.Find(new PropertyName(body.Name.Namespace, "filter"))?.Elements.ToList() ?? [];
-        var inner = filter is [{ Name.Local: "comp-filter" } calendar] ? calendar.Elements.ToList() : filter;
-        _wantsAll = inner.Count == 0;
-        if (inner is [{ Name.Local: "comp-filter" } only] && !only.Elements.Any() && only.Attribute("name") is "VEVENT" or "VTODO" or "VJOURNAL")
-            _component = only.Attribute("name");
-    }
-
-    protected override bool AllowsFailures => true;
-
-    protected override bool MayOmit => IsTruncated && _hasLimit;
-
-    protected override bool IsRequired(ItemInfo item) => _wantsAll || (_component is not null && item.Component == _component);
-
-    protected override void VerifyEnd(ReadOnlySpan<byte> tail) =>
-        Require(MayOmit || (Request.Target.Item is null ? IsListed : Request.IsItemRead), SkippedPage);
 }

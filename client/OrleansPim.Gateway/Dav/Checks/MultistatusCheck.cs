@@ -53,7 +53,12 @@ internal abstract class MultistatusCheck : ResponseCheck
     /// <summary>Whether members may be missing at the end.</summary>
     protected virtual bool MayOmit => false;
 
+    /// <summary>The address of <see cref="Parent"/>, once the response has begun.</summary>
+    protected ReadOnlySpan<byte> ParentHref => _base;
+
     private bool HoldsCards => Request.Target.Collection.Kind == CollectionKind.AddressBook;
+
+    private ReadOnlySpan<byte> UsualType => HoldsCards ? "text/vcard"u8 : "text/calendar"u8;
 
     public override void Downloaded(ItemInfo item, byte[] body) => Members.SetBody(ExpectedMembers.KeyOf(item.Name), HashOf(body));
 
@@ -93,9 +98,24 @@ internal abstract class MultistatusCheck : ResponseCheck
     /// <param name="status">The response's own status.</param>
     protected virtual bool AllowsOther(ReadOnlySpan<byte> segment, int status) => false;
 
+    /// <summary>Checks the properties of a collection.</summary>
+    /// <param name="response">Its response.</param>
+    /// <param name="segment">Its address below the parent; empty for the parent itself.</param>
+    protected virtual void VerifyCollection(ScannedResponse response, ReadOnlySpan<byte> segment)
+    {
+        if (!segment.IsEmpty)
+            VerifyType(response);
+    }
+
+    protected void VerifyType(ScannedResponse response) =>
+        Require(!response.Contains("<d:resourcetype>"u8) || HasType(response), "a collection has lost its type");
+
     protected void Expect(ItemInfo item, byte[]? body, bool isRequired) => Members.Add(
         ExpectedMembers.KeyOf(item.Name),
-        new ExpectedMember(MemberKind.Item, isRequired, ExpectedMembers.Hash(item.ETag.Value), body is null ? NoBody : HashOf(body)));
+        new ExpectedMember(MemberKind.Item, isRequired, ExpectedMembers.Hash(item.ETag.Value), body is null ? NoBody : HashOf(body))
+        {
+            HasUsualType = item.ContentType.Length >= UsualType.Length && Ascii.Equals(UsualType, item.ContentType.AsSpan(0, UsualType.Length)),
+        });
 
     private BodyForm FormOf(DavElement data) => data.Attribute("version") switch
     {
@@ -120,7 +140,7 @@ internal abstract class MultistatusCheck : ResponseCheck
             else if (member.Kind == MemberKind.Item)
                 VerifyItem(response, member);
             else
-                Require(!response.Contains("<d:resourcetype>"u8) || HasType(response), "a collection has lost its type");
+                VerifyCollection(response, segment);
         }
         else if (AllowsOther(segment, status))
         {
@@ -130,6 +150,7 @@ internal abstract class MultistatusCheck : ResponseCheck
         {
             Require(isBelow && segment.IsEmpty && status is 0 or StatusCodes.Status507InsufficientStorage, "a member that the grain did not return");
             IsTruncated |= status != 0;
+            VerifyCollection(response, segment: default);
         }
     }
 
@@ -141,6 +162,10 @@ internal abstract class MultistatusCheck : ResponseCheck
                 ? tag.Length > ETag.Length && ExpectedMembers.Hash(tag[..ETag.Length]) == member.Tag && response.HasProperties
                 : !_needsTags,
             "an ETag differs from the stored one");
+        Require(
+            !response.Contains("<d:resourcetype><d:collection"u8)
+                && (!member.HasUsualType || !response.TryFind("<d:getcontenttype>"u8, out var type) || type.StartsWith(UsualType)),
+            "an item has another type");
         if (_form is null)
             return;
         Require(

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Text;
 using System.IO.Hashing;
 
@@ -56,27 +55,19 @@ internal readonly ref struct ScannedResponse
     {
         if (text.Contains((byte)'\r'))
             return 0;
-        var (buffer, length) = (ArrayPool<byte>.Shared.Rent(text.Length), 0);
-        try
+        var hash = new XxHash3();
+        for (var entity = text.IndexOf((byte)'&'); entity >= 0; entity = text.IndexOf((byte)'&'))
         {
-            for (var entity = text.IndexOf((byte)'&'); entity >= 0; entity = text.IndexOf((byte)'&'))
-            {
-                text[..entity].CopyTo(buffer.AsSpan(length));
-                var name = text[entity..][..(text[entity..].IndexOf((byte)';') + 1)];
-                if (CharacterOf(name) is not { } character)
-                    return 0;
-                buffer[length + entity] = (byte)character;
-                length += entity + 1;
-                text = text[(entity + name.Length)..];
-            }
+            var name = text[entity..][..(text[entity..].IndexOf((byte)';') + 1)];
+            if (CharacterOf(name) is not { } character)
+                return 0;
+            hash.Append(text[..entity]);
+            hash.Append([(byte)character]);
+            text = text[(entity + name.Length)..];
+        }
 
-            text.CopyTo(buffer.AsSpan(length));
-            return XxHash3.HashToUInt64(buffer.AsSpan(0, length + text.Length));
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+        hash.Append(text);
+        return hash.GetCurrentHashAsUInt64();
     }
 
     public bool Contains(scoped ReadOnlySpan<byte> xml) => _rest.IndexOf(xml) >= 0;

@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Checks;
 
 namespace OrleansPim.Gateway.JsonApi.Checks;
 
-/// <summary>Checks a batch. Before the commit, each put and delete must be the one in the JSON that arrived. The response has the grain's ETags.</summary>
+/// <summary>Checks a batch. Before the commit, each put, move and deletion must be the one that arrived. The response has the grain's ETags.</summary>
 internal sealed class BatchCheck(CheckedRequest request) : ChangeCheck
 {
     private readonly HashedUpload _upload = BodyReader.Hash(request.Http);
@@ -15,7 +15,7 @@ internal sealed class BatchCheck(CheckedRequest request) : ChangeCheck
     private ReadOnlyMemory<byte> _json;
 
     // A move into a share is carried out as a put and a delete.
-    private bool _isSingleMove;
+    private bool _isMoveToShare;
 
     public override void Received(ReadOnlyMemory<byte> body) => _json = body;
 
@@ -28,11 +28,11 @@ internal sealed class BatchCheck(CheckedRequest request) : ChangeCheck
             return;
         using var document = JsonDocument.Parse(_json);
         var sent = Find(document.RootElement, "changes")?.EnumerateArray().ToList() ?? [];
-        _isSingleMove = sent is [var only] && TextOf(only, "op") == "move";
-        Require(_isSingleMove || (sent.Count == request.Changes.Count && sent.Zip(request.Changes).All(pair => IsSame(pair.First, pair.Second))), WrongChange);
+        _isMoveToShare = sent is [var only] && TextOf(only, "op") == "move" && request.Changes is [PutItem or DeleteItem];
+        Require(_isMoveToShare || (sent.Count == request.Changes.Count && sent.Zip(request.Changes, IsSame).All(isSame => isSame)), WrongChange);
     }
 
-    public override bool Begin(HttpResponse response) => base.Begin(response) || (response.StatusCode == StatusCodes.Status200OK && !_isSingleMove);
+    public override bool Begin(HttpResponse response) => base.Begin(response) || (response.StatusCode == StatusCodes.Status200OK && !_isMoveToShare);
 
     public override int Scan(ReadOnlySpan<byte> bytes) => _scanner.Scan(bytes);
 
@@ -57,11 +57,17 @@ internal sealed class BatchCheck(CheckedRequest request) : ChangeCheck
     private static bool IsSame(JsonElement sent, Change change) => TextOf(sent, "collection") == change.Collection.Name && (TextOf(sent, "op"), change) switch
     {
         ("put", PutItem put) => TextOf(sent, "name") == put.Name.Value && HasTag(sent, put.IfMatch)
-            && (Find(sent, "mustNotExist")?.ValueKind == JsonValueKind.True) == put.MustNotExist && HasBody(sent, put),
+            && IsSet(sent, "mustNotExist") == put.MustNotExist && HasBody(sent, put),
         ("delete", DeleteItem delete) => TextOf(sent, "name") == delete.Name.Value && HasTag(sent, delete.IfMatch),
-        ("put" or "delete", _) or (_, PutItem or DeleteItem) => false,
+        ("move", MoveItem move) => TextOf(sent, "name") == move.Name.Value && HasTag(sent, move.IfMatch) && IsSet(sent, "overwrite") == move.Overwrite
+            && (TextOf(sent, "toCollection") ?? move.Collection.Name) == move.Destination.Name
+            && (TextOf(sent, "toName") ?? move.Name.Value) == move.DestinationName.Value,
+        ("deleteCollection", DeleteCollection delete) => IsSet(sent, "mustBeEmpty") == delete.MustBeEmpty,
+        ("put" or "delete", _) or (_, PutItem or DeleteItem or MoveItem or DeleteCollection or TransferCollection { Overwrite: true }) => false,
         _ => true,
     };
+
+    private static bool IsSet(JsonElement sent, string name) => Find(sent, name)?.ValueKind == JsonValueKind.True;
 
     private static bool HasTag(JsonElement sent, ETag? tag) =>
         TextOf(sent, "ifMatch") is { } text ? tag is { } given && text.AsSpan().TrimStart('"').StartsWith(given.Value) : tag is null;

@@ -12,7 +12,7 @@ internal sealed class CheckedRequest(HttpContext http, CheckedTarget? target, Fa
     private readonly (string Method, Endpoint? Endpoint) _route = (http.Request.Method, http.GetEndpoint());
     private readonly Lock _lock = new();
     private Dictionary<ShareId, ShareStanding>? _standings;
-    private SubscriberInfo? _own;
+    private SubscriberInfo? _info;
     private IReadOnlyList<CollectionInfo>? _collections;
     private bool _isPageMissing;
     private UnavailableException? _failure;
@@ -55,8 +55,8 @@ internal sealed class CheckedRequest(HttpContext http, CheckedTarget? target, Fa
         ? HasEnded(share)
         : !IsFeed && (_isPageMissing || !Target.Listed.IsValid || _collections?.All(collection => collection.Id != Target.Listed) == true);
 
-    // The first information is that of the subscriber's own ledger, and an own collection takes precedence over a share or a feed.
-    private SubscriberInfo? Mounts => _own?.Collections.Any(collection => collection.Id == Target.Collection) == false ? _own : null;
+    // An own collection takes precedence over a share or a feed.
+    private SubscriberInfo? Mounts => _info?.Collections.Any(one => one.Id == Target.Collection && one.Origin is null) == false ? _info : null;
 
     private ShareId? Share => Mounts?.Shares?.Links.FirstOrDefault(link => link.State == ShareState.Accepted && link.Address == Target.Collection)?.Id;
 
@@ -74,8 +74,7 @@ internal sealed class CheckedRequest(HttpContext http, CheckedTarget? target, Fa
 
     public override void Described(SubscriberInfo info)
     {
-        _own ??= info;
-        _collections = info.Collections;
+        (_info, _collections) = (info, info.Collections);
         Check?.Described(info);
     }
 

@@ -2,7 +2,7 @@ using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Gateway.Requests.Checks;
 
-/// <summary>Checks GET and HEAD: a whole body is the stored one under its ETag, and a 404 is the grain's.</summary>
+/// <summary>Checks GET and HEAD: a whole body is the stored one under its ETag, a 404 is the grain's, and a 304 names the stored ETag.</summary>
 /// <remarks>The library has hashed an inline body. Byte ranges, thumbnails and converted contacts are not compared.</remarks>
 /// <param name="request">The request.</param>
 /// <param name="form">The form that the client asks for.</param>
@@ -20,6 +20,8 @@ internal sealed class ContentCheck(CheckedRequest request, BodyForm form) : Resp
     {
         if (response.StatusCode is StatusCodes.Status404NotFound or StatusCodes.Status410Gone)
             Require(request.IsMissing, "a 404 that the grain did not report");
+        if (response.StatusCode == StatusCodes.Status304NotModified)
+            Require(request.Item is { } stored && MayBeCurrent(request.Http.Request.Headers, stored.Info.ETag), "a 304 for an outdated copy");
         if (response.StatusCode != StatusCodes.Status200OK || request.Target.Item is null)
             return false;
         if (request.Item is not { } item)
@@ -57,6 +59,10 @@ internal sealed class ContentCheck(CheckedRequest request, BodyForm form) : Resp
         _digest?.Dispose();
         base.Dispose();
     }
+
+    private static bool MayBeCurrent(IHeaderDictionary headers, ETag tag) => headers.IfNoneMatch.ToString() is { Length: > 0 } tags
+        ? tags.Contains('*', StringComparison.Ordinal) || tags.Contains(tag.Value, StringComparison.Ordinal)
+        : headers.IfModifiedSince.Count > 0;
 }
 
 /// <summary>The form in which a client asks for bodies.</summary>

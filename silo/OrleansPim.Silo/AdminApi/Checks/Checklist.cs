@@ -1,3 +1,5 @@
+using OrleansPim.Silo.StatusPage;
+
 namespace OrleansPim.Silo.AdminApi.Checks;
 
 /// <summary>The production checklist.</summary>
@@ -8,6 +10,8 @@ internal static class Checklist
     [
         new ChecklistLine<ClusterFacts>("processes", "All processes respond, and all silos and gateways run one version.",
             "Run pim status. Restart the missing processes, or finish the upgrade.", facts => facts.CheckProcesses()),
+        new ChecklistLine<ClusterFacts>("self-checks", "No check of a silo or gateway has withheld a result in the last 10 minutes.",
+            Adviser.FailedCheckStep, facts => facts.CheckResults()),
         new ChecklistLine<ClusterFacts>("upgrade", "The upgrade is finalized.",
             "Run pim upgrade finalize, once you are sure that you will not roll back.", facts => facts.CheckUpgrade()),
         new ChecklistLine<ClusterFacts>("regions-vote", "All regions are available and vote.",

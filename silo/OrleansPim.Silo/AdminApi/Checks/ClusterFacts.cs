@@ -22,6 +22,10 @@ internal sealed record ClusterFacts(
 
     public CheckFinding CheckProcesses() => Processes;
 
+    public CheckFinding CheckResults() => Status is { FailedChecks: null, Silos: not null, Gateways: null }
+        ? Unverified("The list of processes is unavailable.")
+        : FailOn([Status.FailedChecks], "No running process reports a failed check.");
+
     public CheckFinding CheckUpgrade() => Status.Upgrade is not { } upgrade ? Unreadable
         : upgrade.Finalized ? Pass(upgrade.Describe())
         : Fail(upgrade.Obstacles.Count == 0 ? "The deployment still writes the older storage format." : upgrade.Describe());

@@ -18,6 +18,7 @@ internal static class MetricsServiceCollectionExtensions
         services.AddSingleton<RegionGauges>();
         services.AddSingleton<ReplicationGauges>();
         services.AddSingleton<LossGauges>();
+        services.AddSingleton<RecentFailedChecks>();
         services.AddOpenTelemetry().WithMetrics(metrics => metrics
             .AddMeter("OrleansPim*")
             .AddMeter("Microsoft.Orleans")

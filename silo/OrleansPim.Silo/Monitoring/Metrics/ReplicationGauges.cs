@@ -37,7 +37,7 @@ internal sealed class ReplicationGauges
     }
 
     /// <summary>Times that something stored contradicted itself, of all kinds.</summary>
-    public long ViolationCount => Enum.GetValues<IntegrityViolation>().Sum(CountOf);
+    public long ViolationCount => Enum.GetValues<IntegrityViolation>().Where(kind => kind != IntegrityViolation.Response).Sum(CountOf);
 
     private void AddLacks(Meter meter)
     {
@@ -74,7 +74,7 @@ internal sealed class ReplicationGauges
             "s",
             "When every blob was last read in full and verified or repaired.");
         meter.CreateObservableCounter(
-            "pim.integrity_violations", Violations, description: "Times that stored data failed an integrity check.");
+            "pim.integrity_violations", Violations, description: "Times that stored data or a response failed an integrity check.");
     }
 
     private IEnumerable<RebuildProgress> Rebuilds() => _supervisor.Statuses.Select(status => status.Rebuild).OfType<RebuildProgress>();

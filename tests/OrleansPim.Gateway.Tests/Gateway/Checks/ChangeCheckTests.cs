@@ -1,7 +1,9 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -70,6 +72,27 @@ public sealed class ChangeCheckTests(FaultyGateway gateway) : IClassFixture<Faul
             () => phone.SendAsync(method, phone.Contacts + "a.vcf", method == "PUT" ? Samples.Card("a", "Bob") : null, ("If-Match", tag)));
 
         Assert.Equal(tag, (await phone.GetAsync(phone.Contacts + "a.vcf")).ETag);
+    }
+
+    [Theory, InlineData("COPY", "move"), InlineData("MOVE", "overwrite"), InlineData("COPY", "overwrite"), InlineData("MOVE", "destination")]
+    public async Task A_copy_or_move_removes_and_replaces_only_what_its_request_allows(string method, string bug)
+    {
+        var phone = await gateway.Host.NewPhoneAsync();
+        foreach (var name in (string[])["a", "b"])
+            (await phone.SendAsync("PUT", phone.Photos + name, name)).EnsureSuccess();
+        var (destination, overwrite) = bug == "overwrite" ? ("b", "F") : ("c", "T");
+
+        await gateway.AssertWithheldAsync(
+            (call, real) =>
+            {
+                call.Http.Request.Headers["Overwrite"] = "T";
+                call.Http.Request.Headers["Destination"] = phone.Photos + (bug == "move" ? "c" : "b");
+                return bug == "move" ? ActivatorUtilities.CreateInstance<MoveMethod>(gateway.Host.Services).HandleAsync(call) : real(call);
+            },
+            () => phone.SendAsync(method, phone.Photos + "a", (string?)null, ("Destination", phone.Photos + destination), ("Overwrite", overwrite)));
+
+        foreach (var name in (string[])["a", "b"])
+            Assert.Equal(Encoding.ASCII.GetBytes(name), (await phone.GetAsync(phone.Photos + name)).Body);
     }
 
     [Fact]

@@ -27,6 +27,7 @@ public sealed class CheckCoverageTests(GatewayHost host)
     {
         [nameof(ContentCheck)] = ["GET", "HEAD", "GET /content"],
         [nameof(ItemChangeCheck)] = ["PUT", "DELETE"],
+        [nameof(TransferCheck)] = ["COPY", "MOVE"],
         [nameof(PropfindCheck)] = ["PROPFIND"],
         [nameof(SyncReportCheck)] = ["sync-collection"],
         [nameof(MultigetCheck)] = ["addressbook-multiget", "calendar-multiget"],
@@ -38,7 +39,7 @@ public sealed class CheckCoverageTests(GatewayHost host)
         [nameof(BatchCheck)] = ["POST /changes"],
         ["the library checks its pages and bodies"] = ["GET /export"],
         ["a device learns the effect from its next listing, which is checked"] =
-            ["COPY", "MOVE", "MKCOL", "MKCALENDAR", "POST /import", "POST /restore", "POST /undo", "DELETE /account"],
+            ["MKCOL", "MKCALENDAR", "POST /import", "POST /restore", "POST /undo", "DELETE /account"],
         ["no device keeps or drops items by it"] =
         [
             "OPTIONS", "PROPPATCH", "LOCK", "UNLOCK", "ACL", "POST", "free-busy-query", "expand-property", "acl-principal-prop-set", "principal-match",

@@ -57,11 +57,6 @@ public sealed class JsonCheckTests(FaultyGateway gateway) : IClassFixture<Faulty
     [Theory, InlineData(""), InlineData("body"), InlineData("name"), InlineData("condition"), InlineData("kind")]
     public async Task A_batch_commits_only_the_changes_that_arrived(string bug)
     {
-        var json = Encoding.UTF8.GetBytes(Batch(Samples.Card("a", "Jürgen")));
-        var http = new DefaultHttpContext { Request = { Body = new MemoryStream(json) } };
-        using var check = new BatchCheck(new CheckedRequest(http, target: null, gateway.Host.Services.GetRequiredService<ChangeInstruments>().Checks));
-        await http.Request.Body.CopyToAsync(Stream.Null, TestContext.Current.CancellationToken);
-        check.Received(json);
         var put = ItemFormat.ToPut(CollectionId.Contacts, new ItemName("a.vcf"), Encoding.UTF8.GetBytes(Samples.Card("a", "Jürgen")));
         Change change = bug switch
         {
@@ -72,9 +67,33 @@ public sealed class JsonCheckTests(FaultyGateway gateway) : IClassFixture<Faulty
             _ => put,
         };
 
-        check.Changing(new ChangeRequest { RequestId = default, Device = default, Changes = [change] }, isAtOwner: false);
+        Assert.Equal(bug.Length == 0, await PassesAsync(Batch(Samples.Card("a", "Jürgen")), change));
+    }
 
-        Assert.Equal(bug.Length == 0, check.Finding is null);
+    [Fact]
+    public async Task A_batch_moves_and_deletes_collections_only_as_it_was_asked_to()
+    {
+        static string Of(string members) => $$"""{"changes":[{"kind":"addressBook","collection":"contacts",{{members}}}]}""";
+        var (moving, deleting) = (Of("\"op\":\"move\",\"name\":\"a\",\"toName\":\"b\""), Of("\"op\":\"deleteCollection\",\"mustBeEmpty\":true"));
+        var move = new MoveItem { Collection = CollectionId.Contacts, Name = new("a"), Destination = CollectionId.Contacts, DestinationName = new("b") };
+        var deletion = new DeleteCollection { Collection = CollectionId.Contacts, MustBeEmpty = true };
+
+        Assert.True(await PassesAsync(moving, move) && await PassesAsync(deleting, deletion));
+        Assert.False(await PassesAsync(moving, move with { Overwrite = true }));
+        Assert.False(await PassesAsync(moving, move with { DestinationName = new("c") }));
+        Assert.False(await PassesAsync(deleting, deletion with { MustBeEmpty = false }));
+        Assert.False(await PassesAsync(Of("\"op\":\"updateCollection\""), deletion));
+    }
+
+    private async Task<bool> PassesAsync(string batch, Change change)
+    {
+        var json = Encoding.UTF8.GetBytes(batch);
+        var http = new DefaultHttpContext { Request = { Body = new MemoryStream(json) } };
+        using var check = new BatchCheck(new CheckedRequest(http, target: null, gateway.Host.Services.GetRequiredService<ChangeInstruments>().Checks));
+        await http.Request.Body.CopyToAsync(Stream.Null, TestContext.Current.CancellationToken);
+        check.Received(json);
+        check.Changing(new ChangeRequest { RequestId = default, Device = default, Changes = [change] }, isAtOwner: false);
+        return check.Finding is null;
     }
 
     private static string Batch(string body) => JsonSerializer.Serialize(

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Http;
 using OrleansPim.Client;
 using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Changes;
@@ -7,8 +8,11 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
+using OrleansPim.Gateway.Dav.Checks;
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Sharing;
@@ -19,6 +23,7 @@ namespace OrleansPim.Tests.Gateway.Checks;
 public sealed partial class ReadCheckTests(FaultyGateway gateway) : IClassFixture<FaultyGateway>
 {
     private const string CardDav = "xmlns='urn:ietf:params:xml:ns:carddav'";
+    private const string CTag = "<getctag xmlns='http://calendarserver.org/ns/'/>";
     private const string Wanted = $"<prop xmlns='DAV:'><getetag/><address-data {CardDav}/></prop>";
 
     private static readonly Dictionary<string, Func<string, string>> Bugs = new()
@@ -30,6 +35,8 @@ public sealed partial class ReadCheckTests(FaultyGateway gateway) : IClassFixtur
         ["no tag"] = xml => xml.Replace("d:getetag", "d:getctag", StringComparison.Ordinal),
         ["body"] = xml => xml.Replace("\u00c3\u00bc", "?", StringComparison.Ordinal),
         ["line ends"] = xml => xml.Replace("&#13;", "\r", StringComparison.Ordinal),
+        ["folder"] = xml => xml.Replace("<d:resourcetype></d:resourcetype>", "<d:resourcetype><d:collection/></d:resourcetype>", StringComparison.Ordinal),
+        ["media type"] = xml => xml.Replace(">text/vcard", ">text/plain", StringComparison.Ordinal),
         ["no end"] = xml => xml[..^"</d:multistatus>\n".Length],
     };
 
@@ -38,6 +45,7 @@ public sealed partial class ReadCheckTests(FaultyGateway gateway) : IClassFixtur
 
     [Theory, MemberData(nameof(Listings))]
     [InlineData("multiget", "body"), InlineData("multiget", "line ends"), InlineData("query", "body")]
+    [InlineData("types", "folder"), InlineData("types", "media type")]
     public async Task A_wrong_member_is_answered_with_503(string request, string bug)
     {
         var phone = await NewPhoneAsync();
@@ -93,6 +101,102 @@ public sealed partial class ReadCheckTests(FaultyGateway gateway) : IClassFixtur
 
         await family.EndAsync();
         Assert.DoesNotContain(family.Link, (await ListAsync()).Hrefs);
+    }
+
+    [Theory, InlineData(0, "<sync-token/>"), InlineData(0, CTag), InlineData(1, CTag)]
+    public async Task A_collection_never_has_an_outdated_tag(int homeDepth, string property)
+    {
+        var phone = await NewPhoneAsync();
+        Task<Answer> PollAsync() => phone.PropfindAsync(homeDepth == 0 ? phone.Contacts : $"/dav/addressbooks/{phone.Segment}/", homeDepth, property);
+        var old = (await SendAsync(phone, "sync")).SyncToken;
+        await phone.PutCardAsync("c.vcf", Samples.Card("c"));
+        Assert.Equal(207, (await PollAsync()).Code);
+
+        await gateway.AssertWithheldAsync(FaultyGateway.Rewriting(xml => Token().Replace(xml, old)), PollAsync);
+    }
+
+    [Fact]
+    public async Task Only_a_current_copy_gets_304()
+    {
+        var phone = await NewPhoneAsync();
+        var (path, other) = (phone.Contacts + "a.vcf", (await phone.GetAsync(phone.Contacts + "b%2B.vcf")).ETag!);
+        Assert.Equal(304, (await phone.GetAsync(path, ("If-None-Match", $"{other}, W/{(await phone.GetAsync(path)).ETag}"))).Code);
+
+        await gateway.AssertWithheldAsync(
+            async (call, _) =>
+            {
+                await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation);
+                call.Answer(304);
+            },
+            () => phone.GetAsync(path, ("If-None-Match", other)));
+    }
+
+    [Theory, InlineData(""), InlineData("https://host:1")]
+    public async Task A_multiget_answers_an_address_in_any_spelling(string origin)
+    {
+        var phone = await NewPhoneAsync();
+        var href = $"{origin}{phone.Contacts.Replace("@", "%40", StringComparison.Ordinal)}b+.vcf";
+        string[] refused = ["%zz", "a.vcf#x", "/a.vcf", "..", "%2E", "a%2Fb", "%FF", "a%00", new string('a', 9_000)];
+        string Report(params IEnumerable<string> hrefs) =>
+            $"<addressbook-multiget {CardDav}>{Wanted}{string.Concat(hrefs.Select(one => $"<href xmlns='DAV:'>{one}</href>"))}</addressbook-multiget>";
+        Task<Answer> GetAsync() => phone.ReportAsync(phone.Contacts, Report([href, .. refused.Select(name => origin + phone.Contacts + name)]));
+        Assert.Contains($"{phone.Contacts}b%2B.vcf", (await GetAsync()).Hrefs);
+
+        await gateway.AssertWithheldAsync(
+            async (call, _) =>
+            {
+                await call.ReadXmlAsync();
+                var output = MultistatusWriter.Begin(call);
+                await output.WriteStatusAsync(href, 404);
+                await output.EndAsync();
+            },
+            GetAsync);
+    }
+
+    [Theory, InlineData("start='20251201T000000Z'"), InlineData("start='20251201T000000Z' end='20260301T000000Z'"), InlineData("end='20260301T000000Z'")]
+    public async Task A_time_range_has_the_single_events_that_start_in_it(string range)
+    {
+        var phone = await gateway.Host.NewPhoneAsync();
+        string[] others =
+        [
+            Samples.Event("excluded", more: "RRULE:FREQ=DAILY;COUNT=1\r\nEXDATE:20260105T090000Z\r\n"), Samples.Event("early", "20251130T235959Z"),
+            Samples.Event("late", "20260301T000000Z"), Samples.Event("backwards", more: "DTEND:20200101T000000Z\r\n"), Samples.Task("task"),
+        ];
+        foreach (var (index, body) in others.Index())
+            await phone.PutEventAsync($"{phone.Calendar}{index}.ics", body);
+        (await phone.PutEventAsync(phone.Calendar + "b%2B.vcf", Samples.Event("b"))).EnsureSuccess();
+        Task<Answer> QueryAsync() => phone.ReportAsync(
+            phone.Calendar,
+            "<calendar-query xmlns='urn:ietf:params:xml:ns:caldav'><prop xmlns='DAV:'><getetag/></prop><filter><comp-filter name='VCALENDAR'>"
+                + $"<comp-filter name='VEVENT'><time-range {range}/></comp-filter></comp-filter></filter></calendar-query>");
+        Assert.DoesNotContain($"{phone.Calendar}0.ics", (await QueryAsync()).EnsureSuccess().Hrefs);
+
+        await gateway.AssertWithheldAsync(FaultyGateway.Rewriting(Bugs["drop"]), QueryAsync);
+    }
+
+    [Fact]
+    public async Task A_share_that_is_left_during_a_request_may_be_missing()
+    {
+        var family = await Family.NewAsync(gateway.Host);
+        var (other, address) = (gateway.Host.Client.Subscriber(family.Other.Subscriber), family.Collection with { Name = $"shared-{family.Id}" });
+        var request = new CheckedRequest(new DefaultHttpContext(), new CheckedTarget(other.Id, address), failures: null!);
+
+        await other.ObservedBy(request).ConfirmAsync(CancellationToken.None);
+        Assert.False(request.IsMissing);
+        (await family.Other.SendAsync("DELETE", family.Link)).EnsureSuccess();
+        await other.ObservedBy(request).ConfirmAsync(CancellationToken.None);
+
+        Assert.True(request.IsMissing);
+    }
+
+    [Fact]
+    public void A_long_body_is_compared_without_a_copy()
+    {
+        var text = Enumerable.Repeat("NOTE:a &amp; b&#13;\n"u8.ToArray(), 500_000).SelectMany(line => line).ToArray();
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.NotEqual(0UL, ScannedResponse.HashText(text));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, text.Length / 10);
     }
 
     [Fact]
@@ -151,6 +255,7 @@ public sealed partial class ReadCheckTests(FaultyGateway gateway) : IClassFixtur
     private static Task<Answer> SendAsync(Phone phone, string request) => request switch
     {
         "propfind" => phone.PropfindAsync(phone.Contacts, 1, "<getetag/>"),
+        "types" => phone.PropfindAsync(phone.Contacts, 1, "<getetag/><resourcetype/><getcontenttype/>"),
         "sync" => phone.SyncAsync(phone.Contacts, string.Empty),
         "query" => phone.ReportAsync(phone.Contacts, $"<addressbook-query {CardDav}>{Wanted}<filter/></addressbook-query>"),
         _ => phone.ReportAsync(

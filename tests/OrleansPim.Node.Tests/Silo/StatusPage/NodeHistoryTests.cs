@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Metering;
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.TestKit;
@@ -26,6 +27,19 @@ public sealed class NodeHistoryTests : IDisposable
         var supervisor = new RegionSupervisor(
             _cluster.Regions, _cluster.Ids, _cluster.Time, _cluster.Options, new SupervisorOptions(), NullLogger.Instance);
         _history = new NodeHistory(_meter, new ReplicationGauges(_meters, _cluster.Regions, supervisor, _cluster.Time), _time);
+    }
+
+    [Fact]
+    public void Failed_check_is_reported_for_as_long_as_the_history_reaches()
+    {
+        var checks = new RecentFailedChecks(_time, regions: _cluster.Regions);
+        Assert.Null(checks.Describe([]));
+
+        _cluster.Regions.Violations.Add(IntegrityViolation.Response);
+        Assert.Contains("this process", checks.Describe([]), StringComparison.Ordinal);
+
+        _time.Advance(NodeHistory.Length);
+        Assert.Null(checks.Describe([]));
     }
 
     public void Dispose()
