@@ -40,6 +40,9 @@ internal static class Resyncs
     public static long OwedThrough(SubscriberState state, SyncRequest request) =>
         request.AtLeast >= SequenceOf(state) ? 0 : request.Since < SequenceOf(state) ? request.Since : request.AtLeast;
 
+    /// <summary>Whether a token is between two pages of a resync. It cannot say how new the last page's state was, so the next needs the newest.</summary>
+    public static bool IsInProgress(SubscriberState state, SyncRequest request) => request.AtLeast > 0 && OwedThrough(state, request) > 0;
+
     /// <summary>Fills a page of ordinary changes with owed items, and records in its token which are left.</summary>
     public static SyncPage AddOwed(SubscriberState state, CollectionState collection, SyncRequest request, SyncPage page)
     {

@@ -41,6 +41,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
             return await AnswerUnprovenAsync(state, request, cancellationToken);
         if (StateReads.IsAhead(state, FormerEpochs.Translate(state, request)))
             state = await subscriber.CheckMarkAsync(MarkOf(request), request.Device, cancellationToken);
+        else if (Resyncs.IsInProgress(state, request))
+            state = await subscriber.ReadAsync(ReadConsistency.Linearizable, cancellationToken);
 
         // The device has seen lost entries. This is reported once, because the device's next token is of the current epoch.
         if (request.Epoch is { } former && FormerEpochs.LastCommon(state, former) is { } common && request.Since > common)
