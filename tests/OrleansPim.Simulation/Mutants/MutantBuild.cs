@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using OrleansPim.TestKit.Sources;
 
 namespace OrleansPim.Simulation.Mutants;
 
@@ -63,19 +64,12 @@ internal sealed class MutantBuild(TextWriter output)
         return files;
     }
 
-    // An unchanged file keeps its time, so the build skips the projects that have not changed.
     private static void Update(string copy, Dictionary<string, byte[]> files)
     {
         foreach (var below in Parts.SelectMany(part => FilesBelow(copy, part)).Where(below => !files.ContainsKey(below)))
             File.Delete(Path.Combine(copy, below));
         foreach (var (below, content) in files)
-        {
-            var path = Path.Combine(copy, below);
-            if (File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(content))
-                continue;
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllBytes(path, content);
-        }
+            SourcePatches.WriteIfChanged(Path.Combine(copy, below), content);
     }
 
     private static List<string> FilesBelow(string root, string part)

@@ -1,0 +1,141 @@
+using System.Net.Sockets;
+using System.Text;
+using System.Xml.Linq;
+using OrleansPim.TestKit.Phones;
+
+namespace OrleansPim.ClusterTests.Regressions;
+
+/// <summary>A device with its own copy of the contacts and photos, which believes every response.</summary>
+/// <remarks>It uploads with <c>If-Match</c>, lets the server win a conflict, and deletes what a sync removes or a full listing lacks.</remarks>
+/// <param name="usesTokens">Whether it syncs contacts with <c>sync-collection</c>. Otherwise it lists them, as it does photos.</param>
+/// <param name="usesMultiget">Whether it fetches contacts with <c>addressbook-multiget</c> instead of GET.</param>
+internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
+{
+    private static readonly XNamespace Dav = "DAV:", CardDav = "urn:ietf:params:xml:ns:carddav";
+
+    private readonly Dictionary<string, string?> _tags = [];
+    private readonly List<(string Method, string Path)> _waiting = [];
+    private string _token = "";
+
+    /// <summary>The bodies by their paths.</summary>
+    public Dictionary<string, byte[]> Copy { get; } = [];
+
+    public bool IsOffline { get; set; }
+
+    /// <summary>Whether an item is the one at a path, or is in the folder at that path.</summary>
+    public static bool IsAt(string path, string item) => path.EndsWith('/') ? item.StartsWith(path, StringComparison.Ordinal) : item == path;
+
+    public void Put(string path, byte[] body)
+    {
+        Copy[path] = body;
+        _waiting.Add(("PUT", path));
+    }
+
+    public void MakeFolder(string path) => _waiting.Add(("MKCOL", path));
+
+    public void Delete(string path)
+    {
+        Remove(item => IsAt(path, item));
+        _waiting.Add(("DELETE", path));
+    }
+
+    /// <summary>Uploads the waiting changes, and downloads the server's. A step that fails does not keep it from the next one.</summary>
+    /// <returns>Whether all steps succeeded.</returns>
+    public async Task<bool> SyncAsync(Phone phone) => IsOffline
+        || (await TryAsync(UploadAsync(phone))
+            & await TryAsync(usesTokens ? FollowAsync(phone) : ListAsync(phone, phone.Contacts))
+            & await TryAsync(ListAsync(phone, phone.Photos)));
+
+    private static async Task<bool> TryAsync(Task step)
+    {
+        try
+        {
+            await step;
+            return true;
+        }
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or TaskCanceledException)
+        {
+            return false;
+        }
+    }
+
+    private static bool IsRemoved(Answer answer, string path) => answer.Response(path).Element(Dav + "status") is not null && answer.StatusOf(path) == 404;
+
+    private static string ValueOf(Answer answer, string path, XName property) =>
+        answer.Property(path, property)?.Value ?? throw new HttpRequestException($"The response has no {property.LocalName} of {path}.");
+
+    private async Task UploadAsync(Phone phone)
+    {
+        for (; _waiting is [var (method, path), ..]; _waiting.RemoveAt(0))
+        {
+            if (method == "PUT")
+                await UploadAsync(phone, path);
+            else if (await phone.SendAsync(method, path) is var answer && (method, answer.Code) is not (("DELETE", 404) or ("MKCOL", 405)))
+                answer.EnsureSuccess();
+        }
+    }
+
+    private async Task UploadAsync(Phone phone, string path)
+    {
+        var condition = _tags.GetValueOrDefault(path) is { } tag ? ("If-Match", tag) : ("If-None-Match", "*");
+        var answer = await phone.SendAsync("PUT", path, new ByteArrayContent(Copy[path]), condition);
+        if (answer.Code == 412)
+            await DownloadAsync(phone, path);
+        else
+            _tags[path] = answer.EnsureSuccess().ETag;
+    }
+
+    private async Task FollowAsync(Phone phone)
+    {
+        var answer = await phone.SyncAsync(phone.Contacts, _token);
+        if (answer.Code == 403 && _token.Length > 0)
+            answer = await phone.SyncAsync(phone.Contacts, _token = "");
+        await ApplyAsync(phone, phone.Contacts, answer.EnsureSuccess(), isWhole: _token.Length == 0);
+        _token = answer.SyncToken;
+    }
+
+    private async Task ListAsync(Phone phone, string folder)
+    {
+        var answer = (await phone.PropfindAsync(folder, 1, "<getetag/>")).EnsureSuccess();
+        await ApplyAsync(phone, folder, answer, isWhole: true);
+        foreach (var inner in answer.Hrefs.Where(path => path != folder && path.EndsWith('/')))
+            await ListAsync(phone, inner);
+    }
+
+    private async Task ApplyAsync(Phone phone, string folder, Answer answer, bool isWhole)
+    {
+        var listed = answer.Hrefs.Where(path => path != folder).ToLookup(path => IsRemoved(answer, path));
+        Remove(item => IsAt(folder, item) && !IsWaiting(item) && (isWhole ? !listed[false].Any(path => IsAt(path, item)) : listed[true].Contains(item)));
+        foreach (var path in listed[false].Where(path => !path.EndsWith('/') && !IsWaiting(path)))
+        {
+            if (ValueOf(answer, path, Dav + "getetag") != _tags.GetValueOrDefault(path))
+                await DownloadAsync(phone, path);
+        }
+    }
+
+    private async Task DownloadAsync(Phone phone, string path)
+    {
+        var isReport = usesMultiget && IsAt(phone.Contacts, path);
+        var query = $"<prop><getetag/><C:address-data/></prop><href>{path}</href>";
+        var answer = await (isReport
+            ? phone.ReportAsync(phone.Contacts, $"<C:addressbook-multiget xmlns='DAV:' xmlns:C='{CardDav}'>{query}</C:addressbook-multiget>")
+            : phone.GetAsync(path));
+        if (isReport ? IsRemoved(answer.EnsureSuccess(), path) : answer.Code == 404)
+            Remove(item => item == path);
+        else if (isReport)
+            (Copy[path], _tags[path]) = (Encoding.UTF8.GetBytes(ValueOf(answer, path, CardDav + "address-data")), ValueOf(answer, path, Dav + "getetag"));
+        else
+            (Copy[path], _tags[path]) = (answer.EnsureSuccess().Body, answer.ETag);
+    }
+
+    private bool IsWaiting(string item) => _waiting.Exists(change => IsAt(change.Path, item));
+
+    private void Remove(Func<string, bool> isGone)
+    {
+        foreach (var item in Copy.Keys.Where(isGone).ToList())
+        {
+            Copy.Remove(item);
+            _tags.Remove(item);
+        }
+    }
+}

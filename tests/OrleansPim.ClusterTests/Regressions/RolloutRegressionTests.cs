@@ -1,0 +1,128 @@
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.ClusterTests.Regressions;
+
+/// <summary>
+/// Goal: a rollout of a bad version stops itself, and the printed commands leave no item missing or wrong. Method: real processes and <c>pim</c>. The
+/// processes of the bad version keep running during the repair, with the regression switched on.
+/// </summary>
+[Trait("Category", "Slow")]
+public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture<MixedCluster>
+{
+    /// <summary>The requests or calls after which the judge has had its chance, if it is not expected to stop the rollout.</summary>
+    private const int EnoughEvidence = 100;
+
+    /// <summary>The rounds of syncs without a change after which the list of repairs counts as final.</summary>
+    private const int QuietRounds = 4;
+
+    public static TheoryData<string> Names => RegressionCatalog.NamesOf(one => one.Place is RegressionPlace.Silo or RegressionPlace.Gateway);
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Theory, MemberData(nameof(Names))]
+    public async Task Bad_version_is_stopped_and_the_printed_commands_repair_everything(string name)
+    {
+        var regression = RegressionCatalog.Named(name);
+        var owners = await Owner.AddAsync(cluster.OldSilo, cluster.OldGateway.Gateway, name, regression.Owners);
+        await Task.WhenAll(owners.Select(regression.PrepareAsync));
+        await cluster.OldSilo.AssertIntactAsync(owners);
+        await ExposeAsync(regression, owners);
+        var (since, violations) = (TimeProvider.System.GetUtcNow(), await CountViolationsAsync());
+
+        cluster.Switches.TurnOn(regression);
+        try
+        {
+            await Task.WhenAll(owners.Select(regression.TriggerAsync));
+            if (regression is { Miss: null, StopReason: { } reason })
+                await AwaitStopAsync(owners, reason);
+            else
+                await AwaitEvidenceAsync(regression, owners, violations);
+            cluster.Switches.AssertHasRun(regression);
+            await RepairAsync(owners);
+            if (regression.Miss is not null)
+                await cluster.OldSilo.RevertBadBuildAsync(since, owners);
+
+            await cluster.OldSilo.AssertIntactAsync([.. owners, .. cluster.Bystanders]);
+            regression.AssertHarm(owners);
+            Assert.All(cluster.Bystanders, bystander => Assert.Empty(bystander.Harmed));
+        }
+        finally
+        {
+            cluster.Switches.TurnOff(regression);
+        }
+    }
+
+    private Task<RolloutReport> ReportAsync() => cluster.OldSilo.Administration.GetRolloutAsync(Stop);
+
+    private async Task<double> CountViolationsAsync() => await cluster.NewSilo.CountViolationsAsync() + await cluster.NewGateway.CountViolationsAsync();
+
+    private Task SyncUntilAsync(Owner[] owners, string what, Func<Task<bool>> condition) =>
+        OperatorSteps.SyncUntilAsync([.. owners, .. cluster.Bystanders], what, condition, cluster.ToString);
+
+    // Gives the owners to the new silo or the new gateway. With all switches off, that must stop nothing.
+    private async Task ExposeAsync(Regression regression, Owner[] owners)
+    {
+        var isInSilo = regression.Place == RegressionPlace.Silo;
+        await cluster.StartRolloutAsync(isInSilo ? owners : []);
+        foreach (var owner in isInSilo ? [] : owners)
+            owner.Gateway = cluster.NewGateway.Gateway;
+        await SyncUntilAsync(owners, "the new version serves the owners", async () =>
+        {
+            var report = await ReportAsync();
+            Assert.True(report.State == RolloutState.Running, report.Describe());
+            return isInSilo
+                ? await cluster.CountOnNewSiloAsync() == owners.Length && report.Evidence is { Cohort.Calls: > 0 }
+                : await cluster.NewGateway.IsReadyAsync() && report.Evidence is { GatewayRequests: > 0 };
+        });
+    }
+
+    private async Task AwaitStopAsync(Owner[] owners, string reason)
+    {
+        await SyncUntilAsync(owners, "the rollout stops", async () => (await ReportAsync()).State == RolloutState.Stopped);
+        Assert.Matches(reason, (await ReportAsync()).Reason);
+        await SyncUntilAsync(owners, "the alert fires", async () => await cluster.OldSilo.MeasureAsync("pim_rollout_stopped") == 1);
+    }
+
+    // The rollout keeps running, and the operator aborts it: after the alert, or else after a subscriber's complaint.
+    private async Task AwaitEvidenceAsync(Regression regression, Owner[] owners, double violations)
+    {
+        if (regression.Miss is null)
+        {
+            await SyncUntilAsync(owners, "the alert fires", async () => await CountViolationsAsync() > violations);
+        }
+        else
+        {
+            var before = await CountEvidenceAsync();
+            await SyncUntilAsync(owners, "the judge has seen enough", async () => await CountEvidenceAsync() >= before + EnoughEvidence);
+            Assert.True(await ReportAsync() is { State: RolloutState.Running }, $"This is no miss any more: {regression.Miss.Reason}");
+            Assert.Equal(violations, await CountViolationsAsync());
+        }
+
+        (await cluster.OldSilo.PimAsync("rollout", "abort")).Succeeded();
+
+        async Task<long> CountEvidenceAsync() => (await ReportAsync()).Evidence is { } seen ? seen.Cohort.Calls + (seen.GatewayRequests ?? 0) : 0;
+    }
+
+    // Follows the runbook PimRolloutStopped.
+    private async Task RepairAsync(Owner[] owners)
+    {
+        await SyncUntilAsync(
+            owners, "the new version serves nobody", async () => await cluster.CountOnNewSiloAsync() == 0 && !await cluster.NewGateway.IsReadyAsync());
+        foreach (var owner in owners)
+            owner.Gateway = cluster.OldGateway.Gateway;
+        var lists = new List<string>();
+        await SyncUntilAsync(owners, "the list of repairs is final", async () =>
+        {
+            var report = await ReportAsync();
+            lists.Add(string.Join('\n', [.. report.Affected, .. report.RevertCommands, report.ResyncCommand]));
+            return lists.TakeLast(QuietRounds).Count(list => list == lists[^1]) == QuietRounds;
+        });
+
+        var status = (await cluster.OldSilo.PimAsync("rollout", "status")).Output;
+        TestContext.Current.TestOutputHelper?.WriteLine(status);
+        foreach (var command in status.Split('\n').Where(line => line.StartsWith("  pim ", StringComparison.Ordinal)))
+            (await cluster.OldSilo.PimAsync(command.Trim().Split(' ')[1..])).Succeeded();
+        await cluster.OldSilo.Administration.AbortRolloutAsync(forgets: false, Stop);
+        await SyncUntilAsync(owners, "the alert ends", async () => await cluster.OldSilo.MeasureAsync("pim_rollout_stopped") == 0);
+    }
+}
