@@ -13,7 +13,7 @@ internal static class OperatorSteps
     /// <summary>The pause between two syncs of a device. It keeps the drill from using up the processors.</summary>
     private static readonly TimeSpan SyncInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs <c>pim</c> with a node's address, settings and program.</summary>
+    /// <summary>Runs <c>pim</c> in a node's folder, with its address, settings and program.</summary>
     public static Task<ProgramResult> PimAsync(this NodeProcess node, params string[] arguments)
     {
         var variables = new Dictionary<string, string>(node.Environment)
@@ -22,7 +22,7 @@ internal static class OperatorSteps
             ["PIM_ADMIN_TOKEN"] = NodeProcess.Token,
             ["PIM_NODE"] = node.Command?[^1] ?? Path.Combine(AppContext.BaseDirectory, "OrleansPim.Silo.dll"),
         };
-        return ExternalProgram.Dotnet.RunAsync(AppContext.BaseDirectory, variables, [Checkout.Pim, .. arguments]);
+        return ExternalProgram.Dotnet.RunAsync(Path.GetDirectoryName(node.DataFolder)!, variables, [Checkout.Pim, .. arguments]);
     }
 
     /// <summary>Undoes a <see cref="KnownMiss"/> as the page on disaster recovery says.</summary>

@@ -130,7 +130,7 @@ public sealed class SingleNodeRegressionTests : IAsyncLifetime
         var stopped = await _node.PimAsync("vault", "prune");
 
         _switches.AssertHasRun(regression);
-        Assert.True(stopped.ExitCode != 0, stopped.Output);
+        Assert.True(stopped.ExitCode != 0 && stopped.Output.Contains("check", StringComparison.Ordinal), stopped.Output);
         await AwaitPruningAlertAsync(1);
         await RollBackAsync();
         (await _node.PimAsync("vault", "prune")).Succeeded();
