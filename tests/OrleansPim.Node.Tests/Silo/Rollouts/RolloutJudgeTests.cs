@@ -159,6 +159,18 @@ public sealed class RolloutJudgeTests : IDisposable
     }
 
     [Fact]
+    public void Crash_loop_is_counted_although_each_crash_empties_the_process_list()
+    {
+        for (var life = 0; life <= RestartHistory.Loop; life++)
+        {
+            _world.Cluster.Time.Advance(TimeSpan.FromMinutes(1));
+            _world.Restarts.Add([new ProcessSighting(new ProcessNote("silo", "host", null, null, New, _world.Cluster.Time.GetUtcNow()), TimeSpan.Zero)]);
+        }
+
+        Assert.Equal(RestartHistory.Loop, _world.Restarts.CrashLoop?.Restarts);
+    }
+
+    [Fact]
     public Task Step_lacks_evidence_until_calls_changes_and_reads_of_the_new_version_were_compared() => GrainScheduler.RunAsync(async () =>
     {
         await _world.StartAsync();
