@@ -39,7 +39,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     // The subscribers of whom a restore test found data missing: true until the next run has taken it again.
     private readonly Dictionary<LedgerId, bool> _missing = [];
     private bool _isThorough;
-    private DateTimeOffset _lookedAt = DateTimeOffset.MinValue;
+    private DateTimeOffset _lookedAt = DateTimeOffset.MinValue, _searchedAt = DateTimeOffset.MinValue;
 
     // The round's damaged packs that the index excludes.
     private HashSet<string> _excluded;
@@ -212,7 +212,11 @@ internal sealed class VaultWriter : IAsyncDisposable
         foreach (var pack in step?.Suspects ?? [])
             await _round.VerifyAsync(pack, cancellationToken);
         foreach (var healed in _missing.Keys.Where(ledger => !note.Differing.ContainsKey(ledger.Value)).ToList())
-            _missing.Remove(healed);
+        {
+            // The tests are a sample. A backup that left out this subscriber's data may have left out anybody's.
+            if (_missing.Remove(healed, out var isWaiting) && !isWaiting && (_settings.Time.GetUtcNow() - _searchedAt).Duration() >= LookInterval)
+                (_heads, _isThorough, _searchedAt) = (new HeadWatch(), true, _settings.Time.GetUtcNow());
+        }
 
         // Once for each finding: data that the regions lack too stays missing.
         List<LedgerId> found = [.. (step?.Missing ?? []).Where(ledger => note.Differing.ContainsKey(ledger.Value) && _missing.TryAdd(ledger, true))];
