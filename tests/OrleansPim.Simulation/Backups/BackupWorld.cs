@@ -31,6 +31,9 @@ internal sealed class BackupWorld
     /// <summary>The files whose reads fail.</summary>
     public HashSet<string> Unreadable { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The regions that were unreachable for so long that a restore may continue without them, and leave their copies to the scrub.</summary>
+    public HashSet<RegionName> SilentRegions { get; } = [];
+
     /// <summary>The files that the storage refuses to delete.</summary>
     public HashSet<string> Protected { get; } = new(StringComparer.Ordinal);
 

@@ -19,7 +19,8 @@ internal sealed class BusyStores(BackupWorld world)
     public IRegionStore Reach(TimeProvider time, RegionName region, IRegionStore store)
     {
         Pacing ??= new RegionPacing(time, world.Regions.Ids, world.Regions.Profile.ReplicaTimeout);
-        return Pacing.Add(region, new ThrottledRegionStore(store, NewThrottle(time), NewThrottle(time)));
+        var throttled = new ThrottledRegionStore(store, NewThrottle(time), NewThrottle(time));
+        return Pacing.Add(region, new SilenceWatch(throttled, time, () => world.SilentRegions.Add(region)));
     }
 
     /// <summary>Returns how a request to the vault fails; <see langword="null"/> if it does not. Sometimes all packs fail for some seconds.</summary>

@@ -70,12 +70,17 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
     {
         await HealAsync(subscriber.Blobs.Keys.Head);
         await HealAsync(subscriber.Blobs.Keys.Existence);
-        if ((await new SubscriberVerification(process.Settings).RunAsync(_id, CancellationToken.None)).Problems is [var problem, ..])
+        var problems = (await new SubscriberVerification(process.Settings).RunAsync(_id, CancellationToken.None)).Problems;
+        if (problems.FirstOrDefault(found => !IsLeftToScrub(found)) is { } problem)
         {
             throw new Violation("verification", $"{_id} after the restore: {problem} The packs {(account.IsInPacks ? "have" : "lack")} its state or content. "
                 + $"The restore reported: {string.Join(' ', restore.Gaps.Concat(restore.Lacks))}");
         }
     }
+
+    // The other regions, which are a quorum, must have everything.
+    private bool IsLeftToScrub(string problem) =>
+        world.SilentRegions.Count == 1 && problem.EndsWith($" is missing in region {world.SilentRegions.Single()}.", StringComparison.Ordinal);
 
     // A writer that is killed or fenced leaves one replica of a register behind, as anywhere else. The scrub repairs that.
     private async Task HealAsync(RegisterName name)
