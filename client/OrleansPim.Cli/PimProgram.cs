@@ -66,7 +66,7 @@ internal static class PimProgram
 
     // The parser takes an unknown option for an argument, such as one more subscriber. The command would then run for the others, even with --dry-run.
     private static string? FindUnknownOption(ParseResult parsed, string[] arguments) => parsed.CommandResult.Children.OfType<ArgumentResult>()
-        .SelectMany(result => result.Tokens.Select(token => token.Value).Where(value => value.StartsWith(
+        .SelectMany(result => result.Tokens.Select(token => token.Value).Where(value => value != "-" && value.StartsWith(
             result.Argument.Arity.MaximumNumberOfValues > 1 && result.Argument.Name == "id" ? "-" : "--", StringComparison.Ordinal)))
         .Intersect(arguments.TakeWhile(argument => argument != "--")).FirstOrDefault();
 

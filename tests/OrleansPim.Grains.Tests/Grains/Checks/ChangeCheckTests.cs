@@ -66,12 +66,16 @@ public sealed class ChangeCheckTests
         CollectionId NewFolder() => new(CollectionKind.Photos, names[random.Next(names.Length)]);
         Change NewChange() => (random.Next(8), random.Next(3)) switch
         {
-            (< 3, _) => new CreateCollection { Collection = NewFolder() },
-            (< 5, _) => new PutItem { Collection = NewFolder(), Name = new ItemName($"{random.Next(3)}"), ContentType = "image/png", Body = [1] },
+            ( < 3, _) => new CreateCollection { Collection = NewFolder() },
+            ( < 5, _) => new PutItem { Collection = NewFolder(), Name = new ItemName($"{random.Next(3)}"), ContentType = "image/png", Body = [1] },
             (5, _) => new DeleteCollection { Collection = NewFolder() },
             var (_, form) => new TransferCollection
             {
-                Collection = NewFolder(), Destination = NewFolder(), Overwrite = true, Copy = form > 0, WithoutItems = form == 2,
+                Collection = NewFolder(),
+                Destination = NewFolder(),
+                Overwrite = true,
+                Copy = form > 0,
+                WithoutItems = form == 2,
             },
         };
 
