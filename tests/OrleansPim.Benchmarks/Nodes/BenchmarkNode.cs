@@ -100,6 +100,7 @@ internal sealed class BenchmarkNode : IAsyncDisposable
             ("Pim__DataPath", Path.Combine(folder, "data")),
             ("Pim__Demo__Subscriber", string.Empty),
             ("Pim__Gateway__Url", $"http://127.0.0.1:{ports[0]}"),
+            ("Pim__Gateway__MaximumDeviceRequestsPerHour", "100000000"),
             ("Pim__Admin__Url", $"http://127.0.0.1:{ports[1]}"),
             ("Pim__Silo__Port", $"{ports[2]}"),
             ("Pim__Silo__GatewayPort", $"{ports[3]}"),

@@ -100,7 +100,7 @@ internal sealed partial class RolloutJudgeGrain(
         step.Checked += found.Values.Sum(one => one.OfNewVersion.Count);
         instruments.Checked("damaged", faults.Count);
         instruments.Checked("good", Math.Max(0, found.Keys.Sum(subscriber => own[subscriber].Count()) - faults.Count));
-        return [.. own.Select(group => group.Key).Except(found.Keys), .. await RepairAsync(judged, found, deadline.Token, cancellationToken)];
+        return [.. own.Select(group => group.Key).Except(found.Keys), .. await RepairAsync(judged, found, deadline, cancellationToken)];
     }
 
     /// <inheritdoc/>
@@ -194,8 +194,10 @@ internal sealed partial class RolloutJudgeGrain(
 
     // Returns the subscribers whose repair must be tried again.
     private async Task<List<string>> RepairAsync(
-        Rollout rollout, Dictionary<string, EntryFindings> found, CancellationToken timeout, CancellationToken cancellationToken)
+        Rollout rollout, Dictionary<string, EntryFindings> found, CancellationTokenSource deadline, CancellationToken cancellationToken)
     {
+        var timeout = deadline.Token;
+
         // The revert undoes the good changes in its period too.
         var needs = found.Select(one => (Id: one.Key, one.Value.Faulty, All: one.Value.OfNewVersion
             .Where(written => rollout.MayRevert(one.Key, written.Time)).Select(written => written.Receipt).Union(one.Value.Faulty).ToList()));

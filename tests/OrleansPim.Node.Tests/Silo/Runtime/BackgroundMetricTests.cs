@@ -1,7 +1,7 @@
 namespace OrleansPim.Tests.Silo.Runtime;
 
 /// <summary>Goal: operators can alert on the first failure of a background task. Method: scrape a real node.</summary>
-[Collection(NodeCollection.Name)]
+[Collection(LoneNodeCollection.Name)]
 public sealed class BackgroundMetricTests(RunningNode node)
 {
     [Theory, InlineData("NodeHistory"), InlineData("CapacityWatch"), InlineData("LossWatch")]
