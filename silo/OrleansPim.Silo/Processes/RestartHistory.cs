@@ -35,8 +35,12 @@ internal sealed class RestartHistory(TimeProvider time)
             {
                 var key = (seen.Process.Role, seen.Process.Host, seen.Process.Release, seen.Process.StartedAt);
                 if (_lives.Count < ProcessListGrain.MaximumCount || _lives.ContainsKey(key))
-                    _lives[key] = (now - seen.Silence, seen.HasEnded || seen.Silence > MaximumSilence);
+                    _lives[key] = (now - seen.Silence, seen.HasEnded);
             }
+
+            // A silo's crash often restarts the list too, which then never reports that silo's end.
+            foreach (var (key, life) in _lives.Where(life => now - life.Value.HeardAt > MaximumSilence).ToList())
+                _lives[key] = life with { HasEnded = true };
         }
     }
 
