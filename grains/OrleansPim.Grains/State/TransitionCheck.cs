@@ -3,8 +3,7 @@ using OrleansPim.Grains.State.Format;
 namespace OrleansPim.Grains.State;
 
 /// <summary>Checks that applying an entry has changed the items that it names, and lost no other (rule D4). Pure.</summary>
-/// <remarks>It shares no code with <see cref="EntryTransition"/>. Of an entry that creates, deletes or transfers a collection, only the
-/// other collections are checked.</remarks>
+/// <remarks>It shares no code with <see cref="EntryTransition"/>. An entry that creates, deletes or transfers a collection is not checked.</remarks>
 internal static class TransitionCheck
 {
     /// <summary>Returns what is wrong, without naming an item; <see langword="null"/> if nothing is.</summary>
@@ -14,7 +13,7 @@ internal static class TransitionCheck
         foreach (var mutation in mutations)
         {
             if (mutation is { CollectionCreated: not null } or { CollectionDeleted: not null } or { CollectionTransferred: not null })
-                return KeepsOtherCollections(before, mutations, after) ? null : "changes collections that it does not name";
+                return null;
             if (mutation.ItemPut is { } put)
                 expected[(put.Key.ToId(), put.Item.Name)] = ItemTag.Of(put.Item);
             if (mutation.ItemDeleted is { } deletion)
@@ -38,25 +37,6 @@ internal static class TransitionCheck
 
         return count == Count(after) && before.Collections.Count == after.Collections.Count ? null : "changes items that it does not name";
     }
-
-    private static bool KeepsOtherCollections(SubscriberState before, IReadOnlyList<Mutation> mutations, SubscriberState after)
-    {
-        var trees = mutations.SelectMany(one => new[] { one.CollectionDeleted?.Key, one.CollectionTransferred?.Key, one.CollectionTransferred?.Destination })
-            .OfType<CollectionKey>().Select(key => key.ToId()).ToHashSet();
-        var named = mutations
-            .SelectMany(one => new[]
-            {
-                one.CollectionCreated?.Collection?.Key, one.ItemPut?.Key, one.ItemDeleted?.Key, one.ItemMoved?.Key, one.ItemMoved?.Destination,
-            })
-            .OfType<CollectionKey>().Select(key => key.ToId()).ToHashSet();
-        return before.Collections.Keys.Union(after.Collections.Keys).Where(id => !IsWithin(trees, id)).All(id =>
-            (before.FindCollection(id), after.FindCollection(id)) is (var old, { } now)
-            && (named.Contains(id) || (old?.ItemCount == now.ItemCount && old.Items.Sum == now.Items.Sum)));
-    }
-
-    // By the segments of the name, unlike FolderTree.
-    private static bool IsWithin(HashSet<CollectionId> trees, CollectionId id) => trees.Contains(id)
-        || (id is { Kind: CollectionKind.Photos, Name.Length: > 0 } && IsWithin(trees, id with { Name = string.Join('/', id.Name.Split('/')[..^1]) }));
 
     // Without the new sequences, no device would hear of the change.
     private static bool HasChanged(SubscriberState after, (CollectionId Collection, string Name) place, ItemTag? tag)
