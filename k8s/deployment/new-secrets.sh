@@ -1,5 +1,6 @@
 #!/usr/bin/env sh
-# Creates the secrets of a new deployment in this folder, once. Keep a copy outside the regions: their data cannot be verified without the integrity key.
+# Creates the secrets of a new deployment in this folder, once. Keep a copy until the vault has a recovery key. After that,
+# `pim vault restore --keys --data k8s/deployment` restores them; new ones would not fit the regions.
 set -eu
 cd "$(dirname "$0")"
 umask 077

@@ -146,7 +146,8 @@ internal static class VaultKeyCommand
             var output = context.Environment.Output;
             await output.WriteLineAsync(
                 $"Recovery key {key.Id}:\n\n  {key.Text}\n\nWrite it down and store it away from this machine. "
-                + $"It is not shown again, and without it the backup cannot be restored.").ConfigureAwait(false);
+                + "It is the only secret that you need to keep: it restores all others from the vault. "
+                + "It is not shown again, and without it the backup cannot be restored.").ConfigureAwait(false);
             if (key.ForSettings)
             {
                 await output.WriteLineAsync(SettingsStep).ConfigureAwait(false);

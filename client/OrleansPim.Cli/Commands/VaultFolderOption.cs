@@ -5,6 +5,8 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>--vault</c>: where the vault lies, for a command that reads it itself.</summary>
 internal static class VaultFolderOption
 {
+    private const int KeyLength = 40;
+
     // Any of these says where the vault lies, as the node is told it.
     private static readonly string[] Places =
         ["Pim__Vault__Path", "Pim__Vault__Azure__ContainerUri", "Pim__Vault__Azure__ConnectionString", "Pim__Vault__Azure__CredentialFile", "Pim__Vault__S3__Bucket"];
@@ -39,7 +41,12 @@ internal static class VaultFolderOption
             yield break;
         if (file == "-")
             environment.Output.Write("Recovery key: ");
-        yield return ("Pim__Vault__RecoveryKeys__0", (file == "-" ? environment.Input.ReadLine() : Read(Path.GetFullPath(file, environment.Folder)))?.Trim() ?? string.Empty);
+        var text = (file == "-" ? environment.Input.ReadLine() : Read(Path.GetFullPath(file, environment.Folder)))?.Trim() ?? string.Empty;
+
+        // One key may be written on several lines, so the lines are separate keys only if each has a key's length.
+        var lines = text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        foreach (var (index, key) in (lines.Length > 1 && Array.TrueForAll(lines, line => line.Length >= KeyLength) ? lines : [text]).Index())
+            yield return ($"Pim__Vault__RecoveryKeys__{index}", key);
     }
 
     private static string Read(string path)

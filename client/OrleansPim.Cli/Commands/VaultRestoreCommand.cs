@@ -25,9 +25,14 @@ internal sealed class VaultRestoreCommand
     {
         Description = "Full restore: restore all subscribers into an empty data folder, or resume that. Stop the node before you begin.",
     };
+    private readonly Option<bool> _keys = new("--keys")
+    {
+        Description = "Restore only the secrets: a lost or outdated data folder, or a cluster's silo.secrets and gateway.secrets. Needs the recovery key. "
+            + "Changes no region, and keeps a copy of each file that it replaces.",
+    };
     private readonly Option<string> _vault = VaultFolderOption.New();
     private readonly Option<string> _key = VaultFolderOption.NewKey();
-    private readonly Option<string> _data = VaultFolderOption.NewData("With --all: the data folder that the node will use.");
+    private readonly Option<string> _data = VaultFolderOption.NewData("With --all or --keys: the data folder that the node will use.");
     private readonly Option<bool> _direct = new("--direct")
     {
         Description = "For one subscriber of a cluster: read the vault (Pim__Vault__...) and write to the regions (Pim__Regions__...) "
@@ -70,7 +75,7 @@ internal sealed class VaultRestoreCommand
         Option[] options =
         [
             parts._to, parts._onlyMissing, parts._dryRun, parts._all, parts._vault, parts._key, parts._data, parts._direct, parts._recreate, parts._shard,
-            parts._fromFork, parts._program,
+            parts._fromFork, parts._keys, parts._program,
         ];
         foreach (var option in options)
             parts._command.Options.Add(option);
@@ -92,8 +97,21 @@ internal sealed class VaultRestoreCommand
 
     private Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
+        if (parsed.GetValue(_keys))
+            return RestoreKeysAsync(parsed, cancellationToken);
         Refuse(parsed);
         return ChooseAsync(parsed, cancellationToken);
+    }
+
+    private Task<int> RestoreKeysAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        Option[] strangers = [_all, _to, _onlyMissing, _dryRun, _direct, _fromFork, _recreate, _shard];
+        var stranger = _subscribers.IsGiven(parsed.CommandResult)
+            ? "A subscriber"
+            : Array.Find(strangers, option => parsed.GetResult(option) is { Implicit: false })?.Name;
+        return stranger is null
+            ? RunHereAsync(parsed, [("Pim__Role", "keys")], cancellationToken)
+            : throw new CliException(ExitCode.Usage, $"{stranger} cannot be combined with --keys, which restores only the secrets. Nothing was changed.");
     }
 
     private Task<int> ChooseAsync(ParseResult parsed, CancellationToken cancellationToken) => (parsed.GetValue(_all), _subscribers.IsGiven(parsed.CommandResult)) switch
@@ -103,7 +121,7 @@ internal sealed class VaultRestoreCommand
             parsed.GetValue(_direct) ? RunHereAsync(parsed, SettingsOf(id, parsed), cancellationToken) : RestoreAsync(id, parsed, cancellationToken),
         (false, true) when parsed.GetValue(_direct) => throw new CliException(ExitCode.Usage, "--direct restores one subscriber at a time."),
         (false, true) => RestoreListAsync(parsed, cancellationToken),
-        _ => throw new CliException(ExitCode.Usage, "Specify subscriber ids, a list with --from FILE, or --all for a full restore."),
+        _ => throw new CliException(ExitCode.Usage, "Specify subscriber ids, a list with --from FILE, --keys for the secrets, or --all for a full restore."),
     };
 
     private IEnumerable<(string Name, string Value)> SettingsOfAll(ParseResult parsed) =>

@@ -85,6 +85,9 @@ public sealed class RegionSupervisor
     /// <summary>Changes the key ring.</summary>
     internal KeyRingKeeper KeyRing { get; }
 
+    /// <summary>The region lists that the single stores show while the configuration is not known.</summary>
+    internal IReadOnlyList<IReadOnlyCollection<RegionName>> ShownRegions => _configurationRegister.Evidence.Shown;
+
     /// <summary>How far the stores are known to have come.</summary>
     internal WitnessBook Book => _configurationRegister.Witness.Book;
 

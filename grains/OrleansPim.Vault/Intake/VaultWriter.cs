@@ -69,6 +69,9 @@ internal sealed class VaultWriter : IAsyncDisposable
     /// <summary>The average number of vault reads a day that <see cref="RehearseAsync"/> may use.</summary>
     public double RestoreTestReadsPerDay { get; set; } = double.PositiveInfinity;
 
+    /// <summary>Keeps the key history in each run; <see langword="null"/> for none.</summary>
+    public KeyHistoryKeeper? KeyHistory { get; set; }
+
     /// <summary>The restore tests.</summary>
     public RehearsalRound Rehearsals => _rehearsals;
 
@@ -137,6 +140,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         var startedAt = _settings.Time.GetUtcNow();
         await _keys.SealAsync(startedAt, VaultSealing.ListTrusted(_cache.Scratch), cancellationToken);
+        await (KeyHistory?.KeepAsync(_store, _keys.Seals, startedAt, cancellationToken) ?? Task.CompletedTask);
         await ServiceSecrets.KeepAsync(_store, _keys.Seals, secrets, startedAt, cancellationToken);
         await _keys.RefreshAsync(cancellationToken);
 

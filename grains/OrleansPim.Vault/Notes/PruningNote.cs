@@ -27,6 +27,9 @@ internal sealed record PruningNote(int Format, DateTimeOffset StartedAt, IReadOn
     /// <summary>By how much the pruner's clock may be ahead.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
 
+    /// <summary>The former recovery keys whose key files the pruning could not open, if any account has ended. All ended keys then count as kept.</summary>
+    public IReadOnlyList<string>? MissingRecoveryKeys { get; init; }
+
     /// <summary>Reads the newest note of a success that has a valid MAC, and is not dated in the future.</summary>
     /// <returns>The note, or <see langword="null"/> if there is none; and whether a check has stopped a later pruning.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>

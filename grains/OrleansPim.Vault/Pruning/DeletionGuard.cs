@@ -67,7 +67,7 @@ internal sealed class DeletionGuard(IPrunableVault vault, DateTimeOffset horizon
         Approve(files);
     }
 
-    /// <summary>Permits the deletion of copies of the service's secrets, if a restore uses none of them.</summary>
+    /// <summary>Permits the deletion of copies of the service's secrets, if a restore uses none of them, and the key history loses nothing.</summary>
     /// <inheritdoc cref="ApproveKeysAsync"/>
     public async Task ApproveSecretsAsync(VaultSeals seals, IReadOnlyList<string> files, CancellationToken cancellationToken)
     {
@@ -77,6 +77,9 @@ internal sealed class DeletionGuard(IPrunableVault vault, DateTimeOffset horizon
             throw Fail("deleted the newest copy of the service's secrets");
         }
 
+        var all = files.Count == 0 ? new KeyHistoryFiles([]) : await KeyHistoryFiles.ReadAsync(vault, seals, cancellationToken);
+        if (!new KeyHistoryFiles([.. all.Versions.Where(version => !version.Names.Intersect(files).Any())]).History.Covers(all.History))
+            throw Fail("deleted a key or a region list from the key history");
         Approve(files);
     }
 

@@ -30,6 +30,9 @@ internal sealed record PruningResult(DateTimeOffset Horizon)
     /// <summary>The number of keys of erased accounts whose last copies were in those files.</summary>
     public int ErasedKeys { get; init; }
 
+    /// <summary>The ids of the former recovery keys that the pruning lacked, and with which ended accounts may still be readable.</summary>
+    public IReadOnlyList<string> MissingRecoveryKeys { get; init; } = [];
+
     /// <summary>The number of deleted copies of the service's secrets.</summary>
     public int Secrets { get; init; }
 

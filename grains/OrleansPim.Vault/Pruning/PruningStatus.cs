@@ -22,6 +22,9 @@ internal sealed record PruningStatus(DateTimeOffset Since, bool IsRecorded, int 
     /// <summary>Whether a check has stopped a pruning, and none has succeeded since.</summary>
     public bool HasFailedCheck { get; init; }
 
+    /// <summary>The ids of the former recovery keys with which ended accounts may still be readable, as of the last pruning.</summary>
+    public IReadOnlyList<string> MissingRecoveryKeys { get; init; } = [];
+
     /// <summary>Reads the newest note, and compares it with the ended accounts. An unreadable note counts as none, so it raises an alert.</summary>
     public static async Task<PruningStatus> ReadAsync(
         IVaultStore store, VaultSeals seals, VaultIndex index, DateTimeOffset now, CancellationToken cancellationToken)
@@ -40,6 +43,7 @@ internal sealed record PruningStatus(DateTimeOffset Since, bool IsRecorded, int 
         return new PruningStatus(note?.StartedAt ?? index.Identity.CreatedAt, note is not null, index.Tips.Subscribers.Values.Count(IsOverdue))
         {
             HasFailedCheck = hasFailedCheck,
+            MissingRecoveryKeys = note?.MissingRecoveryKeys ?? [],
         };
 
         // The time of a deletion is forgotten with its packs, which is long after the deadline. A pruning before the key could expire says nothing about it.

@@ -23,7 +23,14 @@ internal static class PruningText
             ? Invariant($"{result.Kept:N0} old packs stay, because a subscriber in them has an open fork, a gap, damaged data or a key that awaits erasure. ")
                 + "Run 'pim vault status' to look for forks and damage."
             : null,
+        result.MissingRecoveryKeys.Count > 0 ? DescribeUnfinishedErasure(result.MissingRecoveryKeys) : null,
     ]).OfType<string>());
+
+    /// <summary>Says that deleted accounts may still be readable with former recovery keys, and how to finish their erasure.</summary>
+    public static string DescribeUnfinishedErasure(IReadOnlyList<string> recoveryKeys) =>
+        $"The erasure of deleted accounts is UNFINISHED: the former recovery key {string.Join(" or ", recoveryKeys)} may still open them, "
+        + "because the pruning lacks that key and so kept the key files that it locks. Write the newest key and the former ones into FILE, "
+        + $"one on each line, and run:{Environment.NewLine}  pim vault prune --recovery-key FILE";
 
     /// <summary>Describes what a pruning deleted before it failed; empty if it deleted no pack, key file or secret.</summary>
     public static string DescribeInterrupted(PruningResult result) => string.Join(' ', ((string?[])

@@ -1,4 +1,5 @@
 using OrleansPim.Vault.Keys;
+using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
@@ -13,6 +14,20 @@ internal sealed record SheetExpiry(IReadOnlyList<string> KeyFiles, IReadOnlyList
 {
     /// <summary>How long a file stays after a newer one superseded it.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromDays(35);
+
+    /// <summary>The ids of the former recovery keys that lock key files which this pruning cannot open. Any ended key may be in those.</summary>
+    public IReadOnlyList<string> MissingRecoveryKeys { get; private init; } = [];
+
+    /// <summary>Takes the former recovery keys from the key history, so that the files which they lock are checked and deleted like all others.</summary>
+    /// <exception cref="VaultRefusedException">The newest recovery key is missing.</exception>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static async Task OpenFormerFilesAsync(IVaultStore vault, VaultSeals seals, CancellationToken cancellationToken)
+    {
+        if (vault is not LockedVault { Key: not null } locked)
+            return;
+        var history = (await KeyHistoryFiles.ReadAsync(vault, seals, cancellationToken)).History;
+        locked.AddFormer(history.All(KeyKinds.Recovery).Select(RecoveryKey.TryParse).OfType<RecoveryKey>());
+    }
 
     /// <summary>Chooses the files.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
@@ -37,7 +52,11 @@ internal sealed record SheetExpiry(IReadOnlyList<string> KeyFiles, IReadOnlyList
         // The claim of a newer file is not enough: each key must be in an intact file that stays.
         var kept = needed.Where(file => !superseded.Contains(file.Key)).SelectMany(file => file.Value).ToHashSet();
         var keyFiles = needed.Where(file => superseded.Contains(file.Key) && file.Value.All(kept.Contains)).Select(file => file.Key);
-        return new SheetExpiry([.. keyFiles], await FindSecretsAsync(vault, seals, now, cancellationToken), ended);
+        var closed = vault is LockedVault locked ? await locked.FindOthersAsync(KeySheet.Folder, cancellationToken) : [];
+        return new SheetExpiry([.. keyFiles], await FindSecretsAsync(vault, seals, now, cancellationToken), ended)
+        {
+            MissingRecoveryKeys = [.. closed.Where(file => seals.Lists(file.Name)).Select(file => file.KeyId).Distinct(StringComparer.Ordinal)],
+        };
     }
 
     /// <summary>The ended keys that still exist once some files are gone.</summary>
@@ -50,6 +69,7 @@ internal sealed record SheetExpiry(IReadOnlyList<string> KeyFiles, IReadOnlyList
     {
         var files = await ServiceSecrets.ListAsync(vault, seals, cancellationToken);
         var replaced = files.Select((file, index) => (file.Secrets, index)).LastOrDefault(file => file.Secrets.WrittenAt <= now - Patience).index;
-        return [.. files.Take(replaced).Select(file => file.Name)];
+        var history = await KeyHistoryFiles.ReadAsync(vault, seals, cancellationToken);
+        return [.. files.Take(replaced).Select(file => file.Name), .. history.FindSuperseded(now - Patience)];
     }
 }

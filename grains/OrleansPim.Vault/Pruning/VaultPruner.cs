@@ -82,7 +82,10 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     public PruningResult Progress { get; private set; } = new(default);
 
     /// <summary>The record of this pruning, which the caller stores once <see cref="RunAsync"/> has succeeded.</summary>
-    public PruningNote Note => new(PruningNote.CurrentFormat, Progress.Horizon + retention, _keptKeys);
+    public PruningNote Note => new(PruningNote.CurrentFormat, Progress.Horizon + retention, _keptKeys)
+    {
+        MissingRecoveryKeys = Progress.MissingRecoveryKeys.Count > 0 ? Progress.MissingRecoveryKeys : null,
+    };
 
     /// <summary>Prunes the oldest packs, and repeats that if they are more than one step takes.</summary>
     /// <param name="isDryRun">Whether the plan is only computed. Nothing is written or deleted then.</param>
@@ -129,7 +132,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     {
         // These fail if a recovery key is missing.
         var keys = new KeyRing(vault);
-        await VaultSeals.ReadAsync(vault, cancellationToken);
+        await SheetExpiry.OpenFormerFilesAsync(vault, await VaultSeals.ReadAsync(vault, cancellationToken), cancellationToken);
         var stepPacks = Limits.StepPacks + (Limits.StepPacksPerSubscriber * (await keys.ListAsync(cancellationToken)).Count);
         var (from, erasedKeys) = (DateTimeOffset.MinValue, (List<string>?)null);
         while (true)
@@ -169,7 +172,9 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         if (!isDryRun)
             await _guard.ApproveKeysAsync(survey, plan.KeyFiles, cancellationToken);
         var (gone, before) = (new HashSet<string>(StringComparer.Ordinal), plan.EndedKeysWithout([]).Count);
-        _keptKeys = [.. plan.EndedKeysWithout(plan.KeyFiles).Order(StringComparer.Ordinal)];
+        var isUnfinished = plan.MissingRecoveryKeys.Count > 0 && survey.EndedKeys.Count > 0;
+        _keptKeys = [.. (isUnfinished ? survey.EndedKeys : plan.EndedKeysWithout(plan.KeyFiles)).Order(StringComparer.Ordinal)];
+        Progress = Progress with { MissingRecoveryKeys = isUnfinished ? plan.MissingRecoveryKeys : [] };
         try
         {
             foreach (var name in plan.KeyFiles)
@@ -177,7 +182,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         }
         finally
         {
-            Progress = Progress with { Sheets = gone.Count, ErasedKeys = before - plan.EndedKeysWithout(gone).Count };
+            Progress = Progress with { Sheets = gone.Count, ErasedKeys = isUnfinished ? 0 : before - plan.EndedKeysWithout(gone).Count };
         }
 
         if (!isDryRun)

@@ -66,6 +66,19 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
     /// <summary>Goes on with other keys.</summary>
     public void Use(IReadOnlyList<RecoveryKey> keys) => _keys = keys;
 
+    /// <summary>Also opens the files that former keys lock.</summary>
+    public void AddFormer(IEnumerable<RecoveryKey> former) => _keys = [.. _keys.Union(former)];
+
+    /// <summary>The keys after the first that lock subscribers' keys or seals. One that locks nothing may be the next key, which must stay secret.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task<IReadOnlyList<RecoveryKey>> FindFormerKeysAsync(CancellationToken cancellationToken)
+    {
+        if (_keys is not { Count: > 1 } given)
+            return [];
+        var files = (await ListOwnAsync(LockedFolders.Keys, cancellationToken)).Concat(await ListOwnAsync(LockedFolders.Seals, cancellationToken));
+        return [.. given.Skip(1).IntersectBy(files.Select(file => LockedName.TryParse(file.Name)?.KeyId), key => key.Id)];
+    }
+
     /// <inheritdoc/>
     /// <exception cref="VaultRefusedException">The newest recovery key is not among those that were given.</exception>
     public async Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken)
@@ -191,6 +204,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
     public VaultRefusedException Refuse(string keyId, string file) => new(
         $"The keys in the vault {vault.Place} are encrypted with the recovery key {keyId}, "
         + $"but {(Key is { } other ? $"the key provided is {other.Id}" : "no key was provided")}. Nothing was changed. "
+        + (Key is null ? string.Empty : "It is mistyped, outdated, or the key of another vault. ")
         + "Provide the correct key with --recovery-key FILE or in Pim__Vault__RecoveryKeys__0. If that key has been replaced since, provide the newest one. "
         + "If the key is permanently lost and the service is still running, keep this vault, and set another storage location in Pim:Vault: "
         + "the service starts a new vault there from the data in the regions. "

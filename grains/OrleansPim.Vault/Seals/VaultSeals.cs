@@ -31,6 +31,9 @@ internal sealed class VaultSeals
     /// <summary>Whether there are any; otherwise everything counts.</summary>
     public bool AreThere => _keys.Count > 0;
 
+    /// <summary>The id of the recovery key that locks them, which is the newest one; <see langword="null"/> if none does.</summary>
+    public string? RecoveryKeyId => _era?.KeyId;
+
     /// <summary>Changes whenever another secret seals. It reveals nothing of the secret.</summary>
     public string Id => $"{_era?.KeyId}/{_era?.BeganAt.UtcTicks}";
 

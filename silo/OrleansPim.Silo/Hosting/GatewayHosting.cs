@@ -35,11 +35,16 @@ internal static class GatewayHosting
     }
 
     /// <summary>Adds the gateway and the web portal. Sync tokens are signed with a key that outlives the process.</summary>
-    public static void AddGateway(this IServiceCollection services, NodeSettings settings) => services.AddPimGateway(gateway =>
+    public static void AddGateway(this IServiceCollection services, NodeSettings settings)
     {
-        if (string.IsNullOrEmpty(gateway.SyncTokenKey))
-            gateway.SyncTokenKey = SecretFile.ReadOrCreate(NodeFiles.SyncTokenKey(settings.Node));
-    }).AddPimPortal().AddPimHeicThumbnails(typeof(GatewayHosting).Assembly).AddPeriodicJob<TrafficJob>();
+        services.AddPimGateway(gateway =>
+        {
+            if (string.IsNullOrEmpty(gateway.SyncTokenKey) && settings.Node.Role != NodeRole.All)
+                gateway.SyncTokenKey = SecretFile.ReadOrCreate(NodeFiles.SyncTokenKey(settings.Node));
+        }).AddPimPortal().AddPimHeicThumbnails(typeof(GatewayHosting).Assembly).AddPeriodicJob<TrafficJob>();
+        if (settings.Node.Role == NodeRole.All && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey))
+            services.AddOptions<GatewayOptions>().PostConfigure<SyncTokenKeyFile>((gateway, file) => gateway.SyncTokenKey = file.Key);
+    }
 
     /// <summary>Adds a gateway that knows no regions. It listens before it has found a silo, and says 503 until then.</summary>
     public static void AddGatewayAlone(this WebApplicationBuilder builder, NodeSettings settings)

@@ -105,7 +105,7 @@ internal static class NodeBuilder
     // A process of a cluster that is told all its secrets keeps nothing, and may run on a disk that it cannot write.
     private static bool NeedsFolder(this WebApplicationBuilder builder, NodeSettings settings) =>
         settings.Node.Role is NodeRole.All or NodeRole.Init or NodeRole.Restore
-        || (settings.Node.Role != NodeRole.Prune && settings.KnowsRegions && string.IsNullOrEmpty(settings.Administration.Token))
+        || (settings.Node.Role is not (NodeRole.Prune or NodeRole.Keys) && settings.KnowsRegions && string.IsNullOrEmpty(settings.Administration.Token))
         || (settings.Node.Role == NodeRole.Gateway && string.IsNullOrEmpty(builder.Configuration[$"{GatewayEndpointOptions.Section}:SyncTokenKey"]));
 
     // A grain needs a replica timeout to say that its regions do not answer: until then it is not silent, and must not be asked once more.

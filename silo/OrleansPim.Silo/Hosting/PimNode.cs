@@ -96,6 +96,8 @@ internal sealed class PimNode : IAsyncDisposable
     /// <exception cref="StartRefusedException">It must not, or cannot; the message says what to do.</exception>
     public Task RunOnceAsync(CancellationToken cancellationToken)
     {
+        if (_settings.Node.Role == NodeRole.Keys)
+            return Services.GetRequiredService<RestoreKeysRun>().RunAsync(_console, cancellationToken);
         if (_settings.Node.Role == NodeRole.Prune)
             return Services.GetRequiredService<VaultPruning>().RunAsync(_console, cancellationToken);
         if (_settings.Node.Role != NodeRole.Restore)

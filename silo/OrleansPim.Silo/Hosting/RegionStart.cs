@@ -23,6 +23,7 @@ internal sealed partial class RegionStart(
     NodeMemoryFile file,
     RegionNotes notes,
     VaultMemory vault,
+    StartKeys keys,
     RecordKeyFile recordKey,
     IOptions<NodeOptions> options,
     TimeProvider time,
@@ -39,7 +40,7 @@ internal sealed partial class RegionStart(
             throw new StartRefusedException(NodeExitCode.DataMissing, broken);
         var names = options.Value.Regions.Select(region => region.Name).ToList();
         var memory = file.Read();
-        if (memory is not null && (memory.MayBeReplaced(names) || memory.MayBeResized(names)) && await ListsAllAsync(names, cancellationToken))
+        if (memory is not null && memory.DiffersFrom(names) && await ListsAllAsync(names, cancellationToken))
             file.Write(memory = memory with { Regions = names });
         var decision = await DecideAsync(memory, names, cancellationToken);
         switch (decision.Action)
@@ -62,12 +63,7 @@ internal sealed partial class RegionStart(
                 break;
         }
 
-        // Nothing could be served, and waiting would not help: only a person has the right key. During a hold the node runs, so that it takes a quarantine.
-        if (supervisor is { KeyObstacle: { } obstacle, KeyHold: null })
-        {
-            var wayBack = recordKey.IsMissing && supervisor.MissingKey is { } key ? await vault.BringBackAsync(key, recordKey, cancellationToken) : null;
-            throw new StartRefusedException(NodeExitCode.WrongSetting, wayBack ?? $"The regions cannot be read. {obstacle}");
-        }
+        await keys.RequireAllAsync(isResumed: decision.Action != StartAction.Form, hasServed: memory is not null, cancellationToken);
 
         // Remembered, they would be held against the right ones.
         if (supervisor.SettingsFault is { } fault)
@@ -91,6 +87,10 @@ internal sealed partial class RegionStart(
                 return known.Incarnations.Keys.All(region => names.Contains(region.Value));
         }
 
+        // Copies of different ages, or a single survivor, have no quorum. A forced recovery needs a running node, and checks the list again.
+        if (supervisor.SettingsFault is null && supervisor.ShownRegions.Any(shown => shown.All(region => names.Contains(region.Value))))
+            return true;
+        await keys.RequireIntegrityKeyAsync(cancellationToken);
         return false;
     }
 

@@ -71,6 +71,18 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     public Task ProbeAsync(ILogger logger, CancellationToken cancellationToken) =>
         Task.WhenAll(_clouds.Select(cloud => RegionProbe.RunAsync(cloud.Key, cloud.Value, _time, logger, cancellationToken)));
 
+    /// <summary>Creates the client of a region's store, which the caller disposes. It sends nothing.</summary>
+    public static IRegionStore OpenStore(NodeOptions node, RegionOptions region, IIdSource ids, ILogger<SqliteRegionStore> logger)
+    {
+        var mayReplaceDeleted = node.Role.RunsOnce() && node.Recreate.Contains(region.Name);
+        return region switch
+        {
+            { Azure: { } azure } => new AzureRegionStore(azure) { MayReplaceDeleted = mayReplaceDeleted },
+            { S3: { } s3 } => new S3RegionStore(s3) { MayReplaceDeleted = mayReplaceDeleted },
+            _ => new SqliteRegionStore(new SqliteRegionStoreOptions { Folder = node.PathOf(region) }, ids, logger),
+        };
+    }
+
     /// <summary>Closes the stores; nothing may use them any more.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -81,13 +93,7 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     private Region Make(RegionOptions region, bool isBreakable, JobPacing? pacing)
     {
         var name = new RegionName(region.Name);
-        var mayReplaceDeleted = _options.Role.RunsOnce() && _options.Recreate.Contains(region.Name);
-        IRegionStore inner = region switch
-        {
-            { Azure: { } azure } => new AzureRegionStore(azure) { MayReplaceDeleted = mayReplaceDeleted },
-            { S3: { } s3 } => new S3RegionStore(s3) { MayReplaceDeleted = mayReplaceDeleted },
-            _ => new SqliteRegionStore(new SqliteRegionStoreOptions { Folder = _options.PathOf(region) }, _ids, _logger),
-        };
+        var inner = OpenStore(_options, region, _ids, _logger);
         if (inner is ICloudRegionStore cloud)
             _clouds[name] = cloud;
         if (isBreakable)

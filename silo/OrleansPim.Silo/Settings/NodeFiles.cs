@@ -5,10 +5,12 @@ namespace OrleansPim.Silo.Settings;
 /// <summary>Names the files that a node keeps in its data folder beside the regions.</summary>
 internal static class NodeFiles
 {
+    private const string ReplacedPrefix = "replaced-";
+
     private static readonly HashSet<string> Names =
     [
         "admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys",
-        "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt", "restore.json",
+        "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt", "restore.json", "silo.secrets", "gateway.secrets",
     ];
 
     /// <summary>The administration's token.</summary>
@@ -25,6 +27,15 @@ internal static class NodeFiles
 
     /// <summary>The recovery keys that lock what the vault has of keys and secrets, the newest first.</summary>
     public static string RecoveryKeys(NodeOptions options) => In(options, "recovery.keys");
+
+    /// <summary>The restored secrets of a cluster's silos, as an environment file.</summary>
+    public static string SiloSecrets(NodeOptions options) => In(options, "silo.secrets");
+
+    /// <summary>The same for its gateways.</summary>
+    public static string GatewaySecrets(NodeOptions options) => In(options, "gateway.secrets");
+
+    /// <summary>Where a restore keeps the former content of a secret's file.</summary>
+    public static string Replaced(string path, string hash) => Path.Combine(Path.GetDirectoryName(path)!, $"{ReplacedPrefix}{hash}-{Path.GetFileName(path)}");
 
     /// <summary>Where the node had its vault.</summary>
     public static string SeenVault(NodeOptions options) => In(options, "vault.seen");
@@ -55,7 +66,8 @@ internal static class NodeFiles
 
     /// <summary>Whether a node keeps such a file, or a draft of it, in its data folder, beside its regions.</summary>
     public static bool AreBesideRegions(string path) =>
-        Path.GetFileName(path) is var file && Names.Any(name => file == name || AtomicFile.IsDraftOf(file, name));
+        Path.GetFileName(path) is var file
+        && (file.StartsWith(ReplacedPrefix, StringComparison.Ordinal) || Names.Any(name => file == name || AtomicFile.IsDraftOf(file, name)));
 
     private static string In(NodeOptions options, string name) => Path.Combine(Path.GetFullPath(options.DataPath), name);
 

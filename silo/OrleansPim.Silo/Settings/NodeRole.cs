@@ -23,6 +23,9 @@ internal enum NodeRole
 
     /// <summary>Deletes what nobody may go back to any more from the vault, and ends. The only one who needs to delete there.</summary>
     Prune,
+
+    /// <summary>Restores the secrets of existing regions from the vault, and ends.</summary>
+    Keys,
 }
 
 /// <summary>What roles have in common.</summary>
@@ -35,7 +38,7 @@ internal static class NodeRoles
     public static bool ServesPhones(this NodeRole role) => role is NodeRole.All or NodeRole.Gateway;
 
     /// <summary>Whether such a process does one thing and ends: nobody connects to it.</summary>
-    public static bool RunsOnce(this NodeRole role) => role is NodeRole.Init or NodeRole.Restore or NodeRole.Prune;
+    public static bool RunsOnce(this NodeRole role) => role is NodeRole.Init or NodeRole.Restore or NodeRole.Prune or NodeRole.Keys;
 
     /// <summary>Whether such a process reads or writes the vault, and serves no phones.</summary>
     public static bool WorksOnVault(this NodeRole role) => role is NodeRole.Vault or NodeRole.Restore or NodeRole.Prune;

@@ -22,7 +22,8 @@ internal sealed class VaultPlaceValidator : IValidateOptions<VaultOptions>
         if (options.RestoreTestReadsPerDay < 1_000)
             failures.Add($"{VaultOptions.Section}:RestoreTestReadsPerDay must be 1000 or more.");
         failures.AddRange(options.RecoveryKeys.Select((key, index) => (key, index)).Where(one => RecoveryKey.TryParse(one.key) is null)
-            .Select(one => $"{VaultOptions.Section}:RecoveryKeys:{one.index} is not a recovery key: a key has eight groups of five digits and letters."));
+            .Select(one => $"{VaultOptions.Section}:RecoveryKeys:{one.index} is not a recovery key: a key has eight groups of five digits and letters, "
+                + $"40 in all and no U, and this text has {one.key.Count(char.IsAsciiLetterOrDigit)}. It is truncated or mistyped. Nothing was changed."));
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
     }
 }

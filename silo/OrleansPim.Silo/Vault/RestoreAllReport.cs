@@ -6,7 +6,6 @@ using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Runs;
-using OrleansPim.Vault.Secrets;
 
 namespace OrleansPim.Silo.Vault;
 
@@ -88,9 +87,9 @@ internal sealed class RestoreAllReport(TextWriter console)
         FormattableString.Invariant($"The newest pack is dated {newest:u}, but this machine's clock shows {now:u}. Check the clocks."));
 
     /// <summary>Says what it means if the keys of the service do not come back.</summary>
-    public async Task TellSecretsAsync(ServiceSecrets? secrets)
+    public async Task TellSecretsAsync(VaultKeys keys)
     {
-        if (secrets?.Files.Keys.Any(name => name != OperatorCopy.FileName) != true)
+        if (keys is { CurrentKeyIds: [], HasSyncTokenKey: false })
             await _console.WriteLineAsync("The vault has no service keys. Give a cluster's gateways their previous keys. "
                 + "With different keys, phones resynchronize and keep their data.");
     }

@@ -10,11 +10,9 @@ using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
-using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
@@ -55,9 +53,9 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         using var scratch = ScratchSpace.ForJob(settings.Vault.ScratchPath);
         await using var reader = await OpenAsync(scratch, shard, cancellationToken);
         await report.WaitAsync(RefuseEmptyAsync(reader, shard, cancellationToken), () => RestoreAllReport.DescribeReading(reader), time, cancellationToken);
-        var secrets = await ServiceSecrets.ReadAsync(vault, cancellationToken);
+        var keys = await VaultKeys.ReadAsync(vault, reader.View.Identity, cancellationToken);
         var damaged = await DamagedFiles.FindGapsAsync(vault, cancellationToken);
-        var (note, attempt) = await ClaimAsync(reader.View.Identity.Deployment, shard, secrets, report, cancellationToken);
+        var (note, attempt) = await ClaimAsync(reader.View.Identity.Deployment, shard, keys, report, cancellationToken);
         await report.TellPlaintextAsync(node.GetRequiredService<RegionSet>().Seals.DataKeys.Ring);
 
         // The first backup of the restored regions supersedes the damaged files, so a resumed restore cannot find them again.
@@ -71,7 +69,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         {
             var documents = node.GetRequiredService<DocumentPool>();
             var retry = new RestoreRetry(shard, report, ids, time);
-            var trust = await retry.RunAsync(() => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
+            var trust = await retry.RunAsync(
+                () => new TrustWriteBack(vault, documents, time).RunAsync(keys.Secrets, cancellationToken), cancellationToken);
             var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard, retry) { SaveFindings = SaveFindings };
             var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
             var audit = (await AuditAsync(reader, shard, attempt, report, cancellationToken)).With(state);
@@ -169,7 +168,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
     }
 
     private async Task<(RestoreNote Note, RestoreAttempt Attempt)> ClaimAsync(
-        Guid deployment, RestoreShard shard, ServiceSecrets? secrets, RestoreAllReport report, CancellationToken cancellationToken)
+        Guid deployment, RestoreShard shard, VaultKeys keys, RestoreAllReport report, CancellationToken cancellationToken)
     {
         var isNew = RestoreNote.TryRead(settings.Node) is null;
         var release = node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.WriterRelease;
@@ -183,12 +182,9 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         }
 
         // A node may be running on the folder already.
-        if (secrets is not null && !note.IsServable)
-            _folder.Keep(secrets);
-        if (settings.Vault.RecoveryKeys.Count > 0 && !note.IsServable)
-            RecoveryKeyFile.Write(settings.Node, RecoveryKeyFile.Read(settings));
-        await report.TellSecretsAsync(secrets);
-
+        if (!note.IsServable)
+            _folder.Keep(settings, keys);
+        await report.TellSecretsAsync(keys);
 
         // Only the last shard removes its note, so a note may be left from an earlier restore. Its id would repeat that restore's epochs.
         var fresh = isNew ? new RestoreAttempt(note.Id, note.StartedAt) : new RestoreAttempt(ids.NextId(), time.GetUtcNow());

@@ -63,18 +63,12 @@ internal sealed class RestoreFolder(NodeOptions options)
         return joined;
     }
 
-    /// <summary>Brings back the files that tokens and records rest on.</summary>
-    /// <remarks>A start that was refused has made new ones, which nobody has ever seen; those of a node that has served stay.</remarks>
-    public void Keep(ServiceSecrets secrets)
+    /// <summary>Restores the secrets. The new regions need only the current integrity key.</summary>
+    public void Keep(NodeSettings settings, VaultKeys keys)
     {
-        foreach (var (name, content) in secrets.Files.Where(file => file.Key != OperatorCopy.FileName))
-        {
-            var path = Path.Combine(Path.GetFullPath(options.DataPath), Path.GetFileName(name));
-            if (HasServed)
-                AtomicFile.CreateSecretIfAbsent(path, content);
-            else
-                AtomicFile.Replace(path, content, isSecret: true);
-        }
+        var files = new KeyFiles(settings, keys);
+        files.WriteRecoveryKeys();
+        files.WriteFiles([.. keys.History.Current(KeyKinds.Integrity).Take(1)], needed: []);
 
         // What was noted down of the regions that are gone would be held against the new ones.
         File.Delete(NodeFiles.RegionNotes(options));

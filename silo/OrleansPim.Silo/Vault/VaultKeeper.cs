@@ -41,6 +41,7 @@ internal sealed partial class VaultKeeper(
     private readonly AsyncLock _turn = new();
     private readonly AuditLogCopy _orders = new(store);
     private readonly OperatorCopy _operators = new(store);
+    private readonly KeyObserver _keys = new(node);
     private readonly SeenVault _seen = new(node.Node);
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _limit = new();
@@ -313,6 +314,7 @@ internal sealed partial class VaultKeeper(
         var vault = await OpenVault.OpenAsync(settings, store, deployment, merging.Scratch, cancellationToken);
         vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval) { Pause = _stopping.Token };
         vault.Writer.RestoreTestReadsPerDay = node.Vault.RestoreTestReadsPerDayOrDefault;
+        vault.Writer.KeyHistory = new(() => _keys.Read(supervisor.Configuration!, settings.Regions.Seals.KeyIds));
         vault.Writer.Rehearsals.OnUnusableRun = merging.Reject;
         try
         {

@@ -9,6 +9,7 @@ using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Storage;
 
@@ -21,6 +22,9 @@ internal static class VaultServiceCollectionExtensions
     public static void AddVault(this IServiceCollection services, NodeSettings settings)
     {
         services.AddSingleton<VaultMemory>();
+        services.AddSingleton(new SyncTokenKeyFile(settings.Node));
+        services.AddSingleton<StartKeys>();
+        services.AddSingleton<RestoreKeysRun>();
         services.AddSingleton<VaultPruning>();
         services.AddSingleton<IVaultStore>(node => VaultPlace.Open(
             settings, node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultKeeper>>(),

@@ -69,6 +69,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>The last pruning and the overdue erasures; <see langword="null"/> before the first run.</summary>
     public PruningStatus? Pruning { get; init; }
 
+    /// <summary>The settings that this process lacks, so that a vault with a recovery key does not hold those secrets.</summary>
+    public IReadOnlyList<string> MissingSecrets { get; init; } = [];
+
     /// <summary>The wait before the next run. Most causes of a postponement are brief, so it then begins short, and doubles with each run.</summary>
     public TimeSpan FindDelay(TimeSpan interval) => IncompleteRuns == 0 || Error is not null
         ? interval
@@ -92,6 +95,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
             Rehearsals = Rehearsals,
             RestoreWork = RestoreWork,
             VerifiedSince = writer.VerifiedSince,
+            MissingSecrets = writer.KeyHistory?.Missing ?? [],
         }.WithForks(writer);
     }
 

@@ -32,7 +32,7 @@ public sealed class RunningNode : IAsyncLifetime
     public string Token => File.ReadAllText(Path.Combine(DataPath, "admin.token")).Trim();
 
     /// <summary>Settings beside those that every test needs.</summary>
-    public string[] MoreArguments { get; init; } = [];
+    public string[] MoreArguments { get; set; } = [];
 
     /// <summary>Whether it runs with <see cref="PatientTimeouts"/>. A test about a timeout turns this off, and gets the product's defaults.</summary>
     public bool IsPatient { get; init; } = true;

@@ -58,7 +58,7 @@ internal static class Checklist
             "Compare the retention policy and the credentials with docs/reference/vault-storage.md, and docs/azure.md or docs/s3.md."),
         new ManualLine("encryption", "The data folders, which contain keys, are on encrypted storage.",
             "Check the encryption of each process's disk."),
-        new ManualLine("key-copies", "The integrity key, sync token key and recovery key have copies outside the deployment.",
+        new ManualLine("key-copies", "The recovery key has copies outside the deployment.",
             "Check that each owner can find the copies."),
         new ManualLine("alerts", "Prometheus runs the shipped alerts, and a page reaches an operator.",
             "Install k8s/monitoring, and send a test alert."),

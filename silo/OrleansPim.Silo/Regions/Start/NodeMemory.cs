@@ -14,12 +14,8 @@ internal sealed record NodeMemory(int Format, IReadOnlyList<string> Regions, Dat
     /// <summary>The format that this release writes.</summary>
     public const int CurrentFormat = 1;
 
-    /// <summary>Whether settings name another region in the place of one, and all others as they were.</summary>
-    public bool MayBeReplaced(IReadOnlyList<string> names) => Regions.Count == names.Count && Regions.Where((name, index) => name != names[index]).Count() == 1;
-
-    /// <summary>Whether the settings have only gained regions, or only lost some.</summary>
-    public bool MayBeResized(IReadOnlyList<string> names) => Regions.Count < names.Count ? Regions.All(names.Contains)
-        : Regions.Count > names.Count && names.All(Regions.Contains);
+    /// <summary>Whether the settings name other regions, and not just the same in another order.</summary>
+    public bool DiffersFrom(IReadOnlyList<string> names) => !Regions.ToHashSet(StringComparer.Ordinal).SetEquals(names);
 }
 
 /// <summary>Keeps a <see cref="NodeMemory"/> in <c>node.json</c> in the data folder.</summary>

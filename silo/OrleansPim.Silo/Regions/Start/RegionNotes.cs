@@ -35,6 +35,27 @@ internal sealed partial class RegionNotes(
     public static DeploymentSighting? ReadFile(string path) =>
         File.Exists(path) ? JsonSerializer.Deserialize<DeploymentSighting>(File.ReadAllBytes(path), Json) : null;
 
+    /// <summary>Records a configuration version that the vault has seen, unless the file has a later one.</summary>
+    public static void RestoreFile(string path, Guid deployment, long version)
+    {
+        var noted = TryReadFile(path) is { } read && read.Deployment == deployment ? read : new(deployment, 0, null, new Dictionary<string, StoreSighting>());
+        if (noted.Version < version)
+            AtomicFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(noted with { Version = version }, Json));
+    }
+
+    /// <summary>Reads the file; <see langword="null"/> if there is none, or it is damaged and so no evidence.</summary>
+    public static DeploymentSighting? TryReadFile(string path)
+    {
+        try
+        {
+            return ReadFile(path);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Compares, where a quorum votes; nobody may be answered before.</summary>
     public async Task CompareAsync(CancellationToken cancellationToken)
     {

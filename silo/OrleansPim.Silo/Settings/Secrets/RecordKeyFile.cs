@@ -23,13 +23,17 @@ internal sealed class RecordKeyFile(NodeOptions options)
     {
         if (!File.Exists(Path))
             return new RecordKey(_unwritten = SecretFile.NewSecret());
-        var text = SecretFile.ReadOrCreate(Path);
+        var text = SecretFile.ReadOrCreate(Path).Split('\n')[0].Trim();
         return text.Length >= RecordKey.MinimumLength
             ? new RecordKey(text)
             : throw new StartRefusedException(
                 NodeExitCode.WrongSetting, $"{Path} contains no integrity key (record key): a key has at least {RecordKey.MinimumLength} characters. "
                     + "Restore the correct file. No other key can authenticate the regions' data.");
     }
+
+    /// <summary>Reads the keys on the further lines, which only verify.</summary>
+    public IEnumerable<RecordKey> ReadFurther() =>
+        SecretFile.ReadLines(Path).Skip(1).Where(line => line.Length >= RecordKey.MinimumLength).Select(line => new RecordKey(line));
 
     /// <summary>Writes a new key down: nothing lies in the regions that needs another one.</summary>
     /// <exception cref="StartRefusedException">Another process has made one meanwhile.</exception>

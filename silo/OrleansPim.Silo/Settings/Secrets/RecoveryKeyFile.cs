@@ -14,10 +14,14 @@ internal static class RecoveryKeyFile
     public static IReadOnlyList<RecoveryKey> Read(NodeSettings settings)
     {
         var path = NodeFiles.RecoveryKeys(settings.Node);
-        var lines = settings.Vault.RecoveryKeys.Concat(File.Exists(path) ? File.ReadAllLines(path) : []);
-        return [.. lines.Where(line => line.Length > 0).Select(line => RecoveryKey.TryParse(line) ?? throw new StartRefusedException(
-            NodeExitCode.WrongSetting, $"{path} contains something other than recovery keys. Write your saved key into it, or move the file away: "
-                + "'pim vault key' creates a new one.")).Distinct()];
+
+        // A restore that is given the key replaces a damaged file.
+        var mayBeDamaged = settings.Vault.RecoveryKeys.Count > 0 && settings.Node.Role is NodeRole.Keys or NodeRole.Restore;
+        var keys = settings.Vault.RecoveryKeys.Concat(SecretFile.ReadLines(path)).Select(RecoveryKey.TryParse).ToList();
+        return mayBeDamaged || !keys.Contains(null) ? [.. keys.OfType<RecoveryKey>().Distinct()] : throw new StartRefusedException(
+            NodeExitCode.WrongSetting,
+            $"{path} contains something other than recovery keys. Nothing was changed. Restore it from your saved key, with your --data and --vault:"
+            + $"{Environment.NewLine}  pim vault restore --keys --recovery-key -");
     }
 
     /// <summary>Writes them into the data folder, in place of those that are there.</summary>

@@ -29,6 +29,10 @@ internal static class SecretFile
             : throw new StartRefusedException(NodeExitCode.WrongSetting, $"{path} contains no secret. Delete the file to generate a new one.");
     }
 
+    /// <summary>Reads the lines that are not blank, trimmed; none if there is no such file.</summary>
+    public static string[] ReadLines(string path) =>
+        File.Exists(path) ? File.ReadAllText(path).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) : [];
+
     /// <summary>A secret that nobody has.</summary>
     public static string NewSecret() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(SecretLength));
 }

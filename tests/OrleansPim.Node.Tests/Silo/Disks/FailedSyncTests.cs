@@ -129,7 +129,7 @@ public sealed class FailedSyncTests : IAsyncLifetime
     {
         var (path, secret) = (Path.Combine(Data, "sync-token.key"), new string('a', 64));
 
-        await RunAsync([("RIVAL", path), ("RIVAL_TEXT", secret)]);
+        await RunAsync([("RIVAL", path), ("RIVAL_TEXT", secret)], $"--Pim:Vault:Path={Path.Combine(_folder.Path, "new-vault")}");
 
         Assert.Equal(secret, await File.ReadAllTextAsync(path, Stop));
     }

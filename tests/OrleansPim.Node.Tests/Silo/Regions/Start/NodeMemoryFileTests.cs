@@ -30,13 +30,13 @@ public sealed class NodeMemoryFileTests : IDisposable
     [InlineData("delta beta gamma", true)]
     [InlineData("alpha beta gamma", false)]
     [InlineData("beta alpha gamma", false)]
-    [InlineData("delta epsilon gamma", false)]
-    [InlineData("delta beta", false)]
-    public void Settings_may_name_another_region_in_the_place_of_one(string names, bool may)
+    [InlineData("delta epsilon gamma", true)]
+    [InlineData("alpha beta gamma delta epsilon", true)]
+    public void Another_order_is_not_another_list_of_regions(string names, bool differs)
     {
         var memory = new NodeMemory(NodeMemory.CurrentFormat, ["alpha", "beta", "gamma"], DateTimeOffset.UnixEpoch);
 
-        Assert.Equal(may, memory.MayBeReplaced(names.Split(' ')));
+        Assert.Equal(differs, memory.DiffersFrom(names.Split(' ')));
     }
 
     [Fact]
