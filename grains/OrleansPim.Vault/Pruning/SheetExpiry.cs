@@ -36,7 +36,8 @@ internal sealed record SheetExpiry(IReadOnlyList<string> KeyFiles, IReadOnlyList
     {
         // Only the ids are kept, since each renewed file has the keys of all subscribers.
         var (needed, ended) = (new Dictionary<string, ulong[]>(StringComparer.Ordinal), new Dictionary<string, string[]>(StringComparer.Ordinal));
-        var superseded = new HashSet<string>(StringComparer.Ordinal);
+        var (superseded, outdated) = (new HashSet<string>(StringComparer.Ordinal), new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal));
+        var renewedAt = DateTimeOffset.MinValue;
         foreach (var file in await vault.ListAsync(KeySheet.Folder, cancellationToken))
         {
             if (await KeySheet.TryReadAsync(vault, file, seals, cancellationToken) is not ({ } sheet, var isSealed))
@@ -47,7 +48,14 @@ internal sealed record SheetExpiry(IReadOnlyList<string> KeyFiles, IReadOnlyList
                 continue;
             needed.Add(file.Name, [.. ids[false].Select(id => Convert.ToUInt64(id, fromBase: 16))]);
             superseded.UnionWith(sheet.WrittenAt + Patience <= now ? sheet.Includes ?? [] : []);
+            if (LockedVault.IsFileOutdated(vault, file.Name))
+                outdated.Add(file.Name, sheet.WrittenAt);
+            else if (sheet.Includes is not null && sheet.WrittenAt + Patience <= now && sheet.WrittenAt > renewedAt)
+                renewedAt = sheet.WrittenAt;
         }
+
+        // A process without a former recovery key cannot name its files, and the file that did may be pruned already.
+        superseded.UnionWith(outdated.Where(file => file.Value <= renewedAt).Select(file => file.Key));
 
         // The claim of a newer file is not enough: each key must be in an intact file that stays.
         var kept = needed.Where(file => !superseded.Contains(file.Key)).SelectMany(file => file.Value).ToHashSet();

@@ -1,6 +1,5 @@
 using System.Text;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Silo.Settings.Secrets;
 
 namespace OrleansPim.Silo.Vault;
 
@@ -23,10 +22,6 @@ internal static class KeptSecrets
             var name = Path.GetFileName(NodeFiles.RecordKey(node));
             if (settings.Replication.RecordKeys is [var first, ..] && (isLocked || files.ContainsKey(name)))
                 files[name] = Encoding.UTF8.GetBytes($"{first}\n");
-
-            // Further keys belong in the key history, which needs a recovery key. Version 0.5.0 would read all lines as one key.
-            else if (SecretFile.ReadLines(NodeFiles.RecordKey(node)) is [var line, _, ..])
-                files[name] = Encoding.UTF8.GetBytes($"{line}\n");
             return files;
         }
 

@@ -23,14 +23,13 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
     public IReadOnlyList<string> Report => _report;
 
     /// <summary>The integrity keys that the settings and the data folder have.</summary>
-    public IEnumerable<string> LocalIntegrityKeys => settings.Replication.RecordKeys.Select(key => key.Trim())
-        .Concat(SecretFile.ReadLines(NodeFiles.RecordKey(settings.Node)))
+    public IEnumerable<string> LocalIntegrityKeys => KeyObserver.ReadIntegrityKeys(settings)
         .Concat(SecretFile.ReadLines(NodeFiles.SiloSecrets(settings.Node)).Where(line => line.StartsWith(KeySetting, StringComparison.Ordinal))
             .Select(line => line.Split('=', 2)[^1]));
 
     /// <summary>Writes the files of a data folder.</summary>
-    /// <param name="integrityKeys">The lines of <c>record.key</c>; with none, that file is left alone.</param>
-    /// <param name="needed">The keys that existing regions name, and that the file must therefore have.</param>
+    /// <param name="integrityKeys">The key for <c>record.key</c>, and then those for <c>former.keys</c>; with none, both are left alone.</param>
+    /// <param name="needed">The keys that existing regions name, and that the files must therefore have.</param>
     public void WriteFiles(IReadOnlyList<string> integrityKeys, IReadOnlyCollection<RecordKeyId> needed)
     {
         var files = (keys.Secrets?.Files ?? new Dictionary<string, byte[]>())
@@ -44,11 +43,7 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
         }
 
         if (integrityKeys.Count > 0)
-        {
-            Put(NodeFiles.RecordKey(settings.Node), ToBytes(integrityKeys),
-                lines => !needed.Except(VaultKeys.IdsOf(lines)).Any() && MayBeNewer(KeyKinds.Integrity, lines));
-        }
-
+            WriteIntegrityKeys(integrityKeys, needed);
         foreach (var (name, content) in files)
             Put(Path.Combine(Path.GetFullPath(settings.Node.DataPath), Path.GetFileName(name)), content, lines => MayBeNewer(name, lines));
     }
@@ -77,6 +72,18 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
     }
 
     private static byte[] ToBytes(IEnumerable<string> lines) => Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => $"{line}\n")));
+
+    // Version 0.5.0 reads all of record.key as one key. That file comes last, because a node starts once it has it.
+    private void WriteIntegrityKeys(IReadOnlyList<string> integrityKeys, IReadOnlyCollection<RecordKeyId> needed)
+    {
+        var (path, formerPath) = (NodeFiles.RecordKey(settings.Node), NodeFiles.FormerKeys(settings.Node));
+        var existing = SecretFile.ReadLines(path);
+        var stays = MayBeNewer(KeyKinds.Integrity, existing) && (needed.Count == 0 || VaultKeys.IdsOf(existing).Intersect(needed).Any());
+        var further = stays ? integrityKeys.Where(key => VaultKeys.IdsOf([key]).Intersect(needed).Any()).Except(existing) : integrityKeys.Skip(1);
+        if (further.ToArray() is [_, ..] wanted)
+            Put(formerPath, ToBytes(wanted.Union(SecretFile.ReadLines(formerPath))), lines => !wanted.Except(lines).Any());
+        Put(path, ToBytes(integrityKeys.Take(1)), _ => stays);
+    }
 
     private void PutSettings(string path, string[] wanted) => Put(path, ToBytes(wanted), lines => !wanted.Except(lines).Any());
 

@@ -21,14 +21,18 @@ internal sealed class KeyObserver(NodeSettings settings)
 
     private List<ListedRegion>? _regions;
 
+    /// <summary>Reads every integrity key of the settings and the data folder.</summary>
+    public static IEnumerable<string> ReadIntegrityKeys(NodeSettings settings) => settings.Replication.RecordKeys.Select(key => key.Trim())
+        .Concat(SecretFile.ReadLines(NodeFiles.RecordKey(settings.Node))).Concat(SecretFile.ReadLines(NodeFiles.FormerKeys(settings.Node)))
+        .Where(key => VaultKeys.IdOf(key) is not null);
+
     /// <summary>Reads the settings and the data folder.</summary>
     /// <param name="configuration">The regions' configuration, which decides which regions belong to the deployment.</param>
     /// <param name="used">The integrity keys that the process uses, in its order.</param>
     public KeyFacts Read(ClusterConfiguration configuration, IReadOnlyList<RecordKeyId> used)
     {
         var (node, isAlone) = (settings.Node, settings.Node.Role == NodeRole.All);
-        List<string> keys = [.. settings.Replication.RecordKeys.Select(key => key.Trim()).Concat(SecretFile.ReadLines(NodeFiles.RecordKey(node)))];
-        keys.RemoveAll(key => VaultKeys.IdOf(key) is null);
+        List<string> keys = [.. ReadIntegrityKeys(settings)];
         var syncTokenKey = Find(settings.Gateway.SyncTokenKey, NodeFiles.SyncTokenKey(node));
         var isInSettings = settings.Replication.RecordKeys.Count > 0 || !string.IsNullOrEmpty(settings.Gateway.SyncTokenKey);
         var current = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)

@@ -18,7 +18,7 @@ internal static class NodeSeals
 
         // A restore finds those that the vault had. One of its own would seal a cluster's regions, and be gone with its folder.
         if (keys.Count == 0 && (node.Role == NodeRole.All || File.Exists(file.Path)))
-            keys.AddRange([file.Read(), .. file.ReadFurther()]);
+            keys.AddRange(((RecordKey[])[file.Read(), .. file.ReadAll()]).DistinctBy(key => key.Id));
 
         // Who says that the one before is lost for good wants a new one, and seals with it at once.
         if (replication.LostRecordKeys.Count > 0)

@@ -23,7 +23,7 @@ internal sealed class RecordKeyFile(NodeOptions options)
     {
         if (!File.Exists(Path))
             return new RecordKey(_unwritten = SecretFile.NewSecret());
-        var text = SecretFile.ReadOrCreate(Path).Split('\n')[0].Trim();
+        var text = SecretFile.ReadOrCreate(Path);
         return text.Length >= RecordKey.MinimumLength
             ? new RecordKey(text)
             : throw new StartRefusedException(
@@ -31,9 +31,12 @@ internal sealed class RecordKeyFile(NodeOptions options)
                     + "Restore the correct file. No other key can authenticate the regions' data.");
     }
 
-    /// <summary>Reads the keys on the further lines, which only verify.</summary>
-    public IEnumerable<RecordKey> ReadFurther() =>
-        SecretFile.ReadLines(Path).Skip(1).Where(line => line.Length >= RecordKey.MinimumLength).Select(line => new RecordKey(line));
+    /// <summary>Reads all keys that are on the disk now, the first key first.</summary>
+    public IReadOnlyList<RecordKey> ReadAll() =>
+    [
+        .. SecretFile.ReadLines(Path).Concat(SecretFile.ReadLines(NodeFiles.FormerKeys(options)))
+            .Where(line => line.Length >= RecordKey.MinimumLength).Select(line => new RecordKey(line)),
+    ];
 
     /// <summary>Writes a new key down: nothing lies in the regions that needs another one.</summary>
     /// <exception cref="StartRefusedException">Another process has made one meanwhile.</exception>

@@ -61,6 +61,14 @@ public sealed class RestoreKeysTests : IAsyncDisposable
         await _node.InitializeAsync();
         await AssertPhoneSyncsAsync();
         (await CommandLine.RunAsync(_node, "vault", "run")).Succeeded();
+
+        // A truncated key is replaced, and kept.
+        await _node.StopAsync();
+        await File.WriteAllTextAsync(In("sync-token.key"), before[2][..20], Stop);
+        Assert.Contains("--keys", CommandIn((await Assert.ThrowsAsync<StartRefusedException>(_node.StartAsync)).Message));
+        await RestoreAsync();
+        Assert.Equal(before, Secrets.Select(Read));
+        Assert.Equal(before[2][..20], Read(Assert.Single(Directory.GetFiles(_node.DataPath, "replaced-*"))));
     }
 
     [Fact]
@@ -108,7 +116,7 @@ public sealed class RestoreKeysTests : IAsyncDisposable
         Assert.Contains("copies from before", await RestoreAsync(), StringComparison.Ordinal);
         await _node.StartAsync();
 
-        Assert.StartsWith(former, Read("record.key"), StringComparison.Ordinal);
+        Assert.Equal(former, Read("record.key"));
         Assert.Equal(503, (await _phone.At(_node.Gateway).PropfindAsync(_phone.Contacts, 1, "<getetag/>")).Code);
         (await CommandLine.RunAsync(_node, "recover", "--all")).Succeeded();
         await AssertHasContactAsync();
@@ -120,6 +128,9 @@ public sealed class RestoreKeysTests : IAsyncDisposable
         _node.MoreArguments = ["--Pim:Regions:3:Name=delta", "--Pim:Regions:4:Name=epsilon"];
         await ServeAsync(isLocked: true);
         var copies = Copy(In("regions"));
+
+        // Each step of a resize waits for several replica timeouts.
+        _node.MoreArguments = [.. _node.MoreArguments, "--Pim:Replication:ReplicaTimeout=00:00:02"];
         await _node.InitializeAsync();
         (await CommandLine.RunAsync(_node, "region", "resize", "alpha", "beta", "gamma")).Succeeded();
         await _node.StopAsync();
@@ -259,7 +270,6 @@ public sealed class RestoreKeysTests : IAsyncDisposable
     {
         var (exitCode, output) = await RunAsync([KeyArgument(_recovery.Text), .. more]);
         Assert.True(exitCode == 0, output);
-        TestContext.Current.TestOutputHelper?.WriteLine(output);
         return output;
     }
 
