@@ -29,6 +29,8 @@ public sealed class FailedSyncTests : IAsyncLifetime
 
     private string Data => Path.Combine(_folder.Path, "data");
 
+    private string NewVault => $"--Pim:Vault:Path={Path.Combine(_folder.Path, "new-vault")}";
+
     private string Packs => Path.Combine(_vault.Root, "packs");
 
     /// <summary>Ann's first pack is due for pruning. Bob has no device, so a restore reports him.</summary>
@@ -109,12 +111,13 @@ public sealed class FailedSyncTests : IAsyncLifetime
         Assert.Equal(old, await File.ReadAllTextAsync(path, Stop));
     }
 
-    /// <summary>A start creates its secret before the vault's subscribers make it refuse, with exit code 3.</summary>
+    /// <summary>A start that trusted the secret would go on until the vault's subscribers make it refuse, with exit code 3.</summary>
     [Fact]
     public async Task Secret_whose_folder_cannot_be_synced_is_not_trusted_by_the_next_start()
     {
-        for (var attempt = 0; attempt < 2; attempt++)
-            AssertFailed(await RunAsync([("BROKEN_SYNC", Data)]), Data);
+        AssertFailed(await RunAsync([("BROKEN_SYNC", Data)], NewVault), Data);
+
+        AssertFailed(await RunAsync([("BROKEN_SYNC", Data)]), Data);
     }
 
     [Fact]
@@ -129,7 +132,7 @@ public sealed class FailedSyncTests : IAsyncLifetime
     {
         var (path, secret) = (Path.Combine(Data, "sync-token.key"), new string('a', 64));
 
-        await RunAsync([("RIVAL", path), ("RIVAL_TEXT", secret)], $"--Pim:Vault:Path={Path.Combine(_folder.Path, "new-vault")}");
+        await RunAsync([("RIVAL", path), ("RIVAL_TEXT", secret)], NewVault);
 
         Assert.Equal(secret, await File.ReadAllTextAsync(path, Stop));
     }
