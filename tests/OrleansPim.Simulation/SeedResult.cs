@@ -35,11 +35,14 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// From <see cref="Invitations.InvitationScenario.FirstSeed"/> on, subscribers send invitations.
     /// From <see cref="EarlyRetryScenario.FirstSeed"/> on, a retry meets its failing first attempt.
     /// From <see cref="SubscriberScenario.FirstSeedWithResyncs"/> on, an operator resyncs devices.
+    /// From <see cref="RotationScenario.FirstSeed"/> on, an operator rotates the key by command.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
         if (seed >= BackupScenario.FirstSeed)
             return Run(seed, new BackupScenario(seed, isTraced));
+        if (seed >= RotationScenario.FirstSeed)
+            return Run(seed, new RotationScenario(seed, isTraced, limits));
         if (seed >= RingLossScenario.FirstSeed)
             return Run(seed, new RingLossScenario(seed, isTraced, limits));
         if (seed >= EncryptionScenario.FirstSeed)

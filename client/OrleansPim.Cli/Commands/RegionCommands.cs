@@ -6,12 +6,12 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim region check|init|quarantine|rebuild|admit|replace|resize|seal</c>.</summary>
+/// <summary><c>pim region check|init|quarantine|rebuild|admit|replace|resize|seal|rotate-key</c>.</summary>
 internal static class RegionCommands
 {
     public static Command Create(CommandContext context, CliEnvironment environment)
     {
-        var command = new Command("region", "Manage regions: check, init, quarantine, rebuild, admit, replace, resize, seal.");
+        var command = new Command("region", "Manage regions: check, init, quarantine, rebuild, admit, replace, resize, seal, rotate-key.");
         command.Subcommands.Add(new RegionCheckCommand(context).Create());
         command.Subcommands.Add(Init(environment));
         command.Subcommands.Add(Quarantine(context));
@@ -20,6 +20,7 @@ internal static class RegionCommands
         command.Subcommands.Add(ReplaceCommand.Create(context));
         command.Subcommands.Add(ResizeCommand.Create(context));
         command.Subcommands.Add(SealCommand.Create(context));
+        command.Subcommands.Add(RotateKeyCommand.Create(context));
         return command;
     }
 

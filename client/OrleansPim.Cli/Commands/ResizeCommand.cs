@@ -50,6 +50,7 @@ internal static class ResizeCommand
             printer.Line($"The deployment has {report.Replicas} regions. Next steps:");
             printer.Line("1. Remove the other two from Pim:Regions of every process, and restart the processes one at a time.");
             printer.Line("2. When pim scrub finds no loss, delete the stores of those two.");
+            printer.Line($"3. {ReplacementText.Rotation}");
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
@@ -22,13 +23,34 @@ internal static class UpgradeCommands
             ConnectionOptions.Timeout,
             async (client, parsed, _, cancellationToken) =>
             {
-                if (!parsed.GetValue(yes) && await client.GetRegionsAsync(cancellationToken).ConfigureAwait(false) is not { Upgrade.Finalized: true })
-                    await ConfirmAsync(context.Environment, cancellationToken).ConfigureAwait(false);
+                if (await client.GetRegionsAsync(cancellationToken).ConfigureAwait(false) is not { Upgrade.Finalized: true })
+                {
+                    await EstimateAsync(client, context.Environment, cancellationToken).ConfigureAwait(false);
+                    if (!parsed.GetValue(yes))
+                        await ConfirmAsync(context.Environment, cancellationToken).ConfigureAwait(false);
+                }
+
                 return await client.FinalizeUpgradeAsync(cancellationToken).ConfigureAwait(false);
             },
             (printer, report) => printer.Line(report.Describe()),
             _ => ExitCode.Ok);
         return new Command("upgrade", "Complete an upgrade to a new version.") { finalize };
+    }
+
+    private static async Task EstimateAsync(AdministrationClient client, CliEnvironment environment, CancellationToken cancellationToken)
+    {
+        string text;
+        try
+        {
+            text = RotateKeyCommand.DescribeRewrite(await client.GetKeysAsync(cancellationToken).ConfigureAwait(false));
+        }
+        catch (AdministrationException exception)
+        {
+            // A silo of 0.5.0 can finalize, but has no estimate.
+            text = $"Every blob in the regions is rewritten; docs/reference/bill.md has the time and the price. The silo gave no estimate: {exception.Message}";
+        }
+
+        await environment.Error.WriteLineAsync(text).ConfigureAwait(false);
     }
 
     private static async Task ConfirmAsync(CliEnvironment environment, CancellationToken cancellationToken)

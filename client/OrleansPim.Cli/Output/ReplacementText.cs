@@ -6,6 +6,9 @@ namespace OrleansPim.Cli.Output;
 /// <summary>Prints what became of the replacement of a region, and what is left for an operator to do.</summary>
 internal static class ReplacementText
 {
+    /// <summary>The last step after a region has left. The markers of two former regions open the key that was active then.</summary>
+    public const string Rotation = "Rotate the integrity key, because a store that has left keeps its half of the data key:\n  pim region rotate-key";
+
     public static string DescribeProgress(ReplacementReport running) => string.Create(
         CultureInfo.InvariantCulture, $"Region {running.New} is replacing {running.Old}: stage {running.Stage}, {running.Done:N0} of {running.Total:N0}.");
 
@@ -29,5 +32,6 @@ internal static class ReplacementText
             + "and its Path, Azure or S3) and remove Pim:Standby.");
         printer.Line("2. Restart them one at a time, in any order. Old and new settings work side by side without data loss.");
         printer.Line($"3. When pim status reports healthy for each process, delete the store of {replacement.Old}.");
+        printer.Line($"4. {Rotation}");
     }
 }

@@ -18,15 +18,24 @@ internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
     /// <summary>The newest blob format that the silo reads; 0 from releases before 0.3.0.</summary>
     public uint BlobFormat { get; init; } = RegionSet.NewestBlobFormat;
 
+    /// <summary>The id of the silo's first integrity key; empty if it has none, and <see langword="null"/> from releases before 0.6.0.</summary>
+    public string? FirstKey { get; init; }
+
     /// <summary>Its bytes.</summary>
-    public byte[] ToBytes() => new HeartbeatMessage
+    public byte[] ToBytes()
     {
-        MinimumReader = Reader,
-        Silo = Silo.ToParsableString(),
-        AliveAt = AliveAt.Ticks,
-        ReadsSeals = ReadsSeals,
-        BlobFormat = BlobFormat,
-    }.ToByteArray();
+        var message = new HeartbeatMessage
+        {
+            MinimumReader = Reader,
+            Silo = Silo.ToParsableString(),
+            AliveAt = AliveAt.Ticks,
+            ReadsSeals = ReadsSeals,
+            BlobFormat = BlobFormat,
+        };
+        if (FirstKey is not null)
+            message.FirstKey = FirstKey;
+        return message.ToByteArray();
+    }
 
     /// <summary>Reads one.</summary>
     /// <exception cref="CorruptReplicasException">These bytes are no heartbeat that this release may read.</exception>
@@ -40,6 +49,7 @@ internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
                 {
                     ReadsSeals = message.ReadsSeals,
                     BlobFormat = message.BlobFormat,
+                    FirstKey = message.HasFirstKey ? message.FirstKey : null,
                 }
                 : throw new CorruptReplicasException($"A heartbeat needs reader version {message.MinimumReader}, but this build has reader version {Reader}.");
         }

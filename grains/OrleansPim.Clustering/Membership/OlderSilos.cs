@@ -6,7 +6,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Finds the silos, of whichever cluster on the same regions, that live and run an older release.</summary>
+/// <summary>Finds the silos, of whichever cluster on the same regions, that live and run an older release or have other keys.</summary>
 /// <remarks>Gateways and other clients have no heartbeat, and are not found.</remarks>
 internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options)
 {
@@ -33,9 +33,18 @@ internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider 
     /// <returns>Their hosts and addresses.</returns>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
     /// <exception cref="RegionUnavailableException">The same.</exception>
-    public async Task<IReadOnlyList<string>> FindWithoutNewestFormatAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> FindWithoutNewestFormatAsync(CancellationToken cancellationToken) =>
+        [.. (await FindLiveAsync(cancellationToken)).Where(silo => silo.Last is not { BlobFormat: >= RegionSet.NewestBlobFormat }).Select(silo => silo.Name)];
+
+    /// <summary>Finds all live silos, each with its <see cref="Heartbeat.FirstKey"/>.</summary>
+    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <exception cref="RegionUnavailableException">The same.</exception>
+    public async Task<IReadOnlyList<(SiloAddress Address, string Name, string? FirstKey)>> FindFirstKeysAsync(CancellationToken cancellationToken) =>
+        [.. (await FindLiveAsync(cancellationToken)).Select(silo => (silo.Address, silo.Name, silo.Last?.FirstKey))];
+
+    private async Task<List<(SiloAddress Address, string Name, Heartbeat? Last)>> FindLiveAsync(CancellationToken cancellationToken)
     {
-        var found = new List<string>();
+        var found = new List<(SiloAddress, string, Heartbeat?)>();
         foreach (var table in await ListAsync(MembershipRegister.TablePrefix, cancellationToken))
         {
             if (await ReadAsync(table, cancellationToken) is not { } value)
@@ -44,8 +53,8 @@ internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider 
             {
                 var last = await ReadHeartbeatAsync(MembershipRegister.HeartbeatKey(table, place), cancellationToken);
                 var own = last is not null && last.Silo.Equals(entry.SiloAddress) ? last : null;
-                if (own is not { BlobFormat: >= RegionSet.NewestBlobFormat } && IsRecent(own?.AliveAt ?? entry.IAmAliveTime))
-                    found.Add($"{entry.HostName} ({entry.SiloAddress.Endpoint})");
+                if (IsRecent(own?.AliveAt ?? entry.IAmAliveTime))
+                    found.Add((entry.SiloAddress, $"{entry.HostName} ({entry.SiloAddress.Endpoint})", own));
             }
         }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Clustering.Membership;
 
@@ -13,9 +14,10 @@ namespace OrleansPim.Clustering.Membership;
 /// <param name="grace">Protects other silos while they warm up.</param>
 /// <param name="time">Tells which heartbeats are of the future.</param>
 /// <param name="logger">Is told of what Orleans would not tell.</param>
+/// <param name="regions">Has the keys that the heartbeats report.</param>
 internal sealed partial class QuorumMembershipTable(
-    SiloAddress self, MembershipRegister register, JoinPatience patience, WarmUpGrace grace, TimeProvider time, ILogger<QuorumMembershipTable> logger)
-    : IMembershipTable
+    SiloAddress self, MembershipRegister register, JoinPatience patience, WarmUpGrace grace, TimeProvider time, ILogger<QuorumMembershipTable> logger,
+    RegionSet? regions = null) : IMembershipTable
 {
     /// <inheritdoc/>
     public Task InitializeMembershipTable(bool tryInitTableVersion) => InitializeMembershipTableAsync(tryInitTableVersion, CancellationToken.None);
@@ -98,7 +100,7 @@ internal sealed partial class QuorumMembershipTable(
     /// <inheritdoc/>
     public async Task UpdateIAmAliveAsync(MembershipEntry entry, CancellationToken cancellationToken)
     {
-        if (!await register.BeatAsync(new Heartbeat(entry.SiloAddress, entry.IAmAliveTime), cancellationToken))
+        if (!await register.BeatAsync(new Heartbeat(entry.SiloAddress, entry.IAmAliveTime) { FirstKey = regions?.Seals.Keys.FirstId }, cancellationToken))
             LogNoRow(entry.SiloAddress);
     }
 

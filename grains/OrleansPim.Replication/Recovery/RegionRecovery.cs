@@ -41,7 +41,7 @@ internal sealed class RegionRecovery(RepairContext context)
     public async Task<ClusterConfiguration> RunAsync(Survivors survivors, ClusterRecovery recovery, CancellationToken cancellationToken)
     {
         var (members, markers) = (new List<Region>(), new List<StoreMarker>());
-        survivors.Stores[0].Region.Seals.DataKeys.Learn(survivors.Configuration.Keys with { Version = survivors.Version });
+        survivors.Stores[0].Region.Seals.Learn(survivors.Configuration.Keys with { Version = survivors.Version });
 
         // The empty ones first: as long as they are missing, a process takes a store that loses its vote for the end of everything, and stops.
         foreach (var store in survivors.Members().OrderByDescending(store => store.IsEmpty))

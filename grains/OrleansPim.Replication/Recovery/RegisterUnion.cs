@@ -54,18 +54,19 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
     {
         for (var attempt = 1; attempt <= MaximumAttempts; attempt++)
         {
-            var replicas = await Task.WhenAll(members.Select(member => ReadAsync(member, name, cancellationToken)));
+            var replicas = ConfirmRetired(await Task.WhenAll(members.Select(member => ReadAsync(member, name, cancellationToken))));
 
             // A stray, unless a record proves itself under this very name.
             if (!BlobCatalog.IsKnown(name.Key) && Array.TrueForAll(replicas, static replica => replica.Record is null))
                 return;
-            if (Array.FindAll(replicas, static replica => replica.OtherKey is not null) is [{ OtherKey: { } key }, ..] others)
+            var isProven = Array.Exists(replicas, static replica => replica.Record is not null);
+            if (Array.FindAll(replicas, replica => replica.OtherKey is { } other && !(isProven && other.IsOldCopy)) is [{ OtherKey: { } key }, ..] others)
             {
                 // Somebody who may write one region makes up a record there. In several it is honest, and perhaps the newest.
                 if (others.Length > 1)
                     throw new CorruptReplicasException(
-                        $"Register {name} is authenticated with integrity key {key} in {others.Length} regions, and this process does not have that key. "
-                        + "Add the key to this process and run the command again.");
+                        $"Register {name} is authenticated with integrity key {key.Id} in {others.Length} regions, and this process cannot verify it. "
+                        + key.DescribeRemedy());
                 if (!isKeyRight)
                 {
                     Unproven.Add(name, key);
@@ -75,7 +76,7 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
 
             if (await TryUniteAsync(name, replicas, cancellationToken))
             {
-                if (Array.Exists(replicas, static replica => replica.Record is not null))
+                if (isProven)
                     Unproven.Prove();
                 return;
             }
@@ -112,9 +113,9 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
         {
             // A key that the ring does not name is like the unknown key of a seal. The record is outvoted only if it is alone, and is set aside first.
             var key = BlobEnvelope.KeyOf(stored.Content.Span).GetValueOrDefault();
-            return member.Seals.DataKeys.Ring?.HasUsed(key) == true || member.Seals.IsLost(key)
+            return UnknownKey.HasEncrypted(member.Seals, key)
                 ? throw new CorruptReplicasException($"Register {name} cannot be read in region {member.Name}. {exception.Message}", exception)
-                : new Replica(member, stored, null) { OtherKey = key };
+                : new Replica(member, stored, null) { OtherKey = UnknownKey.Classify(member.Seals, key) };
         }
 
         if (blob is not { } found)
@@ -124,10 +125,22 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
             RecordDamage.None when record!.ConfigurationId <= configurationId => new Replica(member, blob, record),
             RecordDamage.TooNew => throw new CorruptReplicasException(
                 $"Register {name} was written by a newer software version. Continue on a silo that runs that version."),
-            RecordDamage.UnknownKey => new Replica(member, blob, null) { OtherKey = RegisterRecordCodec.KeyOf(found.Content.Span) },
+            RecordDamage.UnknownKey => new Replica(member, blob, null)
+            {
+                OtherKey = UnknownKey.Classify(member.Seals, RegisterRecordCodec.KeyOf(found.Content.Span)),
+                Claim = RegisterRecordCodec.TryRead(found.Content, name, out var claim) == RecordDamage.None ? claim : null,
+            },
             _ => new Replica(member, blob, null),
         };
     }
+
+    // The holder of a retired key can forge a record in one region. The same value in two regions was accepted, and the newer regions may lack it.
+    private Replica[] ConfirmRetired(Replica[] replicas) => Array.ConvertAll(replicas, replica =>
+        replica is { OtherKey.IsOldCopy: true, Claim: { IsBlank: false, IsUndecided: false } claim } && claim.ConfigurationId <= configurationId
+        && replicas.Count(other => other.Claim?.Accepted == claim.Accepted && other.Claim.WriteId == claim.WriteId
+            && other.Claim.Payload.Span.SequenceEqual(claim.Payload.Span)) > 1
+            ? replica with { Record = claim with { Promised = claim.Accepted.Ballot }, OtherKey = null }
+            : replica);
 
     private async Task<bool> TryUniteAsync(RegisterName name, Replica[] replicas, CancellationToken cancellationToken)
     {
@@ -168,7 +181,7 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
         var aside = new BlobKey($"{LedgerKeys.UnreadablePrefix}{Convert.ToHexStringLower(SHA256.HashData(unreadable.Content.Span))}");
         await Task.WhenAll(members.Select(member => member.Store.TryWriteAsync(aside, unreadable.Content, null, cancellationToken).AsTask()));
         if (replica.OtherKey is { } key)
-            RecoveryLog.SetAsideForKey(context.Logger, name, replica.Member.Name, key, aside);
+            RecoveryLog.SetAsideForKey(context.Logger, name, replica.Member.Name, key.Id, aside);
         else
             RecoveryLog.SetAside(context.Logger, name, replica.Member.Name, aside);
     }
@@ -191,8 +204,11 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
     /// <summary>What one store holds: nothing, a record, or what is none.</summary>
     private sealed record Replica(Region Member, Blob? Blob, RegisterRecord? Record)
     {
-        /// <summary>The record key that sealed it, where this process does not have it.</summary>
-        public RecordKeyId? OtherKey { get; init; }
+        /// <summary>The record key that sealed it, where this process cannot verify with it.</summary>
+        public UnknownKey? OtherKey { get; init; }
+
+        /// <summary>With <see cref="OtherKey"/>, the unverified record.</summary>
+        public RegisterRecord? Claim { get; init; }
     }
 }
 
@@ -203,14 +219,14 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
 /// </remarks>
 internal sealed class UnprovenRegisters
 {
-    private readonly ConcurrentDictionary<RegisterName, RecordKeyId> _unproven = new();
+    private readonly ConcurrentDictionary<RegisterName, UnknownKey> _unproven = new();
     private long _proven;
 
     /// <summary>A register was found to be sealed as it should.</summary>
     public void Prove() => Interlocked.Increment(ref _proven);
 
     /// <summary>A store holds a record of this register that another key sealed.</summary>
-    public void Add(RegisterName name, RecordKeyId key) => _unproven[name] = key;
+    public void Add(RegisterName name, UnknownKey key) => _unproven[name] = key;
 
     /// <summary>Those that may be set aside.</summary>
     /// <exception cref="CorruptReplicasException">They are most of all: the key of this process is the wrong one.</exception>
@@ -219,12 +235,9 @@ internal sealed class UnprovenRegisters
         var proven = Interlocked.Read(ref _proven);
         if (_unproven.Count <= proven)
             return [.. _unproven.Keys.OrderBy(name => name.Key)];
-        var key = _unproven.Values.CountBy(key => key).MaxBy(line => line.Value).Key;
+        var key = _unproven.Values.GroupBy(key => key.Id).MaxBy(same => same.Count())!.First();
         throw new CorruptReplicasException(
             $"Most records ({_unproven.Count:N0} of {_unproven.Count + proven:N0}) are not authenticated with this process's integrity key, "
-            + "so it has the wrong key. None of them was changed. "
-            + $"Restore key {key} (record.key in the data folder of the node that created it, or Pim:Replication:RecordKeys), restart, "
-            + "and run the command again. "
-            + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {key} (docs/disaster-recovery.md, \"Lost integrity key\").");
+            + $"but with key {key.Id}. None of them was changed. {key.DescribeRemedy()}");
     }
 }

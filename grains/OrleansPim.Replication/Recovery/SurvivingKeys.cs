@@ -22,10 +22,14 @@ internal sealed class SurvivingKeys(RecordSeals seals, IReadOnlyList<SurvivingSt
         var ring = keys.RingOf(newest.Deployment) is { } known && known.Generation > (newest.KeyRing?.Generation ?? -1) ? known : newest.KeyRing;
 
         // The ring is lost. The integrity key yields the data key without it, and the recovery must not copy the data in plaintext.
-        if (ring?.Active is null && seals.KeyIds is [var first, ..] && _markers.Exists(marker => marker.Secret is not null))
-            ring = keys.Activate(newest.Deployment, KeyRing.Recreated(nextVersion), first);
+        if (ring?.Active is null && seals.Keys.Sealing is { } sealing && _markers.Exists(marker => marker.Secret is not null))
+            ring = keys.Activate(newest.Deployment, KeyRing.Recreated(nextVersion), sealing);
         if (ring?.Active is { } active && keys.Find(newest.Deployment, active) is null)
-            throw new RecoveryRefusedException($"{DataKeys.DescribeMissing(active)} Nothing was changed.");
+            throw new RecoveryRefusedException($"{UnknownKey.DescribeDataKey(active)} Nothing was changed.");
+
+        // Two regions open the data key, but the newest records would look like forgeries.
+        if (ring?.Active is { } needed && seals.KeyIds.Count > 0 && seals.Keys.Find(needed) is null && !seals.IsLost(needed))
+            throw new RecoveryRefusedException($"The newest data cannot be verified. {UnknownKey.Classify(seals, needed).Describe()}");
         return newest with { KeyRing = ring };
     }
 }

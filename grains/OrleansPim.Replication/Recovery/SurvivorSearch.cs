@@ -3,6 +3,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Repair.Witness;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Recovery;
@@ -34,6 +35,9 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         // All that a recovery needs of a configuration is whose the regions are, and which there are: each store's witness says so as well.
         if (configurations.Count == 0)
             configurations.AddRange(findings.Select(finding => finding.Witness.Record).OfType<WitnessRecord>().Select(Describe));
+        if (configurations.Count == 0 && findings.Select(finding => finding.Unknown).OfType<UnknownKey>().FirstOrDefault() is { } retired)
+            throw new RecoveryRefusedException($"Only old copies are left. Nothing was changed. {retired.DescribeRemedy()}");
+        RefuseForeignCopies(findings, configurations.Select(line => line.Configuration.Deployment));
         var newest = NewestOf(stores, configurations);
         stores = ExceptUnlisted(stores, newest);
         newest = WithAllAsVoters(newest, stores);
@@ -42,6 +46,16 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         newest = new SurvivingKeys(regions.Seals, stores)
             .Continue(newest, configurations.Select(line => line.Configuration), version + ClusterRecovery.VersionMargin);
         return new Survivors(stores, newest, version);
+    }
+
+    // An old copy has no marker that counts, so only its claim keeps the store of another deployment from being overwritten.
+    private static void RefuseForeignCopies(IReadOnlyList<MarkerFinding> findings, IEnumerable<Guid> deployments)
+    {
+        if (findings.FirstOrDefault(finding => finding is { Unknown.IsOldCopy: true, Claim: { } claim } && !deployments.Contains(claim.Deployment)) is { } copy)
+        {
+            throw new RecoveryRefusedException(
+                $"Region {copy.Claim!.Region} belongs to another deployment, under integrity key {copy.OtherKey}. Nothing was changed. Correct the settings.");
+        }
     }
 
     // Before and after a resize, the settings list two stores that are not the deployment's. The recovery leaves them unchanged.
@@ -108,8 +122,8 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
             var read = marker is { } found ? StoreMarker.TryRead(found.Content.Span, region.Seals) : null;
             if (await ReadConfigurationAsync(region, cancellationToken) is { } configuration)
                 configurations.Add(configuration);
-            else if (finding.OtherKey is { } key)
-                throw new RecoveryRefusedException($"Region {region.Name}: {region.Seals.DescribeUnknown(key)}");
+            else if (finding.Unknown is { } key && !(key.IsOldCopy && finding.IsProven))
+                throw new RecoveryRefusedException(key.Describe(region.Name.Value));
             else if (marker is null && await IsEmptyAsync(region.Name, cancellationToken))
                 return new SurvivingStore(region, null, null, IsEmpty: true);
             return new SurvivingStore(region, read, marker?.Version, IsEmpty: false);

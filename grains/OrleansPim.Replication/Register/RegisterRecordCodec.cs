@@ -114,7 +114,7 @@ internal static class RegisterRecordCodec
     /// <summary>Whether a whole record is sealed with the key that seals now.</summary>
     public static bool IsSealedNow(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
         BinaryPrimitives.ReadUInt16LittleEndian(bytes[FormatAt..]) >= Sealed
-        && KeyOf(bytes) == seals.KeyIds[0];
+        && KeyOf(bytes) == seals.Keys.Sealing;
 
     /// <summary>Which key a whole and sealed record names.</summary>
     public static RecordKeyId KeyOf(ReadOnlySpan<byte> bytes) => RecordSealer.KeyOf(bytes[..^ChecksumLength]);

@@ -1,13 +1,14 @@
 using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Repair;
 
 /// <summary>
-/// Adds MACs (seals) to existing records at an operator's request, in a deployment that was created without an integrity key or is retiring a key.
+/// Adds MACs (seals) to existing records at an operator's request, in a deployment that was created without an integrity key or is rotating its key.
 /// </summary>
 /// <remarks>This type is thread-safe. If a run is interrupted, repeating the request in any process resumes it.</remarks>
 public sealed class RegionSealer
@@ -51,17 +52,38 @@ public sealed class RegionSealer
     /// <returns>The reason for refusal, or <see langword="null"/> if the run was started or is already in progress.</returns>
     public string? Order(IReadOnlyCollection<string> olderSilos)
     {
-        if (FindObstacle(olderSilos) is { } obstacle)
+        if ((FindObstacle(olderSilos) ?? RotationCheck.FindForSealing(_regions.Seals)) is { } obstacle)
             return obstacle;
-        _order.Begin(
-            () => new SealingRun(_regions, new ConfigurationRegister(_regions, _context.Ids, _context.Time, _context.Options, _context.Logger), _context),
-            RunAsync,
-            exception => RepairLog.InspectionBroke(_context.Logger, exception));
+        Begin(new SealingOrder(_regions.Seals.Keys.All[0].Id));
         return null;
     }
 
+    /// <summary>The order of the run that is in progress in this process; <see langword="null"/> if there is none.</summary>
+    internal SealingOrder? Running => _order.State is ({ } run, true, _) ? run.Order : null;
+
+    /// <summary>Returns why no rotation can start or resume now, whatever its key; <see langword="null"/> if one can.</summary>
+    internal string? FindRotationObstacle() => Running is { } running ? DescribeRunning(running)
+        : FindObstacle([]) is { } obstacle ? $"{obstacle} {RotationCheck.Again}"
+        : RotationCheck.FindForAnyKey(_regions.Seals);
+
+    /// <summary>Starts or resumes a rotation to the process's first key in the background. It ends by retiring the process's other keys.</summary>
+    /// <remarks>The caller has checked that every live process has that key first, and that none is older than 0.6.0.</remarks>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the run was started.</returns>
+    internal string? OrderRotation(bool rewritesPhotos) =>
+        FindRotationObstacle() ?? RotationCheck.FindForRotation(_regions.Seals, rewritesPhotos)
+        ?? (Begin(new SealingOrder(_regions.Seals.Keys.All[0].Id, RetiresOthers: true, rewritesPhotos)) is { } run ? DescribeRunning(run.Order) : null);
+
     /// <summary>Returns a task that completes when no run is in progress.</summary>
     public Task WaitAsync() => _order.WaitAsync();
+
+    private static string DescribeRunning(SealingOrder running) =>
+        $"The records are being sealed with integrity key {running.Key}, and no rotation can begin before that has finished. {RotationCheck.Again}";
+
+    // Returns the run that is in progress instead.
+    private SealingRun? Begin(SealingOrder order) => _order.Begin(
+        () => new SealingRun(_regions, new ConfigurationRegister(_regions, _context.Ids, _context.Time, _context.Options, _context.Logger), _context, order),
+        RunAsync,
+        exception => RepairLog.InspectionBroke(_context.Logger, exception));
 
     private string? FindObstacle(IReadOnlyCollection<string> olderSilos)
     {
@@ -72,7 +94,10 @@ public sealed class RegionSealer
                 + "Upgrade them first, and also the gateways and other programs that access the regions.";
         if (_supervisor.Configuration is not { } known)
             return "The configuration has not been read yet.";
-        if (known.Change is not null || known.Resize is not null || known.Recovery is { IsUnderWay: true })
+
+        // The second phase of a full restore may take days. Only a first sealing waits for it, because the restore may have no key.
+        var recovery = known.SealStage == SealStage.Demanded ? known.Recoveries.Holding : known.Recovery;
+        if (known.Change is not null || known.Resize is not null || recovery is { IsUnderWay: true })
             return "A region replacement, a resize or a recovery is in progress. Wait until it has finished.";
         return _supervisor.Statuses.FirstOrDefault(status => !status.IsAvailable || !status.Region.Standing.HasVote) is { } sick
             ? $"Region {sick.Region.Name} is not healthy: {(sick.Reason.Length > 0 ? sick.Reason : sick.Region.Standing.Reason)} All records are rewritten, "

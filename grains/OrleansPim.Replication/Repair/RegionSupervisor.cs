@@ -35,7 +35,7 @@ public sealed class RegionSupervisor
     private readonly UnknownKeyCheck _keys;
     private readonly bool[] _wasAvailable;
     private volatile IReadOnlyList<RegionStatus> _statuses;
-    private volatile MarkerFinding? _keyObstacle;
+    private volatile UnknownKey? _lackedKey;
     private volatile IReadOnlyList<UnknownKeyStore> _underUnknownKeys = [];
     private Task _raiseTask = Task.CompletedTask;
 
@@ -92,13 +92,13 @@ public sealed class RegionSupervisor
     /// Gets a description of the problem with this process's integrity keys and its remedy, or <see langword="null"/> unless too few regions vote for that
     /// reason.
     /// </summary>
-    public string? KeyObstacle => KeyHold ?? (MissingKey is { } key ? _regions.Seals.DescribeUnknown(key) : null);
+    public string? KeyObstacle => KeyHold ?? (HasQuorum ? null : _lackedKey?.Describe());
 
     /// <summary>Why nothing is served although a quorum is intact, and the ways out (rule V3a); <see langword="null"/> if there is no such hold.</summary>
     internal string? KeyHold => DescribeHold(_underUnknownKeys);
 
     /// <summary>The record key that this process would need; <see langword="null"/> unless <see cref="KeyObstacle"/> says so.</summary>
-    internal RecordKeyId? MissingKey => HasQuorum ? null : _keyObstacle?.OtherKey;
+    internal RecordKeyId? MissingKey => HasQuorum ? null : _lackedKey?.Id;
 
     /// <summary>Gets a value indicating whether enough stores have a vote for reads and writes.</summary>
     public bool HasQuorum => _regions.Regions.Count(region => region.Standing.HasVote) >= _regions.Quorum.Size;
@@ -330,7 +330,7 @@ public sealed class RegionSupervisor
     }
 
     private static string? DescribeHold(IReadOnlyList<UnknownKeyStore> stores) => stores.FirstOrDefault(store => store.MayBeNewer) is { } newer
-        ? $"All subscribers are on hold. {UnknownKeyCheck.Describe(newer.Region, newer.Key)}"
+        ? $"All subscribers are on hold. {newer.Key.Describe(newer.Region.Value)}"
         : null;
 
     private Region Find(RegionName name) => _regions.Regions.Single(region => region.Name == name);
@@ -353,7 +353,7 @@ public sealed class RegionSupervisor
             statuses[index] = new RegionStatus(region, isAvailable, reason, _rebuilds.ProgressOf(region)) { IsVerified = _orders.IsVerified(region.Name) };
         }
 
-        _keyObstacle = findings.FirstOrDefault(finding => finding.OtherKey is not null);
+        _lackedKey = findings.Select(finding => finding.Unknown).FirstOrDefault(key => key is { IsOldCopy: false });
         _statuses = statuses;
     }
 

@@ -11,13 +11,14 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Seals everything that a deployment has written, and demands seals once nothing is without one.</summary>
+/// <summary>Seals all that a deployment has written with one key, and demands seals once nothing is without one. This is also the key rotation.</summary>
 /// <remarks>
-/// The order is the safety argument. First the configuration and the markers are sealed: whoever looks at them, or at any sealed record, seals what it writes from
-/// then on. Then every record that has no seal of the present key is accepted again, which takes its token from whoever slept. Only when a whole
-/// walk finds none that a quorum could miss, seals are demanded. Resumable at every step by beginning it again, in any process; done twice it changes nothing.
+/// The order is the safety argument. First the key becomes active in the configuration, and the markers are sealed with it. A process that reads them, or any
+/// record with that seal, seals its writes with the key from then on (<see cref="ProcessKeys"/>). Then every record without that seal is accepted again, which
+/// invalidates the tokens of paused processes. Only when a whole walk finds no such record are seals demanded, and the former keys retired. Any process
+/// resumes at any step by beginning again; a second run changes nothing.
 /// </remarks>
-internal sealed class SealingRun(RegionSet regions, ConfigurationRegister configuration, RepairContext context)
+internal sealed class SealingRun(RegionSet regions, ConfigurationRegister configuration, RepairContext context, SealingOrder order)
 {
     private const int MaximumPasses = 10;
     private static readonly BlobKey[] Witnesses = [WitnessRecord.Key, IRegionStore.Pulse];
@@ -30,49 +31,88 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
     /// <summary>How many records were looked at.</summary>
     public long Done => Interlocked.Read(ref _done);
 
+    /// <summary>What the operator has asked for.</summary>
+    public SealingOrder Order => order;
+
     /// <summary>Does it, or goes on with it.</summary>
     /// <exception cref="ReplicationException">A region does not answer now, or others write all the time.</exception>
     /// <exception cref="RegionUnavailableException">A region does not answer now.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await RaiseAsync(SealStage.Sealing, cancellationToken);
+        await ActivateAsync(cancellationToken);
         await MarkAsync(cancellationToken);
-        await RotateDataKeyAsync(cancellationToken);
-        for (var pass = 1; ; pass++)
-        {
-            await context.Clock.DelayAsync(Pause, cancellationToken);
-            if (await SealWitnessesAsync(cancellationToken) + await SealAllAsync(cancellationToken) == 0)
-                break;
-            if (pass == MaximumPasses)
-                throw new QuorumUnavailableException($"Some records still have no MAC after {MaximumPasses} passes. Run the command again to continue.");
-        }
-
+        var walked = await SealRecordsAsync(cancellationToken);
         await RaiseAsync(SealStage.Demanded, cancellationToken);
         await MarkAsync(cancellationToken);
+        if (regions.Seals.Keys.Sealing != order.Key)
+            throw new QuorumUnavailableException($"Integrity key {regions.Seals.Keys.Sealing} has become active instead of {order.Key}.");
+        if (order.RetiresOthers || configuration.Known?.KeyRing is { IsRotating: true })
+            await ChangeAsync(before => Finish(before, walked), cancellationToken);
+        if (order.RetiresOthers)
+            EncryptionLog.Rotated(context.Logger, order.Key);
     }
 
-    private async Task RaiseAsync(SealStage stage, CancellationToken cancellationToken)
+    // Returns the standings of the stores before the pass that found nothing.
+    private async Task<Dictionary<RegionName, RegionStanding>> SealRecordsAsync(CancellationToken cancellationToken)
     {
-        await configuration.LookAsync(cancellationToken);
-        await configuration.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is missing.")
-                : before.SealStage >= stage ? before : before with { SealStage = stage },
-            cancellationToken);
+        for (var pass = 1; pass <= MaximumPasses; pass++)
+        {
+            await context.Clock.DelayAsync(Pause, cancellationToken);
+            var standings = regions.Regions.ToDictionary(region => region.Name, region => region.Standing);
+            if (await SealWitnessesAsync(cancellationToken) + await SealAllAsync(cancellationToken) == 0)
+                return standings;
+        }
 
-        // In every single region, and under a seal: without one it would not count any more.
-        foreach (var region in regions.Regions)
-            await configuration.RefillAsync(region.Name, cancellationToken);
+        throw new QuorumUnavailableException(
+            $"Some records still have no MAC of integrity key {order.Key} after {MaximumPasses} passes. Check that all processes have that key.");
     }
 
-    // The operator removes the other integrity keys next, so the first one alone must open the key ring.
-    private async Task RotateDataKeyAsync(CancellationToken cancellationToken)
+    // The walk says nothing about a store that was rebuilt, or has joined, since it began.
+    private ClusterConfiguration Finish(ClusterConfiguration before, Dictionary<RegionName, RegionStanding> walked)
     {
-        if (configuration.Known?.KeyRing?.Active is not { } active || active == regions.Seals.KeyIds[0])
-            return;
-        var ring = await new KeyRingKeeper(regions, configuration, context).RotateAsync(mayReuse: true, cancellationToken);
-        if (ring?.Active != regions.Seals.KeyIds[0])
-            throw new QuorumUnavailableException("The data key could not be changed, because not every region's marker was read. Run the command again.");
+        if (before.KeyRing is not { } ring || ring.Active != order.Key)
+            throw new QuorumUnavailableException($"Integrity key {order.Key} is no longer active.");
+        if (before.Change is not null || before.Resize is not null || !regions.AllVote
+            || !before.Incarnations.All(line => walked.GetValueOrDefault(line.Key) is { HasVote: true } standing && standing.Incarnation == line.Value))
+            throw new QuorumUnavailableException("A region was rebuilt or changed meanwhile, and may have records under the former key.");
+        return before with { KeyRing = (order.RetiresOthers ? ring.Retiring(regions.Seals.Keys.All) : ring) with { IsRotating = false } };
     }
+
+    private Task RaiseAsync(SealStage stage, CancellationToken cancellationToken) =>
+        ChangeAsync(before => before.SealStage >= stage ? before : before with { SealStage = stage }, cancellationToken);
+
+    // A full restore records its progress in the configuration, so a change may lose a race.
+    private Task ChangeAsync(Func<ClusterConfiguration, ClusterConfiguration> change, CancellationToken cancellationToken) => RetryAsync(
+        async () =>
+        {
+            await configuration.LookAsync(cancellationToken);
+            await configuration.ChangeAsync(before => change(before ?? throw new CorruptReplicasException("The configuration is missing.")), cancellationToken);
+
+            // In every single region, and under a seal: without one it would not count any more.
+            foreach (var region in regions.Regions)
+                await configuration.RefillAsync(region.Name, cancellationToken);
+        },
+        cancellationToken);
+
+    // Without a ring, the markers are the record of the active key.
+    private async Task ActivateAsync(CancellationToken cancellationToken)
+    {
+        var keeper = new KeyRingKeeper(regions, configuration, context);
+        if (configuration.Known?.KeyRing?.Active is not { } active)
+            regions.Seals.Keys.NoteUse(order.Key);
+        else if (active != order.Key || order.RewritesPhotos)
+            await RetryAsync(() => keeper.RotateAsync(order.Key, order.RewritesPhotos, cancellationToken), cancellationToken);
+    }
+
+    private async Task RetryAsync(Func<Task> work, CancellationToken cancellationToken) => await new Patience().AskAsync(
+        async _ =>
+        {
+            await work();
+            return true;
+        },
+        context,
+        cancellationToken);
 
     private async Task MarkAsync(CancellationToken cancellationToken)
     {
@@ -124,6 +164,10 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
             foreach (var region in regions.Regions)
                 await SealInPlaceAsync(region, name, cancellationToken);
         }
+        catch (ReplicationException exception) when (exception is QuorumUnavailableException { IsLostRace: true } or FencedException)
+        {
+            // Another process is writing it. The next pass checks the seal.
+        }
     }
 
     // The same record, under the token of what was read: it says what it said, and whoever changed it meanwhile comes with the next pass.
@@ -167,3 +211,9 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
         return found;
     }
 }
+
+/// <summary>What a <see cref="SealingRun"/> is to do.</summary>
+/// <param name="Key">The key that is to seal.</param>
+/// <param name="RetiresOthers">Whether the process's other keys are retired at the end.</param>
+/// <param name="RewritesPhotos">Whether photos under earlier keys are converted too.</param>
+internal sealed record SealingOrder(RecordKeyId Key, bool RetiresOthers = false, bool RewritesPhotos = false);

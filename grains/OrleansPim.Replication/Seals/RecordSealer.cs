@@ -81,6 +81,6 @@ internal enum SealFinding
     /// <summary>It names a key of this process and is not sealed with it: forged.</summary>
     Forged,
 
-    /// <summary>It names a key that this process does not have: nothing can be told.</summary>
+    /// <summary>It names a key that this process does not have, or a retired one: nothing can be told.</summary>
     UnknownKey,
 }

@@ -18,35 +18,37 @@ namespace OrleansPim.Replication.Seals;
 /// </remarks>
 public sealed class RecordSeals
 {
-    private readonly Dictionary<RecordKeyId, RecordKey> _keys;
     private readonly HashSet<RecordKeyId> _lost;
-    private volatile RecordSealer[] _sealers;
+    private volatile bool _isKeyless;
     private int _stage;
 
     /// <summary>Initializes the authentication state of a process.</summary>
     /// <param name="keys">
-    /// The integrity keys. The first creates MACs, and all of them verify MACs. Empty for a read-only process, or for a deployment without MACs.
+    /// The integrity keys. Those that are not retired verify MACs. The one that the regions use creates MACs; in new regions, that is the first.
+    /// Empty for a read-only process, or for a deployment without MACs.
     /// </param>
     /// <param name="lost">
     /// The ids of permanently lost keys. Data that references one is trusted by its checksum until all data has been authenticated again.
     /// </param>
     public RecordSeals(IReadOnlyList<RecordKey> keys, IReadOnlyCollection<RecordKeyId>? lost = null)
     {
-        _keys = keys.DistinctBy(key => key.Id).ToDictionary(key => key.Id);
-        _sealers = keys.Count == 0 ? [] : [new RecordSealer(keys[0], isDemanded: false), new RecordSealer(keys[0], isDemanded: true)];
         _lost = [.. lost ?? []];
-        KeyIds = [.. keys.Select(key => key.Id)];
+        _isKeyless = keys.Count == 0;
+        Keys = new ProcessKeys(keys, _lost);
         DataKeys = new DataKeys([.. keys], _lost);
     }
 
-    /// <summary>Gets the ids of this process's keys. The first key creates MACs.</summary>
-    public IReadOnlyList<RecordKeyId> KeyIds { get; }
+    /// <summary>Gets the ids of this process's keys, in the order in which they were given, except those that a rotation has retired.</summary>
+    public IReadOnlyList<RecordKeyId> KeyIds => Keys.Ids;
 
     /// <summary>The keys that encrypt the regions.</summary>
     internal DataKeys DataKeys { get; }
 
     /// <summary>This process's keys.</summary>
-    internal IEnumerable<RecordKey> Keys => _keys.Values;
+    internal ProcessKeys Keys { get; }
+
+    /// <summary>Reads the keys again when the regions name one that the process lacks, if another process may have added it.</summary>
+    internal Func<IReadOnlyList<RecordKey>>? ReadKeys { get; init; }
 
     /// <summary>Whether this process needs no key, so that it goes on without any as soon as it meets a seal that none of its own proves.</summary>
     /// <remarks>It is then what it would have been had it started without one: it writes nothing, and believes no more than such a process does.</remarks>
@@ -56,11 +58,11 @@ public sealed class RecordSeals
     public SealStage Stage => (SealStage)Volatile.Read(ref _stage);
 
     /// <summary>Whether this process may write records: not without a key where they are sealed.</summary>
-    internal bool MayWrite => Stage == SealStage.Unsealed || _sealers.Length > 0;
+    internal bool MayWrite => Stage == SealStage.Unsealed || Sealers.Count > 0;
 
     /// <summary>What seals that which is written now; <see langword="null"/> if nothing has to be sealed.</summary>
     /// <exception cref="QuorumUnavailableException">This process has no key, so it may not write.</exception>
-    internal RecordSealer? Sealer => (Stage, _sealers) switch
+    internal RecordSealer? Sealer => (Stage, Sealers) switch
     {
         (SealStage.Unsealed, _) => null,
         (SealStage.Sealing, [var sealing, _]) => sealing,
@@ -71,6 +73,26 @@ public sealed class RecordSeals
     /// <summary>Why nothing is written, for people.</summary>
     internal static string NoKey =>
         "The records of this deployment are authenticated (sealed), and this process has no integrity key: it can read records but cannot write them.";
+
+    private IReadOnlyList<RecordSealer> Sealers => _isKeyless ? [] : Keys.Sealers;
+
+    /// <summary>Puts keys in front of the others. That alone does not make one of them seal.</summary>
+    internal void Add(IReadOnlyList<RecordKey> keys)
+    {
+        DataKeys.Add(keys);
+        Keys.Prepend(keys);
+    }
+
+    /// <summary>Takes over the ring of a configuration.</summary>
+    /// <inheritdoc cref="DataKeys.Learn"/>
+    internal void Learn(DeploymentKeys chosen)
+    {
+        if (chosen.Ring?.Active is { } active)
+            FindKey(active);
+        DataKeys.Learn(chosen);
+        Keys.Learn(DataKeys);
+        Keys.Retire(chosen.Ring?.Retired ?? [], isChosen: true);
+    }
 
     /// <summary>Whether the settings declare a key as permanently lost.</summary>
     internal bool IsLost(RecordKeyId key) => _lost.Contains(key);
@@ -88,7 +110,7 @@ public sealed class RecordSeals
     }
 
     /// <summary>Judges a blob that has no seal.</summary>
-    internal SealFinding JudgeUnsealed() => Stage == SealStage.Demanded && _sealers.Length > 0 ? SealFinding.Missing : SealFinding.Good;
+    internal SealFinding JudgeUnsealed() => Stage == SealStage.Demanded && !_isKeyless ? SealFinding.Missing : SealFinding.Good;
 
     /// <summary>Judges a sealed blob whose checksum is right.</summary>
     /// <param name="blob">All of it, up to and with the seal.</param>
@@ -97,23 +119,29 @@ public sealed class RecordSeals
         if (blob.Length < RecordSealer.Length)
             return SealFinding.Forged;
         var id = RecordSealer.KeyOf(blob);
-        if (CanDoWithoutKeys && !_keys.ContainsKey(id) && !_lost.Contains(id))
-            _sealers = [];
-        if (_sealers.Length > 0 && !_lost.Contains(id))
+        if (!_isKeyless && !_lost.Contains(id))
         {
-            if (!_keys.TryGetValue(id, out var key))
+            var key = FindKey(id);
+            if (key is null && CanDoWithoutKeys && !Keys.Retired.Contains(id))
+                _isKeyless = true;
+            else if (key is null)
                 return SealFinding.UnknownKey;
-            if (!RecordSealer.IsSealedWith(key, blob))
+            else if (!RecordSealer.IsSealedWith(key, blob))
                 return SealFinding.Forged;
+            else
+                Keys.NoteUse(id);
         }
 
-        Raise(_sealers.Length > 0 && RecordSealer.SaysDemanded(blob) ? SealStage.Demanded : SealStage.Sealing);
+        Raise(!_isKeyless && RecordSealer.SaysDemanded(blob) ? SealStage.Demanded : SealStage.Sealing);
         return SealFinding.Good;
     }
 
-    /// <summary>What is to be done where a store names another key, for people.</summary>
-    internal string DescribeUnknown(RecordKeyId id) =>
-        $"It is authenticated with integrity key {id}, but this process has {(KeyIds.Count == 0 ? "none" : string.Join(", ", KeyIds))}. Nothing was changed. "
-        + "Restore that key (record.key in the data folder of the node that created it, or Pim:Replication:RecordKeys), and restart. "
-        + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {id} (docs/disaster-recovery.md, \"Lost integrity key\").";
+    private RecordKey? FindKey(RecordKeyId id)
+    {
+        if (ReadKeys is null || Keys.Find(id) is not null || Keys.Retired.Contains(id))
+            return Keys.Find(id);
+        if (ReadKeys() is var keys && keys.Any(key => key.Id == id))
+            Add(keys);
+        return Keys.Find(id);
+    }
 }

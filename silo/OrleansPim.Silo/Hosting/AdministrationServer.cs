@@ -6,6 +6,7 @@ using OrleansPim.Replication;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.AdminApi.Debugging;
+using OrleansPim.Silo.AdminApi.Keys;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Desk;
 using OrleansPim.Silo.Faults;
@@ -174,6 +175,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         {
             new ProductionCheck(node).MapVaultFindings(application);
             application.MapDebugTickets(node);
+            application.MapFirstKey(node);
         }
         else
         {
@@ -225,6 +227,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
             administration.MapVerification();
             administration.MapRepair();
             administration.MapUpgrade();
+            administration.MapKeys(node);
             administration.MapRollout();
             new ProductionCheck(node).Map(administration);
             administration.MapRecovery();

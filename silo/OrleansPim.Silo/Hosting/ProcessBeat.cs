@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.AdminApi.Debugging;
 using OrleansPim.Silo.Monitoring.Metrics;
@@ -73,6 +74,7 @@ internal sealed class ProcessBeat(
         SaysGoodbye = settings.Node.Role == NodeRole.Gateway,
         BlobFormat = RegionSet.NewestBlobFormat,
         Regions = settings.Node.Regions.Count,
+        FirstKey = node.GetService<RecordSeals>()?.Keys.FirstId ?? string.Empty,
         Findings = ProductionCheck.DescribeProcess(node),
         TimeZones = ZoneDatabase.Current.Version,
         DebugAgent = grains.CreateObjectReference<IDebugAgent>(node.GetRequiredService<DebugAgent>()).GetGrainId().ToString(),

@@ -1,3 +1,4 @@
+using OrleansPim.Silo.AdminApi.Keys;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
@@ -14,7 +15,7 @@ internal static class ProcessServiceCollectionExtensions
         if (role is NodeRole.All or NodeRole.Silo or NodeRole.Gateway)
             services.AddPeriodicJob<ProcessBeat>();
         if (role.HoldsLedgers())
-            services.AddPeriodicJob<UpgradeWatch>();
+            services.AddSingleton<KeyHolders>().AddSingleton<KeyRotation>().AddPeriodicJob<UpgradeWatch>();
         if (role is NodeRole.Silo)
             services.AddSingleton<RestartHistory>().AddPeriodicJob<GatewayWatch>();
         if (role is not (NodeRole.Silo or NodeRole.Gateway))

@@ -10,13 +10,15 @@ internal static class EncryptionReporter
     private const string OpenVault =
         "The vault is less protected than the regions: without a recovery key, anyone who can read it can decrypt the backups. Run pim vault key.";
 
-    private const string Rotating =
-        "A key rotation is unfinished: remove the old integrity key, but only after pim region seal has succeeded and all data is converted.";
+    private const string Rotating = "A key rotation is unfinished. Keep the former integrity key. Unless the rotation is running, run pim region rotate-key.";
+
+    private const string SecondKey =
+        "This process has an integrity key that is neither active nor retired, and so could authenticate forged records. Run pim region rotate-key.";
 
     /// <summary>Describes a configuration's key ring.</summary>
     /// <param name="configuration">The configuration.</param>
     /// <param name="share">The share of the blobs that are converted.</param>
-    /// <param name="hasSecondKey">Whether the process has more than one integrity key, as during a rotation.</param>
+    /// <param name="hasSecondKey">Whether the process has more than one integrity key that is not retired.</param>
     public static EncryptionReport Describe(ClusterConfiguration configuration, double share, bool hasSecondKey)
     {
         if (configuration.KeyRing is not { Active: { } key } ring)
@@ -25,11 +27,12 @@ internal static class EncryptionReporter
         return new EncryptionReport(ring.IsConverted ? EncryptionReport.Encrypted : EncryptionReport.Converting, ring.IsConverted ? 1 : share)
         {
             Key = key.ToString(),
+            KeepsPhotos = ring.KeepsPhotos,
             Warnings =
             [
                 .. unwrapped.Select(pair => $"Regions {pair.First} and {pair.Second} alone could not recover from a lost integrity key. "
                     + "This is corrected as soon as both are healthy."),
-                .. hasSecondKey ? [Rotating] : (string[])[],
+                .. ring.IsRotating ? [Rotating] : hasSecondKey ? [SecondKey] : (string[])[],
             ],
         };
     }

@@ -43,4 +43,8 @@ internal sealed record ProcessNote(
     /// <summary>The number of regions in its settings; <see langword="null"/> if it or the list's silo is older than 0.5.0.</summary>
     [Id(12)]
     public int? Regions { get; init; }
+
+    /// <summary>The id of its first integrity key; empty if it has none, and <see langword="null"/> if it or the list's silo is older than 0.6.0.</summary>
+    [Id(13)]
+    public string? FirstKey { get; init; }
 }

@@ -7,6 +7,7 @@ internal static class NodeFiles
 {
     private static readonly HashSet<string> Names =
     [
+        "former.keys",
         "admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys",
         "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt", "restore.json",
     ];
@@ -22,6 +23,9 @@ internal static class NodeFiles
 
     /// <summary>The key that seals what lies in the regions.</summary>
     public static string RecordKey(NodeOptions options) => In(options, "record.key");
+
+    /// <summary>The integrity keys that rotations have replaced, one on each line. Copies of regions need them.</summary>
+    public static string FormerKeys(NodeOptions options) => In(options, "former.keys");
 
     /// <summary>The recovery keys that lock what the vault has of keys and secrets, the newest first.</summary>
     public static string RecoveryKeys(NodeOptions options) => In(options, "recovery.keys");

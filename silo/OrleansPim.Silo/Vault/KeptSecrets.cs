@@ -15,7 +15,7 @@ internal static class KeptSecrets
         var node = settings.Node;
         if (node.Role != NodeRole.Vault)
         {
-            var files = new[] { NodeFiles.RecordKey(node), NodeFiles.SyncTokenKey(node), NodeFiles.AdministrationToken(node) }
+            var files = new[] { NodeFiles.RecordKey(node), NodeFiles.FormerKeys(node), NodeFiles.SyncTokenKey(node), NodeFiles.AdministrationToken(node) }
                 .Where(File.Exists).ToDictionary(path => Path.GetFileName(path), File.ReadAllBytes);
 
             // After a rotation in the settings, the file has the retired key, under which a full restore would encrypt everything.

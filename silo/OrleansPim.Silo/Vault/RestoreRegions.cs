@@ -3,6 +3,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Silo.Vault;
@@ -60,6 +61,12 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
         await supervisor.InspectAsync(cancellationToken);
         if (supervisor.Configuration is { } known && known.Deployment != deployment)
             return null;
+        if (supervisor.KeyObstacle is { } obstacle)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting, $"The regions already contain a deployment that this process cannot read. To resume a restore into it: {obstacle}");
+        }
+
         foreach (var region in supervisor.KnowsDeployment ? [] : regions.Regions)
         {
             if (await StoreProbe.LookAsync(region.Store, time, cancellationToken) == StoreFinding.Inhabited)

@@ -40,7 +40,7 @@ internal static class KeyRingTarget
                 throw new InvalidOperationException($"The ring yields a wrong key {opened.Id}.");
         }
 
-        var rotated = new KeyRingChanges(seals, SpecimenKeys.Markers).Rotate(configuration, mayReuse: false);
+        var rotated = new KeyRingChanges(seals, SpecimenKeys.Markers).Rotate(configuration, Next.Id, rewritesPhotos: false);
         if (Array.Exists(Keys, key => configuration.KeyRing?.HasUsed(key.Id) == true && rotated.KeyRing?.HasUsed(key.Id) != true
             && seals.DataKeys.Find(configuration.Deployment, key.Id) is not null && configuration.KeyRing.Active == SpecimenKeys.Active.Id))
             throw new InvalidOperationException("A rotation has dropped a key.");

@@ -6,6 +6,8 @@ using OrleansPim.Clustering.Membership;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Seals;
+using OrleansPim.Silo.AdminApi.Keys;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Tests.Silo;
 
@@ -34,10 +36,18 @@ public sealed class UpgradeCommandTests
         Assert.Contains("old-host", (await CommandLine.RunAsync(node, "status")).Output, StringComparison.Ordinal);
 
         await west.BeatAsync(new Heartbeat(silo, TimeProvider.System.GetUtcNow().UtcDateTime), Stop);
+        var key = new RecordKey(new string('k', RecordKey.MinimumLength)).Id;
+        var holders = node.Node.Services.GetRequiredService<KeyHolders>();
+        Assert.Matches("old-host .* before 0.6.0", await holders.FindObstacleAsync(key, Stop));
+        await west.BeatAsync(new Heartbeat(silo, TimeProvider.System.GetUtcNow().UtcDateTime) { FirstKey = $"{key}" }, Stop);
+        Assert.Null(await holders.FindObstacleAsync(key, Stop));
         await node.Node.Services.GetRequiredService<UpgradeWatch>().RunAsync(Stop);
         Assert.Contains("The upgrade can be finalized", (await CommandLine.RunAsync(node, "status")).Output, StringComparison.Ordinal);
         await node.AwaitAsync("/", static (_, page) => page.Contains("The upgrade can be finalized", StringComparison.Ordinal));
-        Assert.Equal(2, (await CommandLine.PipeAsync(node, "no\n", "upgrade", "finalize")).ExitCode);
+        await node.AwaitAsync("/admin/keys", static (_, report) => report.Contains("oldVersionDollars", StringComparison.Ordinal));
+        var declined = await CommandLine.PipeAsync(node, "no\n", "upgrade", "finalize");
+        Assert.Equal(2, declined.ExitCode);
+        Assert.Matches("(?s)Rewriting all .* takes about a minute.*Type yes", declined.Error);
         Assert.False(regions.IsUpgradeFinalized);
 
         Assert.Equal(0, (await CommandLine.PipeAsync(node, "yes\n", "upgrade", "finalize")).ExitCode);

@@ -32,13 +32,13 @@ internal sealed class EncryptedWorld
     private readonly SimulationScheduler _scheduler;
     private readonly List<Process> _started = [];
 
-    public EncryptedWorld(bool isEncrypted = true, bool isSealed = true, int seed = 56)
+    public EncryptedWorld(bool isEncrypted = true, bool isSealed = true, int seed = 56, RecordKey[]? keys = null)
     {
         Cluster = new SimulatedCluster(5, seed, isFormed: false);
         var random = new SeededRandom((ulong)seed);
         _scheduler = new SimulationScheduler(random.Split());
         Network = new SimulatedNetwork(_scheduler, random.Split(), regions: 5) { RefusesAtOnce = true };
-        var first = Prepare(new RecordSeals(isSealed ? [First] : []), [0, 1, 2], new SupervisorOptions { FormsEncrypted = isEncrypted });
+        var first = Prepare(new RecordSeals(isSealed ? keys ?? [First] : []), [0, 1, 2], new SupervisorOptions { FormsEncrypted = isEncrypted });
         Run(() => first.Supervisor.FormAsync(Stop));
         Write(first, Head, Text);
         Put(first, PhotoBytes);
@@ -112,8 +112,20 @@ internal sealed class EncryptedWorld
         Assert.Equal(PhotoBytes, Get(process, Photo));
     }
 
+    /// <summary>Takes only the first step of a rotation, as a command does that is killed then.</summary>
+    public void Activate(Process process, RecordKey key)
+    {
+        if (process.Ring?.Active is null)
+            process.Regions.Seals.Keys.NoteUse(key.Id);
+        else
+            Run(() => process.Supervisor.KeyRing.RotateAsync(key.Id, rewritesPhotos: false, Stop));
+    }
+
+    /// <summary>Waits until all blobs are under a key. If another is active, it activates this one first.</summary>
     public void AwaitConversion(Process process, RecordKey key)
     {
+        if (process.Ring?.Active is { } active && active != key.Id && !process.Regions.Seals.IsLost(active))
+            Activate(process, key);
         Await(() => process.Ring is { IsConverted: true } ring && ring.Active == key.Id);
         Assert.Equal([key.Id], KeysInUse());
     }
@@ -124,13 +136,12 @@ internal sealed class EncryptedWorld
         Await(() => process.Scrubber.Progress.Stage is ScrubStage.Done or ScrubStage.Incomplete);
     }
 
-    public void Seal(Process process)
-    {
-        var sealer = new RegionSealer(process.Regions, process.Supervisor, Cluster.Ids, process.Context.Time, Cluster.Options, NullLogger.Instance, Stop);
-        Assert.Null(Run(() => Task.FromResult(sealer.Order([]))));
-        Run(sealer.WaitAsync);
-        Assert.Null(sealer.Status.Failure);
-    }
+    public RegionSealer NewSealer(Process process) =>
+        new(process.Regions, process.Supervisor, Cluster.Ids, process.Context.Time, Cluster.Options, NullLogger.Instance, Stop);
+
+    public void Seal(Process process) => Order(NewSealer(process), sealer => sealer.Order([]));
+
+    public void Rotate(Process process, bool rewritesPhotos = false) => Order(NewSealer(process), sealer => sealer.OrderRotation(rewritesPhotos));
 
     /// <summary>Runs a forced recovery.</summary>
     /// <returns>Why it was refused or has failed.</returns>
@@ -202,6 +213,13 @@ internal sealed class EncryptedWorld
     private static RegionName NameOf(int region) => new($"r{region}");
 
     private static ImmutableBlobs NewBlobs(Process process) => new(process.Regions, new LedgerOptions(), process.Context.Time, NullLogger.Instance);
+
+    private void Order(RegionSealer sealer, Func<RegionSealer, string?> order)
+    {
+        Assert.Null(Run(() => Task.FromResult(order(sealer))));
+        Run(sealer.WaitAsync);
+        Assert.Null(sealer.Status.Failure);
+    }
 
     private QuorumRegister NewRegister(Process process, string name) =>
         new(new RegisterName(new BlobKey(name)), process.Regions, Cluster.Ids, process.Context.Time, Cluster.Options);

@@ -77,7 +77,7 @@ public sealed class UnprovenRecordTests
         var after = await RecoverAsync(trial);
 
         Assert.False(after.Supervisor.HasQuorum);
-        Assert.Contains("in 2 regions, and this process does not have that key", after.Recoverer.Work!.Failure, StringComparison.Ordinal);
+        Assert.Contains("in 2 regions, and this process cannot verify it", after.Recoverer.Work!.Failure, StringComparison.Ordinal);
         Assert.Equal(kept, trial.Cluster.Stores[0].Peek(new BlobKey("heads/ann"))!.Value.Version);
     }
 

@@ -91,13 +91,13 @@ public sealed class RecordSealsTests
     }
 
     [Fact]
-    public void Second_key_proves_and_the_first_one_seals()
+    public void Second_key_proves_and_seals_if_it_is_the_one_in_use()
     {
         var seals = new RecordSeals([Other, Key]);
 
         Assert.Equal(RecordDamage.None, RegisterRecordCodec.TryRead(RegisterRecordCodec.ToBytes(Record, NewSeals(Key).Sealer), Name, seals, out _));
 
-        Assert.Equal(RecordDamage.None, RegisterRecordCodec.TryRead(RegisterRecordCodec.ToBytes(Record, seals.Sealer), Name, new RecordSeals([Other]), out _));
+        Assert.Equal(RecordDamage.None, RegisterRecordCodec.TryRead(RegisterRecordCodec.ToBytes(Record, seals.Sealer), Name, new RecordSeals([Key]), out _));
     }
 
     /// <summary>A lost key: what names it is believed as far as its checksum goes, and nothing else is.</summary>

@@ -287,7 +287,7 @@ public sealed class UnknownKeyTests
         return world;
     }
 
-    // Returns the copies from before. An unfinished rotation has not run `pim region seal`, so the markers are still under the former key.
+    // Returns the copies from before. An unfinished rotation has only activated the key, so the markers are still under the former key.
     private static List<IReadOnlyDictionary<BlobKey, Blob>?> Rotate(EncryptedWorld world, RecordKey former, RecordKey next, bool isFinished)
     {
         world.Start(new RecordSeals([former]));
@@ -295,6 +295,7 @@ public sealed class UnknownKeyTests
         world.Pass(1);
         var copies = world.Stores.Select(store => store.TakeSnapshot()).ToList();
         var silo = world.Start(new RecordSeals([next, former]));
+        world.Activate(silo, next);
         world.Write(silo, Head, Newer);
         world.Write(silo, "heads/ben", Newer);
         world.Pass(10);

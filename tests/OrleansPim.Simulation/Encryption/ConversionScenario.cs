@@ -15,7 +15,6 @@ namespace OrleansPim.Simulation.Encryption;
 /// </summary>
 internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits limits) : EncryptionScenario(seed, isTraced, limits)
 {
-    public const string OldCopyIsRebuilt = "encryption: a copy from before a rotation is rebuilt";
     public const string OldCopiesAreHeld = "encryption: a quorum of copies from before a rotation is on hold";
 
     /// <inheritdoc/>
@@ -133,28 +132,18 @@ internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits li
         Announce("the integrity key is rotated after copies were taken", generations: 1);
         World.NewSeals = () => new RecordSeals([Key, former]);
         var silo = HealStores();
+        Activate(silo);
         Complete(() => FillAsync(silo), "the writes under the new key");
         Pass(TimeSpan.FromSeconds(10));
-        if (Random.Chance(0.3))
-            RestoreOne(copies);
-        else
+        if (!Random.Chance(0.3))
+        {
             RestoreAllButOne(copies, former);
-    }
+            return;
+        }
 
-    // No process has the former key any more. The copy must neither stop the service nor wait for an operator.
-    private void RestoreOne(IReadOnlyDictionary<BlobKey, Blob>?[] copies)
-    {
+        // No process has the former key any more.
         Finish(retiresKey: true);
-        var region = Random.Next(World.Stores.Length);
-        World.Restore(region, copies[region]);
-        World.RolledBack = (region, World.LifeOf(region)!.Value, IsWitnessed: true);
-        var silo = World.StartProcess();
-        Complete(() => silo.Supervisor.InspectAsync(CancellationToken.None), "the first inspection");
-        if (!silo.Supervisor.HasQuorum)
-            throw new Violation("availability", $"One old copy stops the service: {silo.Supervisor.KeyObstacle}");
-        silo.Watch();
-        Finish(retiresKey: false);
-        World.Reach(OldCopyIsRebuilt);
+        RestoreOne(copies);
     }
 
     // The settings return with the copies. Without the sealing, only the counters and records of the current region are under the new key.
@@ -182,29 +171,6 @@ internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits li
         EndRecovery();
         Checker.IsRecovering = false;
         Finish(retiresKey: true);
-    }
-
-    private void RunWithFaults(int wipes = 0)
-    {
-        World.IsHealing = false;
-        var faults = new FaultInjector(World);
-        if (Seed % 4 == 2 && Generation > 0)
-        {
-            // A rebuilt region may then be admitted while the marker of another one is not seen.
-            var flaky = Random.Next(World.Stores.Length);
-            World.Network.Add(new NetworkRule(request => request.Region == flaky && request.Key == StoreBlobs.Marker && Random.Chance(0.3)));
-            wipes = Math.Max(wipes, 1);
-        }
-
-        for (var count = 0; count < wipes; count++)
-            faults.Inject(FaultKind.StoreWiped);
-        for (var count = 0; count < World.Profile.ProcessCount; count++)
-            World.StartProcess().Begin();
-        faults.Begin();
-        new DiskFaults(World).Begin();
-        if (Generation == 0)
-            new StrangeBlobs(World).Begin();
-        Pass(World.Profile.Duration);
     }
 
     private void StartSleeper(SimulatedProcess sleeper, bool pauses)

@@ -6,6 +6,7 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Seals;
+using OrleansPim.Replication.Stores;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Scenarios;
@@ -22,6 +23,7 @@ internal abstract class EncryptionScenario : Scenario
 
     public const string LatePlaintext = "encryption: plaintext is written after the conversion";
     public const string LateEnvelope = "encryption: an earlier key is used after the rotation";
+    public const string OldCopyIsRebuilt = "encryption: a copy from before a rotation is rebuilt";
     public const string KeyWasMissing = "encryption: a photo is unavailable for lack of its key";
 
     private const int MaximumAttempts = 10;
@@ -61,7 +63,7 @@ internal abstract class EncryptionScenario : Scenario
     [
         LatePlaintext, LateEnvelope, KeyWasMissing,
         RingLossScenario.EarlierKeyIsMissing, RingLossScenario.EarlierKeyIsWrapped, RingLossScenario.EncryptionIsHidden,
-        ConversionScenario.OldCopyIsRebuilt, ConversionScenario.OldCopiesAreHeld,
+        OldCopyIsRebuilt, ConversionScenario.OldCopiesAreHeld,
     ];
 
     protected ulong Seed { get; }
@@ -151,9 +153,56 @@ internal abstract class EncryptionScenario : Scenario
         process.Gate.StopAfter(int.MaxValue, static () => { });
     }
 
+    /// <summary>Restores one region from before a rotation. The copy must neither stop the service nor wait for an operator.</summary>
+    protected void RestoreOne(IReadOnlyDictionary<BlobKey, Blob>?[] copies)
+    {
+        var region = Random.Next(World.Stores.Length);
+        World.Restore(region, copies[region]);
+        World.RolledBack = (region, World.LifeOf(region)!.Value, IsWitnessed: true);
+        var silo = World.StartProcess();
+        Complete(() => silo.Supervisor.InspectAsync(CancellationToken.None), "the first inspection");
+        if (!silo.Supervisor.HasQuorum)
+            throw new Violation("availability", $"One old copy stops the service: {silo.Supervisor.KeyObstacle}");
+        silo.Watch();
+        Finish(retiresKey: false);
+        World.Reach(OldCopyIsRebuilt);
+    }
+
+    protected void RunWithFaults(int wipes = 0)
+    {
+        World.IsHealing = false;
+        var faults = new FaultInjector(World);
+        if (Seed % 4 == 2 && Generation > 0)
+        {
+            // A rebuilt region may then be admitted while the marker of another one is not seen.
+            var flaky = Random.Next(World.Stores.Length);
+            World.Network.Add(new NetworkRule(request => request.Region == flaky && request.Key == StoreBlobs.Marker && Random.Chance(0.3)));
+            wipes = Math.Max(wipes, 1);
+        }
+
+        for (var count = 0; count < wipes; count++)
+            faults.Inject(FaultKind.StoreWiped);
+        for (var count = 0; count < World.Profile.ProcessCount; count++)
+            World.StartProcess().Begin();
+        faults.Begin();
+        new DiskFaults(World).Begin();
+        if (Generation == 0)
+            new StrangeBlobs(World).Begin();
+        Pass(World.Profile.Duration);
+    }
+
+    /// <summary>Makes the current key the active one, unless the silos do that by themselves. A command that is killed early gets only this far.</summary>
+    protected void Activate(SimulatedProcess silo)
+    {
+        var keeper = silo.Supervisor.KeyRing;
+        if (World.Configuration()!.KeyRing?.Active is { } active && active != Key.Id && !silo.Regions.Seals.IsLost(active))
+            Complete(() => InsistAsync(silo, () => keeper.RotateAsync(Key.Id, rewritesPhotos: false, CancellationToken.None)), "the activation");
+    }
+
     /// <summary>Starts a silo's scrubber, and waits until all blobs are under the current key.</summary>
     protected void AwaitConversion(SimulatedProcess silo)
     {
+        Activate(silo);
         StartScrubber(silo);
         Await(() => World.Configuration()!.KeyRing is { IsConverted: true } ring && ring.Active == Key.Id, "the end of the conversion");
     }

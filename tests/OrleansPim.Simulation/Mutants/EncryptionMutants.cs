@@ -1,10 +1,12 @@
 namespace OrleansPim.Simulation.Mutants;
 
-/// <summary>Violations of the rules K1 to K4 and V3a, and writes in plaintext.</summary>
+/// <summary>Violations of the rules K1 to K6 and V3a, and writes in plaintext.</summary>
 internal static class EncryptionMutants
 {
     private const string Store = "Regions/EncryptedRegionStore.cs";
     private const string Keys = "Seals/Encryption/DataKeys.cs";
+    private const string ProcessKeys = "Seals/ProcessKeys.cs";
+    private const string Witness = "Repair/Witness/StoreWitness.cs";
     private const string Configuration = "Repair/Standing/ConfigurationRegister.cs";
 
     /// <summary>All of them.</summary>
@@ -39,17 +41,41 @@ internal static class EncryptionMutants
             "MinimumReader = (KeyRing is not null && !MUTANT) ||"),
         Of("plaintext: written by a process with another first key", Keys,
             "{ Ring.Active: { } active } known => Find(",
-            "{ Ring.Active: { } other } when MUTANT && integrityKeys is [var first, ..] && first.Id != other => null,\n"
+            "{ Ring.Active: { } other } when MUTANT && _integrityKeys is [var first, ..] && first.Id != other => null,\n"
             + "        { Ring.Active: { } active } known => Find("),
         Of("V3a: a store under an unknown key is no evidence", "Repair/Standing/UnknownKeyCheck.cs",
-            "MayBeNewer: !IsEarlier(",
-            "MayBeNewer: !MUTANT && !IsEarlier("),
+            "MayBeNewer: key.MayBeNewer",
+            "MayBeNewer: !MUTANT && key.MayBeNewer"),
         Of("V3a: a counter under an unknown key is an outage", "Repair/Witness/WitnessReader.cs",
             "if (isTooNew)\n            return WitnessReading.Unavailable;",
             "if (isTooNew || MUTANT)\n            return WitnessReading.Unavailable;"),
-        Of("V3a: an old copy under an unknown key is not recognized", "Repair/Witness/StoreWitness.cs",
-            "HasCounters(finding.Witness, finding.Pulse) ? finding.Claim",
-            "HasCounters(finding.Witness, finding.Pulse) && !MUTANT ? finding.Claim"),
+        new(
+            "encryption V3a: an old copy under an unknown key is not recognized",
+            new MutantEdit(Witness,
+                "HasCounters(finding.Witness, finding.Pulse) ? finding.Claim",
+                "HasCounters(finding.Witness, finding.Pulse) && !MUTANT ? finding.Claim"),
+            new MutantEdit(Witness, "return key.IsOldCopy &&", "return !MUTANT && key.IsOldCopy &&")) { IsOfEncryption = true },
+        OfRotation("K5: the first key of the settings seals", ProcessKeys,
+            "var sealing = Choose(",
+            "var sealing = MUTANT ? verifying.FirstOrDefault() : Choose("),
+        OfRotation("K5: a new first key is activated without a command", "Repair/Encryption/KeyRingChanges.cs",
+            "return needsKey &&",
+            "return MUTANT ? Activate(configuration, seals.KeyIds[0]) : needsKey &&"),
+        OfRotation("K5: a process that missed the rotation keeps the former key", ProcessKeys,
+            "return missed ??",
+            "return (MUTANT ? null : missed) ??"),
+        OfRotation("K6: a key is retired before the records are sealed again", "Repair/SealingRun.cs",
+            "+ await SealAllAsync(cancellationToken) == 0",
+            "+ (MUTANT ? 0 : await SealAllAsync(cancellationToken)) == 0"),
+        OfRotation("K6: a retired key verifies", ProcessKeys,
+            "key => !next.Retired.Contains(key.Id)",
+            "key => MUTANT || !next.Retired.Contains(key.Id)"),
+        OfRotation("K6: a new process believes counters before it knows the retired keys", "Repair/Witness/RetiredKeyReader.cs",
+            "if (region.Seals.KeyIds.Count < 2)",
+            "if (MUTANT || region.Seals.KeyIds.Count < 2)"),
+        OfRotation("K6: a retired key counts as missing", "Seals/UnknownKey.cs",
+            "_ when seals.Keys.Retired.Contains(id)",
+            "_ when !MUTANT && seals.Keys.Retired.Contains(id)"),
         OfRingLoss("ring loss: a key that the new ring lacks is damage", Keys,
             "{ MayLackKeys: true } && lost",
             "{ MayLackKeys: true } && !MUTANT && lost"),
@@ -66,6 +92,9 @@ internal static class EncryptionMutants
 
     private static Mutant Of(string name, string file, string original, string changed) =>
         new($"encryption {name}", new MutantEdit(file, original, changed)) { IsOfEncryption = true };
+
+    private static Mutant OfRotation(string name, string file, string original, string changed) =>
+        new($"encryption rotation {name}", new MutantEdit(file, original, changed)) { IsOfRotations = true };
 
     private static Mutant OfRingLoss(string name, string file, string original, string changed) =>
         new($"encryption {name}", new MutantEdit(file, original, changed)) { IsOfRingLoss = true };

@@ -47,6 +47,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on forced recoveries without a key ring.</summary>
     public bool IsOfRingLoss { get; init; }
 
+    /// <summary>Whether it is tried on key rotations by command.</summary>
+    public bool IsOfRotations { get; init; }
+
     /// <summary>Whether it is tried on runs of crowded silos.</summary>
     public bool IsOfCrowdedSilos { get; init; }
 

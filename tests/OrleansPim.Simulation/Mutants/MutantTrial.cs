@@ -66,6 +66,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(Encryption.EncryptionScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfRingLoss)
             return SeedResult.Run(Encryption.RingLossScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfRotations)
+            return SeedResult.Run(Encryption.RotationScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfLateDeletes)
             return SeedResult.Run(LateDeleteScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfEarlyRetries)
@@ -130,7 +132,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     }
 
     private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds
-        : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss || mutant.IsOfInvitations ? Math.Min(MaximumSeedsForBackups, settings.Seeds)
+        : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss || mutant.IsOfRotations || mutant.IsOfInvitations
+            ? Math.Min(MaximumSeedsForBackups, settings.Seeds)
         : settings.Seeds;
 
     private static SeedResult Run(Mutant mutant, ulong seed) => RunScenarioOf(mutant, seed, RunLimits.None, isTraced: false);

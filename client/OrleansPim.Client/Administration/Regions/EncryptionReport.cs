@@ -16,11 +16,14 @@ public sealed record EncryptionReport(string Stage, double ConvertedShare)
     /// <summary>New data is encrypted with the active key, and older data is being rewritten.</summary>
     public const string Converting = "converting";
 
-    /// <summary>All data is encrypted with the active key.</summary>
+    /// <summary>All data is encrypted with the active key, or with an earlier one under <see cref="KeepsPhotos"/>.</summary>
     public const string Encrypted = "encrypted";
 
     /// <summary>Gets the id of the integrity key from which the active key is derived, or <see langword="null"/> if no key is active.</summary>
     public string? Key { get; init; }
+
+    /// <summary>Gets whether the photos from before the last key rotation stay under earlier keys. They count as converted.</summary>
+    public bool KeepsPhotos { get; init; }
 
     /// <summary>Gets what weakens the protection, with the next step, in one or two sentences each.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -28,6 +31,7 @@ public sealed record EncryptionReport(string Stage, double ConvertedShare)
     /// <summary>Returns a human-readable description of the state and the next step, without the warnings.</summary>
     public string Describe() => Stage switch
     {
+        Encrypted when KeepsPhotos => $"The regions are encrypted (key {Key}; photos from before its rotation keep their earlier key).",
         Encrypted => $"The regions are encrypted (key {Key}).",
         Converting => string.Create(
             CultureInfo.InvariantCulture, $"The regions are being encrypted with key {Key}: about {Math.Floor(ConvertedShare * 100):0} % is converted."),

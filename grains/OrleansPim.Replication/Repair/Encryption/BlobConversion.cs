@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Seals.Encryption;
@@ -5,14 +6,24 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Encryption;
 
-/// <summary>Rewrites one store's blobs that are in plaintext or under an earlier key.</summary>
+/// <summary>Rewrites one store's blobs that are in plaintext or under an earlier key, except the photos that the ring keeps.</summary>
 /// <remarks>
 /// The write has the content that was read, and is conditional on its version. So no reader sees a change, and a deleted blob never returns. The new version
 /// makes one conditional write or delete of another process fail: a leader reads the replica again (rule B2), and the next garbage collection finds the blob.
 /// </remarks>
 internal sealed class BlobConversion(Region region, IRegionStore store, RepairContext context)
 {
+    /// <summary>Content above this length counts as a photo. Nearly all long contacts and events are shorter, and so are always rewritten.</summary>
+    public const int PhotoLength = 64 * 1024;
+
     private int _refusals;
+
+    /// <summary>Whether an encrypted blob of a listing counts as a photo.</summary>
+    public static bool IsPhoto(BlobInfo listed) => IsPhoto(listed.Key, listed.Length - BlobEnvelope.Overhead);
+
+    /// <summary>Whether a blob that was read must be rewritten.</summary>
+    public static bool IsDue(KeyRing? ring, BlobKey key, Blob blob) => ring is { Active: { } active } && blob.EncryptedWith != active.Value
+        && !(ring.KeepsPhotos && blob.EncryptedWith is not null && IsPhoto(key, blob.Content.Length));
 
     /// <summary>Whether the deployment has an active key.</summary>
     public bool IsEncrypting => region.Seals.DataKeys.Ring?.Active is not null;
@@ -31,8 +42,7 @@ internal sealed class BlobConversion(Region region, IRegionStore store, RepairCo
     /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
     public async Task<bool> TryConvertAsync(BlobKey key, Blob blob, CancellationToken cancellationToken)
     {
-        if (region.Seals.DataKeys.Ring?.Active is not { } active || blob.EncryptedWith == active.Value
-            || blob.Content.Length > EncryptedRegionStore.MaximumContentLength)
+        if (!IsDue(region.Seals.DataKeys.Ring, key, blob) || blob.Content.Length > EncryptedRegionStore.MaximumContentLength)
             return true;
         try
         {
@@ -48,4 +58,7 @@ internal sealed class BlobConversion(Region region, IRegionStore store, RepairCo
             return false;
         }
     }
+
+    private static bool IsPhoto(BlobKey key, long length) =>
+        length > PhotoLength && key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal);
 }

@@ -2,6 +2,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Standing;
+using OrleansPim.Replication.Seals.Encryption;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Encryption;
@@ -10,41 +11,44 @@ namespace OrleansPim.Replication.Repair.Encryption;
 /// <remarks>
 /// The store may be an old copy, for which the conversion's results do not hold. Its rebuild cannot convert everything: the store may refuse a write, and
 /// blobs that no other region has are not read. The ring records the incarnation, so further attempts and other silos do not restart again. The conversion
-/// cannot end before the store votes and is verified; see also <see cref="KeyRingChanges.ReconvertForNewVoters"/>. Thread-safe.
+/// cannot end before the store votes and is verified; see also <see cref="KeyRingChanges.ReconvertForNewVoters"/>. A photo that the ring keeps
+/// restarts nothing, and the restarted conversion reads photos only if the store has plaintext. Thread-safe.
 /// </remarks>
 internal sealed class ConversionRestart(Region target, ConfigurationRegister configuration, RepairContext context)
 {
     private readonly Lock _gate = new();
     private volatile RestartAttempt? _latest;
 
-    /// <summary>Examines an intact blob of the store. Unless it is under the active key, it may be overwritten only after this has succeeded.</summary>
+    /// <summary>Examines an intact blob of the store. If it must be converted, it may be overwritten only after this has succeeded.</summary>
     /// <exception cref="QuorumUnavailableException">The restart failed, or its outcome is unknown.</exception>
     public Task NoteAsync(BlobKey key, Blob blob, StoreIncarnation incarnation, CancellationToken cancellationToken) =>
-        StoreBlobs.Contains(key) || target.Seals.DataKeys.Ring?.Active is not { } active || blob.EncryptedWith == active.Value
+        StoreBlobs.Contains(key) || !BlobConversion.IsDue(target.Seals.DataKeys.Ring, key, blob)
             ? Task.CompletedTask
-            : RestartOnceAsync(incarnation, cancellationToken);
+            : RestartOnceAsync(incarnation, hasPlaintext: blob.EncryptedWith is null, cancellationToken);
 
     /// <summary>Repeats a restart that has failed. Some passes skip a blob that fails, so this must succeed before a step is recorded.</summary>
     /// <inheritdoc cref="NoteAsync"/>
     public Task RunIfDueAsync(CancellationToken cancellationToken) =>
-        _latest is { } latest ? RestartOnceAsync(latest.Incarnation, cancellationToken) : Task.CompletedTask;
+        _latest is { } latest ? RestartOnceAsync(latest.Incarnation, latest.HasPlaintext, cancellationToken) : Task.CompletedTask;
 
     // Concurrent blobs share one attempt.
-    private Task RestartOnceAsync(StoreIncarnation incarnation, CancellationToken cancellationToken)
+    private Task RestartOnceAsync(StoreIncarnation incarnation, bool hasPlaintext, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            if (_latest is { Task: { IsFaulted: false, IsCanceled: false } } latest && latest.Incarnation == incarnation)
+            var latest = _latest?.Incarnation == incarnation ? _latest : null;
+            hasPlaintext |= latest?.HasPlaintext == true;
+            if (latest is { Task: { IsFaulted: false, IsCanceled: false } } && latest.HasPlaintext == hasPlaintext)
                 return latest.Task;
-            var task = RestartAsync(incarnation, cancellationToken);
-            _latest = new RestartAttempt(incarnation, task);
+            var task = RestartAsync(incarnation, hasPlaintext, cancellationToken);
+            _latest = new RestartAttempt(incarnation, hasPlaintext, task);
             return task;
         }
     }
 
-    private async Task RestartAsync(StoreIncarnation incarnation, CancellationToken cancellationToken)
+    private async Task RestartAsync(StoreIncarnation incarnation, bool hasPlaintext, CancellationToken cancellationToken)
     {
-        if (configuration.Known?.KeyRing?.RestartedFor.Contains(incarnation.Value) == true)
+        if (configuration.Known?.KeyRing is { } known && IsRestarted(known, incarnation, hasPlaintext))
             return;
         try
         {
@@ -63,14 +67,17 @@ internal sealed class ConversionRestart(Region target, ConfigurationRegister con
             // The configuration may need this store's vote. On that register it needs only its new marker, so the rebuild does not wait for itself.
             if (!attempt.IsFirst)
                 await configuration.LookAsync(cancellationToken);
-            return await configuration.ChangeAsync(before => Restart(before, incarnation), cancellationToken);
+            return await configuration.ChangeAsync(before => Restart(before, incarnation, hasPlaintext), cancellationToken);
         }
     }
 
-    private static ClusterConfiguration Restart(ClusterConfiguration? before, StoreIncarnation incarnation) =>
-        before?.KeyRing is { Active: not null } ring && !ring.RestartedFor.Contains(incarnation.Value)
-            ? before with { KeyRing = ring.ReconvertingFor(incarnation.Value) }
+    private static bool IsRestarted(KeyRing ring, StoreIncarnation incarnation, bool hasPlaintext) =>
+        ring.RestartedFor.Contains(incarnation.Value) && !(hasPlaintext && ring.SkipsPhotos);
+
+    private static ClusterConfiguration Restart(ClusterConfiguration? before, StoreIncarnation incarnation, bool hasPlaintext) =>
+        before?.KeyRing is { Active: not null } ring && !IsRestarted(ring, incarnation, hasPlaintext)
+            ? before with { KeyRing = ring.ReconvertingFor(incarnation.Value) with { SkipsPhotos = ring.SkipsPhotos && !hasPlaintext } }
             : before ?? throw new CorruptReplicasException("The configuration is missing.");
 
-    private sealed record RestartAttempt(StoreIncarnation Incarnation, Task Task);
+    private sealed record RestartAttempt(StoreIncarnation Incarnation, bool HasPlaintext, Task Task);
 }

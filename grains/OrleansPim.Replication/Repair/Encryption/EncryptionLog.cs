@@ -12,8 +12,8 @@ internal static partial class EncryptionLog
         "New data in the regions is encrypted with the data key of integrity key {Key}. Existing data is converted in the background.")]
     public static partial void KeyActivated(ILogger logger, RecordKeyId key);
 
-    [LoggerMessage(1602, LogLevel.Information, "All data in the regions is encrypted with the data key of integrity key {Key}.")]
-    public static partial void Converted(ILogger logger, RecordKeyId key);
+    [LoggerMessage(1602, LogLevel.Information, "All data in the regions is encrypted with the data key of integrity key {Key}{Rest}.")]
+    public static partial void Converted(ILogger logger, RecordKeyId key, string rest);
 
     [LoggerMessage(1603, LogLevel.Warning, "The configuration or its key ring could not be updated. This is retried, and no data is affected. {Reason}")]
     public static partial void RingNotUpdated(ILogger logger, string reason);
@@ -34,4 +34,7 @@ internal static partial class EncryptionLog
     [LoggerMessage(1607, LogLevel.Information,
         "Region {Region} is being rebuilt from a store with data in plaintext or under an earlier key. The conversion has started again.")]
     public static partial void Restarted(ILogger logger, RegionName region);
+
+    [LoggerMessage(1608, LogLevel.Information, "The rotation to integrity key {Key} has finished. The former keys are retired, and authenticate nothing.")]
+    public static partial void Rotated(ILogger logger, RecordKeyId key);
 }

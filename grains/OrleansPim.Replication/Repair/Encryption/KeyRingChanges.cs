@@ -30,32 +30,59 @@ internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarke
             ? With(after, ring.Reconverting())
             : after;
 
-    /// <summary>Makes the data key of the process's first integrity key the active one, as soon as every pair of regions can open it.</summary>
-    /// <param name="configuration">The current configuration.</param>
-    /// <param name="mayReuse">
-    /// Whether to return to a key that was active before. Only an operator decides that: during a rotation, some processes still have the old key first.
-    /// </param>
-    public ClusterConfiguration Rotate(ClusterConfiguration configuration, bool mayReuse)
+    /// <summary>Makes the changes that need no command: it activates a key if none is active, or if the active one is declared as lost.</summary>
+    public ClusterConfiguration Update(ClusterConfiguration configuration)
     {
         // A secret or an envelope shows that the deployment was encrypted, even if a forced recovery has continued from an older configuration.
         if (configuration.KeyRing is null && (SecretsOf(configuration).Count > 0 || seals.DataKeys.HasDecrypted(configuration.Deployment)))
             configuration = configuration with { KeyRing = KeyRing.Recreated(configuration.Version) };
-        if (configuration is not { NeedsSecrets: true, KeyRing: { } ring } || seals.KeyIds is not [var first, ..] || ring.Active == first)
-            return Rewrap(configuration);
-        if (ring.Active is { } id)
-        {
-            if (seals.DataKeys.Find(configuration.Deployment, id) is not { } active || (ring.HasUsed(first) && !mayReuse && !seals.IsLost(id)))
-                return Rewrap(configuration);
-            ring = ring.Wrapping(active, seals.DataKeys.Find(configuration.Deployment, first)!);
-        }
+        var needsKey = configuration.KeyRing?.Active is not { } active || seals.IsLost(active);
+        return needsKey && seals.Keys.Sealing is { } key ? Activate(configuration, key) : Rewrap(configuration);
+    }
 
-        var isEverySecretKnown = SecretsOf(configuration).Count == configuration.Incarnations.Count;
-        return Rewrap(With(configuration, isEverySecretKnown ? seals.DataKeys.Activate(configuration.Deployment, ring, first) : ring));
+    /// <summary>Begins a rotation at an operator's command (rule K5). It changes nothing unless every pair of regions can then open the key.</summary>
+    /// <param name="configuration">The current configuration.</param>
+    /// <param name="key">One of the process's keys. If it is active already, at most the photos are rewritten.</param>
+    /// <param name="rewritesPhotos">Whether the conversion includes the photos under earlier keys.</param>
+    public ClusterConfiguration Rotate(ClusterConfiguration configuration, RecordKeyId key, bool rewritesPhotos)
+    {
+        if (configuration.KeyRing is not { Active: not null } before)
+            return configuration;
+        if (before.Active == key)
+            return rewritesPhotos && before.KeepsPhotos ? With(configuration, before.RewritingPhotos()) : configuration;
+
+        // A process that was paused may have checked these against an outdated ring.
+        if ((before.IsRotating && !before.HasUsed(key)) || before.Retired.Any(retired => retired.Id == key))
+            return configuration;
+        return Activate(configuration, key).KeyRing is { } after && after.Active == key
+            ? With(configuration, after with
+            {
+                IsRotating = true,
+                KeepsPhotos = !rewritesPhotos,
+                SkipsPhotos = !rewritesPhotos && (before.IsConverted || before.SkipsPhotos),
+            })
+            : configuration;
     }
 
     /// <summary>Returns the markers of the incarnations that the configuration lists.</summary>
     public IEnumerable<StoreMarker> Listed(ClusterConfiguration configuration) => markers.Where(
         marker => marker.Deployment == configuration.Deployment && configuration.Incarnations.GetValueOrDefault(marker.Region) == marker.Incarnation);
+
+    // The key becomes active as soon as every pair of regions can open it.
+    private ClusterConfiguration Activate(ClusterConfiguration configuration, RecordKeyId key)
+    {
+        if (configuration is not { NeedsSecrets: true, KeyRing: { } ring } || ring.Active == key)
+            return Rewrap(configuration);
+        if (ring.Active is { } id)
+        {
+            if (seals.DataKeys.Find(configuration.Deployment, id) is not { } active)
+                return Rewrap(configuration);
+            ring = ring.Wrapping(active, seals.DataKeys.Find(configuration.Deployment, key)!);
+        }
+
+        var isEverySecretKnown = SecretsOf(configuration).Count == configuration.Incarnations.Count;
+        return Rewrap(With(configuration, isEverySecretKnown ? seals.DataKeys.Activate(configuration.Deployment, ring, key) : ring));
+    }
 
     private Dictionary<string, ByteString> SecretsOf(ClusterConfiguration configuration) => configuration.SecretsIn(Listed(configuration));
 

@@ -2,6 +2,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Standing;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Seals.Encryption;
 using OrleansPim.Replication.Stores;
 
@@ -34,8 +35,8 @@ internal sealed class KeyRingKeeper(RegionSet regions, ConfigurationRegister con
             if (regions.AllVote)
                 await configuration.HealIfDueAsync(cancellationToken);
             var changes = configuration.KeyChanges;
-            if (!ReferenceEquals(changes.Rotate(known, mayReuse: false), known) && MayUpdate())
-                await RotateAsync(mayReuse: false, cancellationToken);
+            if (!ReferenceEquals(changes.Update(known), known) && MayUpdate())
+                await ActivateAsync(before => configuration.KeyChanges.Update(before), cancellationToken);
             foreach (var marker in changes.Listed(known).Where(marker => known.NeedsSecrets && marker.Secret is null))
                 await AddSecretAsync(marker, cancellationToken);
             _failure = null;
@@ -49,14 +50,15 @@ internal sealed class KeyRingKeeper(RegionSet regions, ConfigurationRegister con
     }
 
     /// <inheritdoc cref="KeyRingChanges.Rotate"/>
-    /// <exception cref="ReplicationException">The change failed, or its outcome is unknown.</exception>
-    public async Task<KeyRing?> RotateAsync(bool mayReuse, CancellationToken cancellationToken)
+    /// <exception cref="ReplicationException">The key is not active, or the outcome is unknown.</exception>
+    public async Task RotateAsync(RecordKeyId key, bool rewritesPhotos, CancellationToken cancellationToken)
     {
-        var generation = configuration.Known?.KeyRing?.Generation;
-        var ring = (await ChangeAsync(before => configuration.KeyChanges.Rotate(before, mayReuse), cancellationToken)).KeyRing;
-        if (ring is { Active: { } key } && ring.Generation != generation)
-            EncryptionLog.KeyActivated(context.Logger, key);
-        return ring;
+        await configuration.LookAsync(cancellationToken);
+        if (await ActivateAsync(before => configuration.KeyChanges.Rotate(before, key, rewritesPhotos), cancellationToken) is var active && active != key)
+        {
+            throw new QuorumUnavailableException(
+                $"Integrity key {active} is still active, not {key}: a region's marker could not be read, or another rotation has begun.");
+        }
     }
 
     /// <summary>Records that all blobs are under a ring's active key, unless another key has become active since.</summary>
@@ -67,16 +69,26 @@ internal sealed class KeyRingKeeper(RegionSet regions, ConfigurationRegister con
         {
             var after = await ChangeAsync(
                 before => before.KeyRing is { IsConverted: false } ring && ring.Stamp == converted.Stamp
-                    ? before with { KeyRing = ring with { IsConverted = true, MayLackKeys = false } }
+                    ? before with { KeyRing = ring with { IsConverted = true, MayLackKeys = false, SkipsPhotos = ring.KeepsPhotos } }
                     : before,
                 cancellationToken);
-            if (after.KeyRing is { IsConverted: true, Active: { } key })
-                EncryptionLog.Converted(context.Logger, key);
+            if (after.KeyRing is { IsConverted: true, Active: { } key } marked)
+                EncryptionLog.Converted(context.Logger, key, marked.KeepsPhotos ? ", except older photos, which stay under earlier keys" : string.Empty);
         }
         catch (ReplicationException exception)
         {
             EncryptionLog.RingNotUpdated(context.Logger, exception.Message);
         }
+    }
+
+    // Returns the key that is active afterwards.
+    private async Task<RecordKeyId?> ActivateAsync(Func<ClusterConfiguration, ClusterConfiguration> change, CancellationToken cancellationToken)
+    {
+        var generation = configuration.Known?.KeyRing?.Generation;
+        var ring = (await ChangeAsync(change, cancellationToken)).KeyRing;
+        if (ring is { Active: { } key } && ring.Generation != generation)
+            EncryptionLog.KeyActivated(context.Logger, key);
+        return ring?.Active;
     }
 
     private bool MayUpdate()

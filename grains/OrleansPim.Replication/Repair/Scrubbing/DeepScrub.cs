@@ -59,6 +59,9 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>How many of those still are, plus the blobs that were skipped because they are archived, time out or cannot be converted.</summary>
     public long Failed => Volatile.Read(ref _failures) + _skipped.Count;
 
+    /// <summary>Whether photos are left unread, because the cycle only converts.</summary>
+    public bool SkipsPhotos { get; init; }
+
     private BlobConversion Conversion => field ??= new BlobConversion(region, _store, context);
 
     /// <summary>Reads the next blobs.</summary>
@@ -69,11 +72,12 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     {
         _unreadable = null;
         var page = await _store.ListAsync(string.Empty, Cursor, limit, cancellationToken);
-        var keys = page.Blobs.Select(blob => blob.Key).Where(range.Reaches).ToList();
+        var listed = page.Blobs.Where(blob => range.Reaches(blob.Key)).ToList();
+        var keys = listed.Where(blob => !(SkipsPhotos && BlobConversion.IsPhoto(blob))).Select(blob => blob.Key).ToList();
         await VerifyAsync(keys.FindAll(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable), cancellationToken);
         foreach (var together in keys.Where(key => Conversion.IsEncrypting && BlobCatalog.MethodOf(key) == RepairMethod.Register).Chunk(Lanes))
             await Task.WhenAll(together.Select(key => ConvertRecordAsync(key, cancellationToken)));
-        Interlocked.Add(ref _done, keys.Count);
+        Interlocked.Add(ref _done, listed.Count);
         (Cursor, IsOver) = (page.After, range.EndsAt(page.After));
     }
 

@@ -92,7 +92,7 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     public async Task<bool> RunAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
     {
         Conversion.Observe();
-        var step = NewStep(KeyRange.Everything, usable);
+        var step = NewStep(KeyRange.Everything, usable, skipsPhotos: false);
         (_requested, _step) = ([.. step.Stores], null);
         var lastAnswer = step.StartedAt;
         while (step.Stores.Exists(store => !store.IsOver && store.Region.Standing.HasVote) && context.Clock.ElapsedSince(lastAnswer) < Patience)
@@ -127,7 +127,11 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
                 {
                     // A count cannot be divided among the ranges, so the first range gets it all.
                     var blobs = ReferenceEquals(range, ranges[0]) ? store.Done : 0;
-                    range.Results[store.Region.Name.Value] = new() { At = step.Began, HasFailures = store.Failed > 0, Stamp = step.Stamp, Blobs = blobs };
+
+                    // Without its photos, the range is not verified, so the time and the failures of its last verification stay.
+                    var verified = store.SkipsPhotos ? ResultOf(range, store.Region) ?? new RangeResult() : new RangeResult { At = step.Began };
+                    range.Results[store.Region.Name.Value] =
+                        new() { At = verified.At, HasFailures = verified.HasFailures || store.Failed > 0, Stamp = step.Stamp, Blobs = blobs };
                 }
             },
             cancellationToken);
@@ -156,15 +160,23 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
         _paidUntil = now;
     }
 
+    // A conversion that skips the photos comes first, or it would take as long as their verification.
     private async Task<Step?> ClaimAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
+    {
+        if (Conversion.Target is { SkipsPhotos: true } && await ClaimAsync(usable, Conversion.IsDue, skipsPhotos: true, cancellationToken) is { } step)
+            return step;
+        return await ClaimAsync(usable, IsDue, skipsPhotos: false, cancellationToken);
+    }
+
+    private async Task<Step?> ClaimAsync(IReadOnlyList<Region> usable, Func<RangeResult?, bool> isDue, bool skipsPhotos, CancellationToken cancellationToken)
     {
         var claim = await progress.ClaimAsync(
             static state => state.Verification,
             (_, _, range) => DueIn(range).Max(region => (TimeSpan?)progress.AgeOf(ResultOf(range, region))),
             cancellationToken);
-        return claim is var (keys, claimed) ? NewStep(keys, DueIn(claimed)) : null;
+        return claim is var (keys, claimed) ? NewStep(keys, DueIn(claimed), skipsPhotos) : null;
 
-        IEnumerable<Region> DueIn(ScrubRange range) => usable.Where(region => !HasBrokenOff(region) && IsDue(ResultOf(range, region)));
+        IEnumerable<Region> DueIn(ScrubRange range) => usable.Where(region => !HasBrokenOff(region) && isDue(ResultOf(range, region)));
     }
 
     private bool IsDue(RangeResult? result) =>
@@ -172,8 +184,8 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
 
     private bool IsTimeUp(Step step) => context.Clock.ElapsedSince(step.StartedAt) >= SharedProgress.Step;
 
-    private Step NewStep(KeyRange keys, IEnumerable<Region> due) =>
-        new(keys, [.. due.Select(region => new DeepScrub(region, regions, context, keys))], progress.Now, context.Clock.Timestamp)
+    private Step NewStep(KeyRange keys, IEnumerable<Region> due, bool skipsPhotos) =>
+        new(keys, [.. due.Select(region => new DeepScrub(region, regions, context, keys) { SkipsPhotos = skipsPhotos })], progress.Now, context.Clock.Timestamp)
         {
             Stamp = Conversion.Target?.Stamp ?? 0,
         };

@@ -124,8 +124,10 @@ internal sealed class ConfigurationRegister
     public async Task<ClusterConfiguration?> ReadAsync(CancellationToken cancellationToken)
     {
         var (known, witnessed) = (Known, Witness.Book.Versions);
+        var seenKeys = _voters.Seals.Keys.Seen;
         await using var register = Open();
         var configuration = Validate(await register.ReadAsync(cancellationToken), known, witnessed);
+        _voters.Seals.Keys.Settle(seenKeys);
         _hasHole = register.HasHole && configuration is not null;
         return configuration;
     }
@@ -277,7 +279,7 @@ internal sealed class ConfigurationRegister
     {
         _voters.Seals.Raise(configuration.SealStage);
         _voters.Seals.DataKeys.Open(configuration.Keys, configuration.SecretsIn(_markers));
-        _voters.Seals.DataKeys.Learn(configuration.Keys);
+        _voters.Seals.Learn(configuration.Keys);
         _voters.Learn(configuration.Version);
         lock (_gate)
         {

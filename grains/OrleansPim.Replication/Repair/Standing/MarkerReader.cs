@@ -63,15 +63,18 @@ internal sealed record MarkerFinding(MarkerState State, StoreMarker? Marker, str
     /// <summary>Whether enough stores were compared with each other for this one to get a vote that it does not have.</summary>
     public bool IsProven { get; init; } = true;
 
-    /// <summary>The integrity key of the store's marker or counters, if this process does not have it.</summary>
+    /// <summary>The integrity key of the store's marker or counters, if this process does not have it or it is retired.</summary>
     public RecordKeyId? OtherKey { get; init; }
+
+    /// <summary>What <see cref="OtherKey"/> is. Only a finding of a whole inspection has it.</summary>
+    public UnknownKey? Unknown { get; init; }
 
     /// <summary>With <see cref="OtherKey"/>, the marker if it names this region. Anyone who can write the store may have written it.</summary>
     public StoreMarker? Claim { get; init; }
 
     /// <summary>The finding for a store under a key that this process lacks. It is unproven, because the process may be at fault and not the store.</summary>
     public static MarkerFinding OfUnknownKey(Region region, RecordKeyId key, StoreMarker? marker) =>
-        new(MarkerState.Unusable, null, region.Seals.DescribeUnknown(key))
+        new(MarkerState.Unusable, null, UnknownKey.Classify(region.Seals, key).Describe())
         {
             IsProven = false,
             OtherKey = key,

@@ -79,7 +79,11 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
     {
         if (!Encrypts)
             return first;
-        var ring = configuration.KeyChanges.Rotate(KeyRingKeeper.Request(first), mayReuse: false).KeyRing!;
+        var ring = configuration.KeyChanges.Update(KeyRingKeeper.Request(first)).KeyRing!;
+
+        // The other keys of the process may have been retired in regions that are gone (rule K6).
+        if (ring.Active is not null)
+            ring = ring.Retiring(regions.Seals.Keys.All);
         return first with { KeyRing = ring with { IsConverted = ring.Active is not null }, IsCreatedWithKeyRing = isNew };
     }
 

@@ -77,10 +77,10 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
     private static bool HasForgotten(RegionStanding seen, StoreIncarnation incarnation) => seen is { IsQuarantined: true, IsWithheld: false } && seen.Incarnation == incarnation;
 
     // Only an ordered rebuild continues. Any other was due to an earlier finding, which may have been of another store in this place.
-    private void ExcludeUnderUnknownKey(Region region, RegionStanding seen, ClusterConfiguration configuration, RecordKeyId key)
+    private void ExcludeUnderUnknownKey(Region region, RegionStanding seen, ClusterConfiguration configuration, UnknownKey key)
     {
         if (!(HasForgotten(seen, configuration.Incarnations[region.Name]) && configuration.Withholds(region.Name)))
-            Exclude(region, seen, configuration, UnknownKeyCheck.Describe(region.Name, key));
+            Exclude(region, seen, configuration, key.Describe(region.Name.Value));
     }
 
     private void Withhold(Region region, RegionStanding seen, StoreIncarnation incarnation)

@@ -7,9 +7,9 @@ namespace OrleansPim.Replication.Repair.Standing;
 /// <remarks>
 /// <para>The process cannot verify anything in such a store. The cases, in order:</para>
 /// <para>1. It names another deployment or region, or is not a voter. It is no evidence.</para>
-/// <para>2. It is behind what the others recorded of it, even by its own counters. It is an old copy, and the witness has it rebuilt.</para>
+/// <para>2. It is under an earlier key (<see cref="UnknownKey"/>), or is behind even by its own counters. It is an old copy, and is rebuilt.</para>
 /// <para>3. An operator has quarantined it, and so accepted the loss of whatever only it has.</para>
-/// <para>4. The ring lists its key as an earlier one, and it claims no later configuration, as it would after a return to that key. It is not newer.</para>
+/// <para>4. It is under the former key of an unfinished rotation. It is not newer.</para>
 /// <para>
 /// 5. This process has verified it before. It was then no newer than the others, and the process itself detects a later rollback of those. So an attacker who
 /// can write one region stops no process that has verified that region. An empty store, such as an unmounted disk, verifies nothing.
@@ -26,15 +26,8 @@ internal sealed class UnknownKeyCheck(RegionSet regions)
     private readonly Dictionary<RegionName, UnknownKeyStore> _stores = [];
 
     /// <summary>Returns the key of a store of this deployment that is neither verified nor an old copy; otherwise <see langword="null"/>.</summary>
-    public static RecordKeyId? KeyOf(MarkerFinding finding, ClusterConfiguration known) =>
-        !finding.IsProven && finding.Claim?.Deployment == known.Deployment ? finding.OtherKey : null;
-
-    /// <summary>Names the key and the two ways out.</summary>
-    public static string Describe(RegionName region, RecordKeyId key) =>
-        $"Region {region} is authenticated with integrity key {key}, which this process does not have, so it may have newer data than the other regions. "
-        + "If the key was rotated, set that key as Pim:Replication:RecordKeys:0 and the former one (record.key on a single node) as :1, and restart. "
-        + $"If the region was tampered with, or to accept the loss of the changes that only it has, run `pim region quarantine {region}` "
-        + "(docs/disaster-recovery.md, \"Region under an unknown key\").";
+    public static UnknownKey? KeyOf(MarkerFinding finding, ClusterConfiguration known) =>
+        !finding.IsProven && finding.Claim?.Deployment == known.Deployment ? finding.Unknown : null;
 
     /// <summary>Returns the stores of the cases 4 to 6. A store that stops responding, or no longer shows its marker, stays what it was.</summary>
     /// <param name="known">The configuration.</param>
@@ -44,7 +37,7 @@ internal sealed class UnknownKeyCheck(RegionSet regions)
         foreach (var (name, finding) in regions.Regions.Select(region => region.Name).Zip(findings))
         {
             if (KeyOf(finding, known) is { } key)
-                _stores[name] = new UnknownKeyStore(name, key, MayBeNewer: !IsEarlier(key, finding, known) && !_verified.Contains(name));
+                _stores[name] = new UnknownKeyStore(name, key, MayBeNewer: key.MayBeNewer && !_verified.Contains(name));
             else if (finding.IsProven && (finding.Marker ?? finding.Claim) is { } marker && marker.Deployment == known.Deployment && marker.Region == name)
                 Verify(name);
             if (!known.MayVote(name) || known.IsSpare(name) || known.Withholds(name))
@@ -53,9 +46,6 @@ internal sealed class UnknownKeyCheck(RegionSet regions)
 
         return [.. _stores.Values];
     }
-
-    private static bool IsEarlier(RecordKeyId key, MarkerFinding finding, ClusterConfiguration known) =>
-        known.KeyRing is { } ring && ring.HasUsed(key) && ring.Active != key && !(finding.Witness.Claim?.Version > known.Version);
 
     private void Verify(RegionName name)
     {
@@ -66,6 +56,6 @@ internal sealed class UnknownKeyCheck(RegionSet regions)
 
 /// <summary>A voter's store under an integrity key that this process lacks.</summary>
 /// <param name="Region">Its region.</param>
-/// <param name="Key">The key's id.</param>
+/// <param name="Key">The key.</param>
 /// <param name="MayBeNewer">Whether the process must serve nothing until it has the key or the store is quarantined.</param>
-internal sealed record UnknownKeyStore(RegionName Region, RecordKeyId Key, bool MayBeNewer);
+internal sealed record UnknownKeyStore(RegionName Region, UnknownKey Key, bool MayBeNewer);

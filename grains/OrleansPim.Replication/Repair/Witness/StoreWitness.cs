@@ -28,7 +28,7 @@ namespace OrleansPim.Replication.Repair.Witness;
 /// <para>6. Recorded evidence is replaced only by stronger evidence (<see cref="Sighting.And"/>).</para>
 /// <para>
 /// 7. Nothing is recorded from a store under an unknown key. It is compared by what it claims: if even that is behind, it is an old copy or a forgery, and
-/// is rebuilt. Otherwise it stays unproven, and <see cref="UnknownKeyCheck"/> decides.
+/// is rebuilt. So is a store under an earlier key (<see cref="UnknownKey"/>). Any other stays unproven, and <see cref="UnknownKeyCheck"/> decides.
 /// </para>
 /// <para>docs/internals/repair.md, "Rollback detection", has the limits. Thread-safe, except that calls of <see cref="RaiseAsync"/> must not overlap.</para>
 /// </remarks>
@@ -58,13 +58,14 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
     /// <returns>One finding for each region, in the order of the regions.</returns>
     public async Task<IReadOnlyList<MarkerFinding>> LookAsync(RegionSet regions, ClusterConfiguration? known, CancellationToken cancellationToken)
     {
-        var findings = await InspectAllAsync(regions, cancellationToken);
+        var findings = await InspectAllAsync(regions, known, cancellationToken);
         foreach (var finding in findings)
             Learn(finding);
         for (var index = 0; index < findings.Length; index++)
         {
             if (IsBehind(findings[index]))
                 findings[index] = await ConfirmAsync(regions.Regions[index], findings[index], cancellationToken);
+            findings[index] = Classify(findings[index], regions.Seals, known);
         }
 
         // Point 4: stores that form a quorum have been compared with each other. Fewer stores could not decide anything anyway.
@@ -104,14 +105,17 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         return Task.WhenAll(raised);
     }
 
-    // Any one marker can reveal that seals are required. The other stores may have been checked before that, so the inspection is then repeated.
-    private async Task<MarkerFinding[]> InspectAllAsync(RegionSet regions, CancellationToken cancellationToken)
+    // Any one store can reveal that seals are required, or that a key is retired. The other stores may have been checked before that, so the inspection is
+    // then repeated.
+    private async Task<MarkerFinding[]> InspectAllAsync(RegionSet regions, ClusterConfiguration? known, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var stage = regions.Seals.Stage;
+            var (stage, retired) = (regions.Seals.Stage, regions.Seals.Keys.Retired.Count);
             var findings = await Task.WhenAll(regions.Regions.Select(region => InspectAsync(region, cancellationToken)));
-            if (regions.Seals.Stage == stage)
+            if (regions.Seals.Keys.Retired.Count != retired && known is null)
+                Book.Clear();
+            if (regions.Seals.Stage == stage && regions.Seals.Keys.Retired.Count == retired)
                 return findings;
         }
     }
@@ -121,8 +125,23 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         var marker = MarkerReader.ReadAsync(region, clock, cancellationToken);
         var witness = WitnessReader.ReadAsync(region, clock, cancellationToken);
         var pulse = WitnessReader.ReadPulseAsync(region, clock, cancellationToken);
-        await Task.WhenAll(marker, witness, pulse);
-        return WithWitness(region, await marker, await witness, await pulse);
+        var keys = RetiredKeyReader.TryReadAsync(region, clock, cancellationToken);
+        await Task.WhenAll(marker, witness, pulse, keys);
+        var finding = WithWitness(region, await marker, await witness, await pulse);
+        return await keys || finding.State != MarkerState.Found
+            ? finding
+            : new MarkerFinding(MarkerState.Unavailable, null, "The store did not return its copy of the configuration.");
+    }
+
+    // Point 7. A store of another deployment or region is left alone, whatever its key.
+    private static MarkerFinding Classify(MarkerFinding finding, RecordSeals seals, ClusterConfiguration? known)
+    {
+        if (finding.OtherKey is not { } id)
+            return finding;
+        var key = UnknownKey.Classify(seals, id, known?.Keys, finding.Witness.Claim?.Version);
+        return key.IsOldCopy && finding.Claim is { } claim && (known is null || claim.Deployment == known.Deployment)
+            ? finding with { Unknown = key, IsProven = true, Reason = key.Describe() }
+            : finding with { Unknown = key };
     }
 
     // Point 3. The evidence may be newer than the store's response, so the store is read again. Evidence that arrives during that read, such as a raise by this

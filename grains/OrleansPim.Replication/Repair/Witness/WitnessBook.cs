@@ -5,8 +5,8 @@ namespace OrleansPim.Replication.Repair.Witness;
 
 /// <summary>The high-water marks of all stores that this process knows, from the stores' own counters and from their records about each other.</summary>
 /// <remarks>
-/// Invariant: the marks only grow. The records of a store that was rolled back or lost its vote are old but still true, so every intact record of the same
-/// deployment is merged. Thread-safe.
+/// Invariant: once the configuration is known, the marks only grow. The records of a store that was rolled back or lost its vote are old but still true,
+/// so every intact record of the same deployment is merged. Thread-safe.
 /// </remarks>
 internal sealed class WitnessBook
 {
@@ -32,6 +32,16 @@ internal sealed class WitnessBook
             Learn(record.Deployment, record.Region, new Sighting(record.Incarnation, record.Counter, record.Version, HasGoneBack: false, record.RaiseId));
             foreach (var (region, sighting) in record.Sightings)
                 Learn(record.Deployment, region, sighting);
+        }
+    }
+
+    /// <summary>Forgets all marks, because a key that authenticated them was retired. Only for a process that does not know the configuration yet.</summary>
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            _sightings.Clear();
+            Volatile.Write(ref _versions, _versions.Clear());
         }
     }
 

@@ -133,7 +133,7 @@ internal sealed record WitnessRecord(
     /// <summary>Whether a blob is a record that is sealed with the key that seals now.</summary>
     public static bool IsSealedNow(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
         TryRead(bytes, seals, out _) is not null && WitnessMessage.Parser.ParseFrom(bytes[MessageAt..^ChecksumLength]).MinimumReader >= ReaderOfSeals
-        && KeyOf(bytes) == seals.KeyIds[0];
+        && KeyOf(bytes) == seals.Keys.Sealing;
 
     private static WitnessRecord? Read(WitnessMessage message)
     {

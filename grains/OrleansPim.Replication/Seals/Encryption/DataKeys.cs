@@ -13,6 +13,7 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
 {
     private readonly ConcurrentDictionary<(Guid Deployment, RecordKeyId Id), DataKey> _keys = [];
     private readonly Lock _gate = new();
+    private volatile IReadOnlyList<RecordKey> _integrityKeys = integrityKeys;
     private volatile DeploymentKeys? _known;
     private volatile DataKey? _decrypting;
 
@@ -48,11 +49,12 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
             _decrypting = key;
     }
 
-    /// <summary>Says which key is missing, and how to get it.</summary>
-    public static string DescribeMissing(RecordKeyId key) =>
-        $"The data is encrypted with the data key of integrity key {key}, which this process cannot obtain. Restore that integrity key (record.key, or "
-        + "Pim:Replication:RecordKeys), or bring two intact regions online (docs/disaster-recovery.md, \"Lost integrity key\"). "
-        + "If neither is possible, run a full restore from the vault.";
+    /// <summary>Puts integrity keys in front of the others.</summary>
+    public void Add(IEnumerable<RecordKey> keys)
+    {
+        lock (_gate)
+            _integrityKeys = [.. keys.Concat(_integrityKeys).DistinctBy(key => key.Id)];
+    }
 
     /// <summary>Returns <see cref="Ring"/>, if it is that of this deployment.</summary>
     public KeyRing? RingOf(Guid deployment) => _known is { } known && known.Deployment == deployment ? known.Ring : null;
@@ -63,16 +65,17 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
     /// <summary>Returns a key, if the process has it.</summary>
     public DataKey? Find(Guid deployment, RecordKeyId id) =>
         _keys.TryGetValue((deployment, id), out var key) ? key
-        : integrityKeys.FirstOrDefault(integrity => integrity.Id == id) is { } source ? _keys.GetOrAdd((deployment, id), source.DeriveDataKey(deployment))
+        : _integrityKeys.FirstOrDefault(integrity => integrity.Id == id) is { } source ? _keys.GetOrAdd((deployment, id), source.DeriveDataKey(deployment))
         : null;
 
     /// <summary>Returns a ring in which the data key of one of the process's integrity keys is active.</summary>
     /// <remarks>
-    /// The first key of a recreated ring wraps the process's other keys, because the lost ring may have had them (rule K1). That happens only once: a key that
-    /// is added later is a successor, which the active key must not open.
+    /// The first key of a recreated ring wraps the keys that follow it in the settings, because the lost ring may have had them (rule K1). A key that
+    /// precedes it, or is added later, is a successor, which the active key must not open.
     /// </remarks>
     public KeyRing Activate(Guid deployment, KeyRing ring, RecordKeyId key) => ring is { MayLackKeys: true, Active: null }
-        ? integrityKeys.Aggregate(ring.Activating(key), (wrapping, other) => wrapping.Wrapping(Find(deployment, other.Id)!, Find(deployment, key)!))
+        ? _integrityKeys.SkipWhile(other => other.Id != key)
+            .Aggregate(ring.Activating(key), (wrapping, other) => wrapping.Wrapping(Find(deployment, other.Id)!, Find(deployment, key)!))
         : ring.Activating(key);
 
     /// <summary>Takes over a ring, unless a later one is known. Writes use its active key from then on, so <see cref="Open"/> must precede.</summary>
@@ -134,7 +137,7 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
     }
 
     private static RegionUnavailableException Missing(RecordKeyId key, Blob? stored = null, bool isOutsideRing = false) =>
-        new(RegionFailure.KeyMissing, DescribeMissing(key)) { Undecrypted = stored, IsKeyOutsideRing = isOutsideRing };
+        new(RegionFailure.KeyMissing, UnknownKey.DescribeDataKey(key)) { Undecrypted = stored, IsKeyOutsideRing = isOutsideRing };
 }
 
 /// <summary>What a configuration says about encryption.</summary>

@@ -27,8 +27,20 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
     /// <summary>Grows whenever a conversion begins, as at each change of the active key.</summary>
     public long Generation { get; init; }
 
-    /// <summary>Whether all blobs were found or rewritten under the active key.</summary>
+    /// <summary>Whether all blobs were found or rewritten under the active key, except the photos of <see cref="KeepsPhotos"/>.</summary>
     public bool IsConverted { get; init; }
+
+    /// <summary>Whether a rotation is unfinished, so that records may still be sealed with an earlier key.</summary>
+    public bool IsRotating { get; init; }
+
+    /// <summary>Whether photos stay under earlier keys. Those in plaintext are converted anyway.</summary>
+    public bool KeepsPhotos { get; init; }
+
+    /// <summary>Whether photos are kept and none is in plaintext, so that a conversion need not read them.</summary>
+    public bool SkipsPhotos { get; init; }
+
+    /// <summary>The integrity keys that authenticate nothing any more (rule K6). Their data keys stay in the ring.</summary>
+    public IReadOnlyList<RetiredKey> Retired { get; init; } = [];
 
     /// <summary>The latest incarnations whose rebuilds have restarted the conversion.</summary>
     public IReadOnlyList<Guid> RestartedFor { get; init; } = [];
@@ -53,7 +65,16 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
 
     /// <summary>Changes the active key. <see cref="Wrapping"/> of the former must precede, and <see cref="Rewrapped"/> must follow in the same write.</summary>
     public KeyRing Activating(RecordKeyId next) =>
-        this with { Active = next, Wraps = [.. Wraps.Where(wrap => wrap.Pair is null)], Generation = Generation + 1, IsConverted = false };
+        RewritingPhotos() with { Active = next, Wraps = [.. Wraps.Where(wrap => wrap.Pair is null)] };
+
+    /// <summary>Begins a conversion of all blobs.</summary>
+    public KeyRing RewritingPhotos() => Reconverting() with { KeepsPhotos = false, SkipsPhotos = false };
+
+    /// <summary>Retires those of the integrity keys that are not the active one.</summary>
+    public KeyRing Retiring(IEnumerable<RecordKey> keys) =>
+        keys.Where(key => key.Id != Active).Select(RetiredKey.Of).Except(Retired).ToList() is { Count: > 0 } more
+            ? this with { Retired = [.. Retired, .. more] }
+            : this;
 
     /// <summary>Begins another conversion to the same key. The new <see cref="Stamp"/> voids the results of the previous one.</summary>
     public KeyRing Reconverting() => this with { Generation = Generation + 1, IsConverted = false };
@@ -91,6 +112,10 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
         Generation = Generation,
         IsConverted = IsConverted,
         MayLackKeys = MayLackKeys,
+        IsRotating = IsRotating,
+        KeepsPhotos = KeepsPhotos,
+        SkipsPhotos = SkipsPhotos,
+        Retired = { Retired.Select(key => new RetiredKeyMessage { Key = key.Id.Value, Proof = key.Proof }) },
         RestartedFor = { RestartedFor.Select(incarnation => ByteString.CopyFrom(incarnation.ToByteArray())) },
         Wraps =
         {
@@ -110,6 +135,10 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
             Generation = message.Generation,
             IsConverted = message.IsConverted,
             MayLackKeys = message.MayLackKeys,
+            IsRotating = message.IsRotating,
+            KeepsPhotos = message.KeepsPhotos,
+            SkipsPhotos = message.SkipsPhotos,
+            Retired = [.. message.Retired.Select(key => new RetiredKey(new RecordKeyId(key.Key), key.Proof))],
             RestartedFor = [.. message.RestartedFor.Select(ReadIncarnation)],
         };
 

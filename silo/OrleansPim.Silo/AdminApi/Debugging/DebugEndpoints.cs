@@ -27,7 +27,7 @@ internal static class DebugEndpoints
     /// <summary>Maps the route on which the vault process takes the requests that silos pass on.</summary>
     public static void MapDebugTickets(this IEndpointRouteBuilder root, IServiceProvider node) => root.MapPost(DebugTicket.Route, async (HttpRequest http) =>
     {
-        var (keys, now) = (node.GetRequiredService<RecordSeals>().Keys, node.GetRequiredService<TimeProvider>().GetUtcNow());
+        var (keys, now) = (node.GetRequiredService<RecordSeals>().Keys.Verifying, node.GetRequiredService<TimeProvider>().GetUtcNow());
         return DebugTicket.Verify($"{http.Headers[DebugTicket.Header]}", keys, now) is { } request
             ? Results.Json(await node.GetRequiredService<DebugAgent>().RunAsync(request, http.HttpContext.RequestAborted), BundleFiles.Json)
             : Results.Problem("Only a silo of this deployment may use this route.", statusCode: StatusCodes.Status403Forbidden);

@@ -141,7 +141,7 @@ internal sealed class DebugRelay(IServiceProvider node, NodeSettings settings, D
     {
         using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
         http.MaxResponseContentBufferSize = ProcessDiagnostics.MaximumLength;
-        http.DefaultRequestHeaders.Add(DebugTicket.Header, DebugTicket.Sign(request, node.GetRequiredService<RecordSeals>().Keys, time.GetUtcNow()));
+        http.DefaultRequestHeaders.Add(DebugTicket.Header, DebugTicket.Sign(request, node.GetRequiredService<RecordSeals>().Keys.Verifying, time.GetUtcNow()));
         using var response = await http.PostAsync(new Uri(new Uri(url), DebugTicket.Route), content: null, cancellationToken);
         return Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(cancellationToken));
     }

@@ -31,11 +31,15 @@ internal sealed partial class CensusTaker(
 
     private readonly ConcurrentDictionary<string, long> _bytes = new();
     private volatile CensusReport? _report;
+    private long _blobs;
 
     public TimeSpan Period => FolderGap;
 
     /// <summary>Who is in the regions; <see langword="null"/> before the first count.</summary>
     public CensusReport? Report => _report;
+
+    /// <summary>The number of blobs in a region; 0 before the first count.</summary>
+    public long Blobs => Interlocked.Read(ref _blobs);
 
     /// <summary>What a region held at its last whole count; <see langword="null"/> before the first.</summary>
     public long? BytesOf(RegionName region) => _bytes.TryGetValue(region.Value, out var bytes) ? bytes : null;
@@ -54,6 +58,7 @@ internal sealed partial class CensusTaker(
     // Returns the wait until the next count. A result that another silo stored may be old.
     private TimeSpan Publish(CensusResult result)
     {
+        Interlocked.Exchange(ref _blobs, result.Blobs);
         foreach (var region in regions.Regions.Select(region => region.Name.Value).Where(result.Bytes.ContainsKey))
             _bytes[region] = result.Bytes[region];
         _report = result.Report;

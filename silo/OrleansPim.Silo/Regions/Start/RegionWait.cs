@@ -16,7 +16,7 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
         await supervisor.InspectAsync(cancellationToken);
         while (!supervisor.HasQuorum || IsRestored)
         {
-            var obstacles = supervisor.SettingsFault ?? supervisor.KeyHold ?? Describe();
+            var obstacles = supervisor.SettingsFault ?? supervisor.KeyObstacle ?? Describe();
             if (obstacles != said)
                 Say(said = obstacles);
             await Task.Delay(RetryDelay, time, cancellationToken);
@@ -34,7 +34,7 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
     {
         if (supervisor.HasQuorum && regions.Restore is { } recovery)
             LogRestored(recovery.Since);
-        else if ((supervisor.SettingsFault ?? supervisor.KeyHold) is not null)
+        else if ((supervisor.SettingsFault ?? supervisor.KeyObstacle) is not null)
             LogWrongSettings(obstacles);
         else if (supervisor.KnowsDeployment)
             LogWaiting(regions.Quorum.Size, regions.Quorum.Replicas, obstacles);

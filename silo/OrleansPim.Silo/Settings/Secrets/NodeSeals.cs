@@ -17,12 +17,32 @@ internal static class NodeSeals
         var keys = replication.RecordKeys.Select(text => new RecordKey(text)).ToList();
 
         // A restore finds those that the vault had. One of its own would seal a cluster's regions, and be gone with its folder.
-        if (keys.Count == 0 && (node.Role == NodeRole.All || File.Exists(file.Path)))
-            keys.Add(file.Read());
+        var isInFolder = keys.Count == 0 && (node.Role == NodeRole.All || File.Exists(file.Path));
+        if (isInFolder)
+            keys.AddRange([file.Read(), .. file.ReadAll()]);
 
         // Who says that the one before is lost for good wants a new one, and seals with it at once.
         if (replication.LostRecordKeys.Count > 0)
             file.Keep();
-        return new RecordSeals(keys, [.. replication.LostRecordKeys.Select(RecordKeyId.Parse)]) { CanDoWithoutKeys = node.Role == NodeRole.Gateway };
+        return new RecordSeals(keys, [.. replication.LostRecordKeys.Select(RecordKeyId.Parse)])
+        {
+            CanDoWithoutKeys = node.Role == NodeRole.Gateway,
+
+            // A restore runs beside the node that owns the folder, which may rotate the key meanwhile.
+            ReadKeys = isInFolder && node.Role != NodeRole.All ? () => TryReadAll(file) : null,
+        };
+    }
+
+    private static IReadOnlyList<RecordKey> TryReadAll(RecordKeyFile file)
+    {
+        try
+        {
+            return file.ReadAll();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The key then stays unknown, and the message about it names it.
+            return [];
+        }
     }
 }

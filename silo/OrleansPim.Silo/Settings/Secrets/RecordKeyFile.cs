@@ -5,30 +5,65 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Settings.Secrets;
 
-/// <summary>The record key in the data folder of a node that is alone: made at its first start, and on the disk before anything is sealed with it.</summary>
-/// <remarks>A new one beside regions that another has sealed would open nothing, and hide that the right one is missing.</remarks>
+/// <summary>The integrity keys in the data folder of a single node. Each is on the disk before anything is sealed with it.</summary>
+/// <remarks>
+/// The first key is made at the first start. A new one beside regions that another has sealed would open nothing, and hide that the right one is missing.
+/// A rotation moves the former keys into a second file, because version 0.5.0 reads all of <c>record.key</c> as one key.
+/// </remarks>
 internal sealed class RecordKeyFile(NodeOptions options)
 {
+    private readonly string _formerPath = NodeFiles.FormerKeys(options);
     private string? _unwritten;
 
-    /// <summary>Where it is.</summary>
+    /// <summary>Where the first key is.</summary>
     public string Path { get; } = NodeFiles.RecordKey(options);
 
     /// <summary>Whether there was no file: the key is a new one, and nowhere until <see cref="Keep"/>.</summary>
     public bool IsMissing => _unwritten is not null;
 
-    /// <summary>Reads the key, or makes one up.</summary>
+    /// <summary>Reads the first key, or makes one up.</summary>
     /// <exception cref="StartRefusedException">The file is there but holds no key.</exception>
     public RecordKey Read()
     {
         if (!File.Exists(Path))
             return new RecordKey(_unwritten = SecretFile.NewSecret());
-        var text = SecretFile.ReadOrCreate(Path);
+        var text = SecretFile.ReadOrCreate(Path).Split('\n')[0].Trim();
         return text.Length >= RecordKey.MinimumLength
             ? new RecordKey(text)
             : throw new StartRefusedException(
                 NodeExitCode.WrongSetting, $"{Path} contains no integrity key (record key): a key has at least {RecordKey.MinimumLength} characters. "
                     + "Restore the correct file. No other key can authenticate the regions' data.");
+    }
+
+    /// <summary>Reads all keys that are on the disk now, the first key first.</summary>
+    public IReadOnlyList<RecordKey> ReadAll()
+    {
+        // A key that was written by hand may be wrapped over several lines, of which the last is short.
+        var lines = LinesOf(Path);
+        var wrapped = lines.Length > 1 && lines[^1].Length < RecordKey.MinimumLength ? [File.ReadAllText(Path).Trim()] : Array.Empty<string>();
+        return [.. lines.Concat(wrapped).Concat(LinesOf(_formerPath)).Where(IsKey).Select(text => new RecordKey(text))];
+    }
+
+    /// <summary>Returns the text of a key; <see langword="null"/> if no line of the files has it.</summary>
+    public string? Find(RecordKeyId id) => LinesOf(Path).Concat(LinesOf(_formerPath)).FirstOrDefault(text => IsKey(text) && new RecordKey(text).Id == id);
+
+    /// <summary>Makes a key the first, and keeps all others. Wherever it is interrupted, the files have every key that they had.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="confirmAsync">Runs once the key is on the disk. If it returns a refusal, the files are put back.</param>
+    /// <returns>That refusal.</returns>
+    /// <exception cref="IOException">A file could not be written.</exception>
+    public async Task<string?> PutFirstAsync(string key, Func<Task<string?>> confirmAsync)
+    {
+        var (first, former) = (LinesOf(Path), LinesOf(_formerPath));
+        if (first is [var only] && only == key)
+            return await confirmAsync();
+        Write(_formerPath, first.Union(former, StringComparer.Ordinal));
+        Write(Path, [key]);
+        if (await confirmAsync() is not { } refusal)
+            return null;
+        Write(Path, first);
+        Write(_formerPath, former);
+        return refusal;
     }
 
     /// <summary>Writes a new key down: nothing lies in the regions that needs another one.</summary>
@@ -41,5 +76,18 @@ internal sealed class RecordKeyFile(NodeOptions options)
         if (SecretFile.ReadOrCreate(Path) != secret)
             throw new StartRefusedException(NodeExitCode.Failed, $"Another process created {Path} at the same time. Start again.");
         _unwritten = null;
+    }
+
+    private static bool IsKey(string text) => text.Length >= RecordKey.MinimumLength;
+
+    private static string[] LinesOf(string path) =>
+        File.Exists(path) ? File.ReadAllText(path).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) : [];
+
+    private static void Write(string path, IEnumerable<string> lines)
+    {
+        if (string.Concat(lines.Select(line => $"{line}\n")) is { Length: > 0 } text)
+            AtomicFile.Replace(path, Encoding.UTF8.GetBytes(text), isSecret: true);
+        else
+            File.Delete(path);
     }
 }

@@ -64,6 +64,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("DELETE /regions/{name}/replacement", "give up the replacement of region X by Y", "?by=Y"),
         new("POST /resize", "change the regions to Y", "?to=Y"),
         new("POST /seals", "seal all records"),
+        new("POST /keys/rotation", "rotate the integrity key"),
         new("POST /scrub", "compare all regions"),
         new("POST /mail/test", "send a test mail"),
         new("PUT /debug/log-level", "set the log level of OrleansPim to debug for 1 minutes in all processes", "?level=debug&category=OrleansPim&minutes=1"),
