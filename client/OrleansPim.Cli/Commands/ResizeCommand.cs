@@ -42,7 +42,7 @@ internal static class ResizeCommand
         ? (Math.Max(0, 2 - Math.Abs(resize.Target.Count - resize.Voters.Count)), 2, ResizeText.Progress(resize))
         : (2, 2, "finished");
 
-    private static void Print(Printer printer, RegionsReport report)
+    public static void Print(Printer printer, RegionsReport report)
     {
         StatusTable.Print(printer, report);
         if (report.Resize is null && report.Regions.Count > report.Replicas)

@@ -22,8 +22,9 @@ public sealed class QuorumRegionsOptions
     public bool MayRepair { get; set; } = true;
 
     /// <summary>
-    /// Gets the integrity keys that authenticate (seal) the records in the regions. The first key signs, and all keys verify. Without keys, new regions are
-    /// unauthenticated, and authenticated regions are read-only.
+    /// Gets the integrity keys that authenticate (seal) the records in the regions. All keys verify, and the one that the regions use signs. In new regions,
+    /// and after a run of <see cref="Replication.Repair.RegionSealer"/>, that is the first. Without keys, new regions are unauthenticated, and
+    /// authenticated regions are read-only.
     /// </summary>
     public IList<RecordKey> RecordKeys { get; } = [];
 

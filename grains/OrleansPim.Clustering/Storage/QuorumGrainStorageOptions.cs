@@ -10,7 +10,7 @@ public sealed class QuorumGrainStorageOptions : IStorageProviderSerializerOption
 
     /// <summary>
     /// Gets or sets a value indicating whether the regions are encrypted, so that no single region can read a state. The default is false. The key is derived
-    /// from the first of <see cref="Hosting.QuorumRegionsOptions.RecordKeys"/>.
+    /// from the active one of <see cref="Hosting.QuorumRegionsOptions.RecordKeys"/>.
     /// </summary>
     /// <remarks>
     /// It applies to all data in the regions, and cannot be undone. Existing data is converted in the background. Versions before 0.5.0 cannot use encrypted

@@ -3,7 +3,7 @@ using OrleansPim.Replication.Seals.Encryption;
 
 namespace OrleansPim.Replication.Seals;
 
-/// <summary>The integrity keys of one process: which of them verify, and which one seals. The regions decide both, not the settings (rules K5 and K6).</summary>
+/// <summary>The integrity keys of one process: which of them verify, and which one seals. The regions decide both (rules K5 and K6).</summary>
 /// <remarks>
 /// <para>A retired key verifies nothing. Of the others, the first that applies seals:</para>
 /// <para>

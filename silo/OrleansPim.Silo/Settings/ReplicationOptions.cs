@@ -56,8 +56,8 @@ internal sealed class ReplicationOptions
     public bool FormsEncrypted { get; set; } = true;
 
     /// <summary>
-    /// The keys that seal what lies in the regions, each of 32 random characters or more: the first one seals, all of them prove. The same for all silos on the
-    /// same regions. Default none; a node that is alone then keeps one in its data folder.
+    /// The keys that seal what lies in the regions, each of 32 random characters or more. The first is that of new regions and of the next rotation. The same
+    /// for all silos on the same regions. Default none; a node that is alone then keeps one in its data folder.
     /// </summary>
     [RecordKeys(ErrorMessage = "Pim:Replication:RecordKeys: each key must have at least 32 random characters.")]
     public IList<string> RecordKeys { get; } = [];

@@ -270,7 +270,7 @@ internal sealed partial class VaultKeeper(
     private async Task<VaultState> RunOnceAsync(bool mayBegin, CancellationToken cancellationToken)
     {
         if (supervisor is not { HasQuorum: true, Configuration: { } configuration })
-            throw new QuorumUnavailableException("Too few regions have a vote.");
+            throw new QuorumUnavailableException($"Too few regions have a vote. {supervisor.KeyObstacle}".TrimEnd());
         if (_vault is not null && !await _vault.Writer.IsThereAsync(cancellationToken))
         {
             LogGone(Place);

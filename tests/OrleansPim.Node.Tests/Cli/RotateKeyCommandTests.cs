@@ -1,9 +1,16 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Replication;
+using OrleansPim.Replication.Recovery;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.AdminApi.Keys;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.TestKit;
@@ -128,6 +135,45 @@ public sealed class RotateKeyCommandTests : IAsyncLifetime
             await vault.StopAsync(Stop);
         }
 
+        await AssertVaultProcessNamesAsync(IdOf(NewKey));
+        await AssertRestoreNamesAsync(IdOf(NewKey));
+    }
+
+    [Fact]
+    public async Task Rotation_runs_during_the_second_phase_of_a_restore()
+    {
+        var services = _node.Node.Services;
+        var (regions, options) = (services.GetRequiredService<RegionSet>(), new RegisterOptions());
+        var clock = new ReplicaClock(TimeProvider.System, TimeSpan.FromMinutes(1));
+        var context = new RepairContext(new RandomIdSource(), TimeProvider.System, options, clock, NullLogger.Instance);
+        var restore = new ClusterRecovery(context.Ids.NextId(), TimeProvider.System.GetUtcNow(), RecoveryCause.Returning) { Total = 1 };
+        await VersionAfterLoss.ChangeAsync(regions, context, before => before.Recovering(restore), Stop);
+        await Eventually.HoldsAsync("the node knows of the restore", () => regions.Restore is not null);
+
+        (await CommandLine.RunAsync(_node, "region", "rotate-key", "--rewrite-photos", "--yes")).Succeeded();
+
+        Assert.Equal(($"{IdOf(ReadKey())}", false), (Rotation.Report().ActiveKey, Rotation.Report().KeepsPhotos));
+        Assert.Equal([$"{IdOf(_former)}"], Rotation.Report().RetiredKeys);
+    }
+
+    // The process has only record.key, with the former key.
+    private async Task AssertVaultProcessNamesAsync(RecordKeyId key)
+    {
+        await using var vault = PimNode.Build([.. _node.Arguments, "--Pim:Role=vault", $"--Pim:Vault:Path={VaultPath}"], TextWriter.Null);
+        using var log = new GatewayLog("OrleansPim.Silo");
+        using var loggers = new LoggerFactory([log]);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        var waiting = ActivatorUtilities.CreateInstance<RegionWait>(vault.Services, loggers.CreateLogger<RegionWait>()).RunAsync(stop.Token);
+
+        await Eventually.HoldsAsync("the process says why it waits", () => log.Lines.Count > 0);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+
+        Assert.Matches($"the settings are invalid.*integrity key {key}", log.Lines[0]);
+    }
+
+    private async Task AssertRestoreNamesAsync(RecordKeyId key)
+    {
         using var output = new StringWriter();
         string[] restore =
         [
@@ -137,7 +183,7 @@ public sealed class RotateKeyCommandTests : IAsyncLifetime
                 (string[])[$"--Pim:Regions:{index}:Name={name}", $"--Pim:Regions:{index}:Path={_node.RegionPath(name)}"]),
         ];
         Assert.NotEqual(0, await NodeProgram.RunAsync(restore, output, output));
-        Assert.Contains($"integrity key {IdOf(NewKey)}", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains($"integrity key {key}", output.ToString(), StringComparison.Ordinal);
     }
 
     private static RecordKeyId IdOf(string key) => new RecordKey(key).Id;

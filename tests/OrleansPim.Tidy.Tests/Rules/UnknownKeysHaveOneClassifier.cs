@@ -17,6 +17,7 @@ internal sealed class UnknownKeysHaveOneClassifier : ISourceRule
     private static readonly string[] Detect =
     [
         "RecordSeals", "RegisterRecordCodec", "ReplicaReader", "MarkerReader", "WitnessReader", "WitnessRecord", "StoreRenewal", "StraySearch", "RegisterUnion",
+        "LaggardSearch", "RegionClaim",
     ];
 
     public IReadOnlyList<SourceFile> Offenders { get; } =
