@@ -42,7 +42,7 @@ internal static class ResizeCommand
         ? (Math.Max(0, 2 - Math.Abs(resize.Target.Count - resize.Voters.Count)), 2, ResizeText.Progress(resize))
         : (2, 2, "finished");
 
-    private static void Print(Printer printer, RegionsReport report)
+    public static void Print(Printer printer, RegionsReport report)
     {
         StatusTable.Print(printer, report);
         if (report.Resize is null && report.Regions.Count > report.Replicas)
@@ -50,6 +50,7 @@ internal static class ResizeCommand
             printer.Line($"The deployment has {report.Replicas} regions. Next steps:");
             printer.Line("1. Remove the other two from Pim:Regions of every process, and restart the processes one at a time.");
             printer.Line("2. When pim scrub finds no loss, delete the stores of those two.");
+            printer.Line($"3. {ReplacementText.Rotation}");
         }
     }
 }
