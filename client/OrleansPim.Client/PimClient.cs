@@ -7,6 +7,8 @@ namespace OrleansPim.Client;
 /// <remarks>Thread-safe. Use one instance per process.</remarks>
 public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestIdSource requestIds, ChangeInstruments instruments, IOptions<PimClientOptions> options) : IPimClient
 {
+    private readonly SubscriberReferences _references = new(grains);
+
     /// <summary>Filters the calendars that are shared for reading.</summary>
     internal ReaderFilter ReaderFilter { get; } = new();
 
@@ -93,5 +95,5 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     }
 
     private ISubscriberGrain GrainOf(SubscriberId id) =>
-        policy.Connection is { IsConnected: false } ? PendingSubscriber.Of(grains, id) : grains.GetGrain<ISubscriberGrain>(id.Value);
+        policy.Connection is { IsConnected: false } ? PendingSubscriber.Of(grains, id) : _references.Get(id);
 }

@@ -70,7 +70,7 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
     {
         PutItem { Content: { } content } put =>
             Put(put.Collection, put.Name.Value, ItemTag.Of(content), content.Length, content.Sha256, content.Chunks.Select(chunk => chunk.Value)),
-        PutItem put => Put(put.Collection, put.Name.Value, ItemTag.Of(put.Body), put.Body!.Length, put.Body),
+        PutItem put => Put(put.Collection, put.Name.Value, tag: null, put.Body!.Length, put.Body),
         DeleteItem delete => Hash("delete", delete.Collection, delete.Name.Value),
         MoveItem move => Hash("move", move.Collection, move.Name.Value, Text(move.Destination), move.DestinationName.Value, $"{move.Copy}"),
         PutItemProperties set => Hash("properties", set.Collection, [set.Name.Value, .. Texts(PropertyList.ToChanges(set.Properties))]),
@@ -134,11 +134,11 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
         var kind => $"has a mutation of the kind {kind}",
     };
 
-    // An inline body equals content of one chunk, because a silo may store it in either form.
-    private static ulong Put(CollectionId collection, string name, ItemTag tag, long length, ReadOnlySpan<byte> body)
+    // An inline body equals content of one chunk, because a silo may store it in either form. Without a tag, the body's own counts.
+    private static ulong Put(CollectionId collection, string name, ItemTag? tag, long length, ReadOnlySpan<byte> body)
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(body));
-        return Put(collection, name, tag, length, hash, [hash]);
+        return Hash("put", collection, name, tag?.ToETag().Value ?? hash[..ETag.Length], $"{length}", hash, hash);
     }
 
     private static ulong Put(CollectionId collection, string name, ItemTag tag, long length, string hash, IEnumerable<string> chunks) =>

@@ -125,8 +125,12 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
                 yield return new ScannedItem(packed.NameAt(position), packed.TagAt(position));
         }
 
-        foreach (var item in trees.Items.Where(item => IsInRange(item.Sequence)))
-            yield return new ScannedItem(item.Name, ItemTag.Of(item));
+        foreach (var item in trees.Items)
+        {
+            if (IsInRange(item.Sequence))
+                yield return new ScannedItem(item.Name, ItemTag.Of(item));
+        }
+
         foreach (var (name, _) in trees.Tombstones.Where(tombstone => IsInRange(tombstone.Value)))
             yield return new ScannedItem(name, Tag: null);
 

@@ -36,7 +36,10 @@ internal sealed record RequestMemory
 
     private ImmutableDictionary<RequestId, Answer> Answers { get; init; } = ImmutableDictionary<RequestId, Answer>.Empty;
 
-    private ImmutableQueue<(long Sequence, RequestId Id)> Order { get; init; } = [];
+    private ImmutableQueue<(RequestId Id, Answer Answer)> Order { get; init; } = [];
+
+    /// <summary>The length of <see cref="Order"/>. It exceeds the number of answers only if a request was answered again.</summary>
+    private int OrderLength { get; init; }
 
     private long AnswerBytes { get; init; }
 
@@ -70,11 +73,12 @@ internal sealed record RequestMemory
     /// <param name="record">A <see cref="StateRecord"/>, which nobody changes any more.</param>
     public RequestMemory Add(RequestId id, long sequence, byte[] record)
     {
-        var replaced = Answers.GetValueOrDefault(id);
+        var (replaced, answer) = (Answers.GetValueOrDefault(id), new Answer(sequence, record));
         var next = this with
         {
-            Answers = Answers.SetItem(id, new Answer(sequence, record)),
-            Order = Order.Enqueue((sequence, id)),
+            Answers = Answers.SetItem(id, answer),
+            Order = Order.Enqueue((id, answer)),
+            OrderLength = OrderLength + 1,
             AnswerBytes = AnswerBytes + record.Length - (replaced?.Record.Length ?? 0),
             PackedCount = replaced is null && Packed.IndexOf(id) >= Forgotten ? PackedCount - 1 : PackedCount,
         };
@@ -84,14 +88,12 @@ internal sealed record RequestMemory
     }
 
     /// <summary>The same requests in less memory.</summary>
-    public RequestMemory Pack()
-    {
-        var packed = new PackedRequests([.. All().DistinctBy(request => request.Id)]);
-        return Empty with { Packed = packed, PackedCount = packed.Count };
-    }
+    public RequestMemory Pack() => Of(new PackedRequests([.. All().DistinctBy(request => request.Id)]));
 
     /// <summary>The records of a snapshot, oldest first.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> ToRecords() => All().Select(request => request.Record);
+
+    private static RequestMemory Of(PackedRequests packed) => Empty with { Packed = packed, PackedCount = packed.Count };
 
     private static RequestResult Read(ReadOnlyMemory<byte> record) => RequestResult.Parser.ParseFrom(StateRecord.Parser.ParseFrom(record.Span).Request.Result);
 
@@ -99,23 +101,50 @@ internal sealed record RequestMemory
     {
         if (Forgotten < Packed.Count)
             return this with { Forgotten = Forgotten + 1, PackedCount = Answers.ContainsKey(Packed.Get(Forgotten).Id) ? PackedCount : PackedCount - 1 };
-        var order = Order.Dequeue(out var oldest);
+        var next = this with { Order = Order.Dequeue(out var oldest), OrderLength = OrderLength - 1 };
 
         // A request that was answered again is in the order twice.
-        return Answers.TryGetValue(oldest.Id, out var answer) && answer.Sequence == oldest.Sequence
-            ? this with { Order = order, Answers = Answers.Remove(oldest.Id), AnswerBytes = AnswerBytes - answer.Record.Length }
-            : this with { Order = order };
+        return Answers.TryGetValue(oldest.Id, out var answer) && answer.Sequence == oldest.Answer.Sequence
+            ? next with { Answers = Answers.Remove(oldest.Id), AnswerBytes = AnswerBytes - answer.Record.Length }
+            : next;
     }
 
     private IEnumerable<(RequestId Id, long Sequence, ReadOnlyMemory<byte> Record)> All()
     {
-        foreach (var request in Enumerable.Range(Forgotten, Packed.Count - Forgotten).Select(Packed.Get).Where(request => !Answers.ContainsKey(request.Id)))
-            yield return request;
-        foreach (var (sequence, id) in Order)
+        // Hardly any request is answered twice, and a lookup for each would be most of a small snapshot's cost.
+        var (hidesNone, repeatsNone) = (PackedCount == Packed.Count - Forgotten, OrderLength == Answers.Count);
+        for (var position = Forgotten; position < Packed.Count; position++)
         {
-            if (Answers.TryGetValue(id, out var answer) && answer.Sequence == sequence)
-                yield return (id, sequence, answer.Record);
+            if (Packed.Get(position) is var request && (hidesNone || !Answers.ContainsKey(request.Id)))
+                yield return request;
         }
+
+        foreach (var (id, queued) in Order)
+        {
+            if ((repeatsNone ? queued : Answers.GetValueOrDefault(id)) is { } answer && answer.Sequence == queued.Sequence)
+                yield return (id, answer.Sequence, answer.Record);
+        }
+    }
+
+    /// <summary>Collects the requests of a snapshot. The result equals that of adding each and packing them, without a tree for every step.</summary>
+    public sealed class Builder
+    {
+        private readonly List<(RequestId Id, long Sequence, ReadOnlyMemory<byte> Record)> _distinct = [];
+        private readonly HashSet<RequestId> _ids = [];
+
+        // Set from the first request that repeats an id or exceeds the limit.
+        private RequestMemory? _irregular;
+
+        /// <inheritdoc cref="RequestMemory.Add(RequestId, long, byte[])"/>
+        public void Add(RequestId id, long sequence, byte[] record)
+        {
+            if (_irregular is null && _distinct.Count < RequestId.Remembered && _ids.Add(id))
+                _distinct.Add((id, sequence, record));
+            else
+                _irregular = (_irregular ?? Build()).Add(id, sequence, record);
+        }
+
+        public RequestMemory Build() => _irregular?.Pack() ?? Of(new PackedRequests([.. _distinct]));
     }
 
     private sealed record Answer(long Sequence, byte[] Record);

@@ -18,6 +18,7 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
     private readonly List<StoredBodyBlock> _bodyBlocks = [];
     private readonly ImmutableList<ReadOnlyMemory<byte>>.Builder _unknown = ImmutableList.CreateBuilder<ReadOnlyMemory<byte>>();
     private readonly SharedBodies _bodies = new();
+    private readonly RequestMemory.Builder _requests = new();
     private SubscriberState _state = SubscriberState.Empty;
 
     /// <inheritdoc/>
@@ -34,7 +35,7 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
                 break;
             case StateRecord.KindOneofCase.Request:
                 var id = new RequestId(new Guid(StoredShape.Check(parsed.Request).RequestId.Span, bigEndian: true));
-                _state = _state with { Requests = _state.Requests.Add(id, parsed.Request.Sequence, record.ToArray()) };
+                _requests.Add(id, parsed.Request.Sequence, record.ToArray());
                 break;
             case StateRecord.KindOneofCase.Collection:
                 _collections.Add((StoredShape.Check(parsed.Collection), new ItemIndexBuilder()));
@@ -107,7 +108,7 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
         return _state with
         {
             Collections = collections.ToImmutable(),
-            Requests = _state.Requests.Pack(),
+            Requests = _requests.Build(),
             Bodies = bodies,
             UnknownRecords = _unknown.ToImmutable(),
         };
