@@ -13,6 +13,9 @@ internal sealed record CliEnvironment(TextWriter Output, TextWriter Error, Func<
     /// <summary>Whether <see cref="Input"/> is a keyboard.</summary>
     public bool IsInteractive { get; init; }
 
+    /// <summary>Runs the node's program with arguments, in place of a child process; <see langword="null"/> to start one.</summary>
+    public Func<IEnumerable<string>, Task<int>>? RunNode { get; init; }
+
     /// <summary>The clock of waits.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

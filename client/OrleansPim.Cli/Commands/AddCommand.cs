@@ -18,6 +18,7 @@ internal sealed class AddCommand(CliEnvironment environment)
 
     private readonly Argument<string> _id = new("id") { Description = "The new subscriber's id.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<string> _device = new("--device") { Description = "The first device's label.", HelpName = "LABEL" };
+    private readonly Option<bool> _isNew = new("--new") { Description = "After a total loss: they had no account before, so do not put them on hold." };
     private readonly Option<string> _from = new("--from")
     {
         Description = "A list with one id per line, or a table with id, name, e-mail, phone, language and time zone. Use - for standard input.",
@@ -57,7 +58,7 @@ internal sealed class AddCommand(CliEnvironment environment)
     public Command Create(CommandContext context)
     {
         var command = new Command(
-            "add", "Add a subscriber and print the first device's password once, or add all subscribers in a list.") { _id, _device, _from };
+            "add", "Add a subscriber and print the first device's password once, or add all subscribers in a list.") { _id, _device, _isNew, _from };
         Array.ForEach(ListOptions, command.Options.Add);
         command.Validators.Add(result =>
         {
@@ -68,7 +69,7 @@ internal sealed class AddCommand(CliEnvironment environment)
             command,
             ListRun<FirstSecret>.Timeout,
             async (client, parsed, printer, cancellationToken) => parsed.GetValue(_id) is { } id
-                ? await client.AddSubscriberAsync(id, parsed.GetValue(_device), cancellationToken).ConfigureAwait(false)
+                ? await AddOneAsync(client, id, parsed, cancellationToken).ConfigureAwait(false)
                 : await AddListAsync(client, parsed, printer, cancellationToken).ConfigureAwait(false),
             Print,
             static result => result switch
@@ -96,6 +97,11 @@ internal sealed class AddCommand(CliEnvironment environment)
         return Has(_pages) || Has(_days) ? "--pages-url and --days require --links." : null;
     }
 
+    private Task<SubscriberAdded> AddOneAsync(AdministrationClient client, string id, ParseResult parsed, CancellationToken cancellationToken) =>
+        parsed.GetValue(_isNew)
+            ? client.AddNewSubscriberAsync(id, parsed.GetValue(_device), cancellationToken)
+            : client.AddSubscriberAsync(id, parsed.GetValue(_device), cancellationToken);
+
     private async Task<object> AddListAsync(AdministrationClient client, ParseResult parsed, Printer? printer, CancellationToken cancellationToken)
     {
         var (pages, days) = parsed.GetValue(_pages) is { } url ? ReadLinks(url, parsed.GetValue(_days) ?? DefaultDays) : default;
@@ -105,9 +111,9 @@ internal sealed class AddCommand(CliEnvironment environment)
             return new ListPreview(list.Count, [.. list.Subscribers.Take(ShownCount)]);
         using var secrets = SecretsFile.Open(Path.GetFullPath(parsed.GetValue(_links) ?? parsed.GetRequiredValue(_passwords), environment.Folder), pages);
         var name = string.Create(CultureInfo.InvariantCulture, $"{text.Name}, {list.Count:N0} of them");
-        var device = parsed.GetValue(_device);
-        var addition = new ListAddition(
-            list, secrets, (part, stop) => client.AddSubscribersAsync(name, new NewSubscribers(secrets.Key, secrets.Run, part) { Device = device, LinkDays = days }, stop));
+        var (device, areNew) = (parsed.GetValue(_device), parsed.GetValue(_isNew));
+        var addition = new ListAddition(list, secrets, (part, stop) => client.AddSubscribersAsync(
+            name, new NewSubscribers(secrets.Key, secrets.Run, part) { Device = device, LinkDays = days, AreNew = areNew }, stop));
         Task<AdditionReport> RunAsync(Action<long, long, string> show) => addition.RunAsync(show, environment.Time, cancellationToken);
         var report = await (printer is null ? RunAsync((_, _, _) => { }) : printer.WatchAsync(name, RunAsync)).ConfigureAwait(false);
         if (report.IsDone)

@@ -10,12 +10,13 @@ internal static class PimCommand
         var context = new CommandContext(environment);
         var root = new RootCommand(
             """
-            Manage an OrleansPim node or cluster through its admin API.
+            Manage an OrleansPim node or cluster through its admin API. If data is missing or the node does not start, run pim doctor.
 
             Exit codes: 0 success, 1 failed or unhealthy, 2 usage error, 3 not found, 4 node unreachable or unavailable,
             5 token missing or invalid or role too low, 6 already exists, 7 drill inconclusive.
             """);
         context.AddTo(root);
+        root.Subcommands.Add(DoctorCommand.Create(context));
         root.Subcommands.Add(StatusCommand.Create(context));
         root.Subcommands.Add(CheckCommand.Create(context));
         root.Subcommands.Add(SubscriberCommands.Create(context));

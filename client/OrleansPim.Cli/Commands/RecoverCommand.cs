@@ -18,8 +18,8 @@ internal static class RecoverCommand
         var dryRun = new Option<bool>("--dry-run") { Description = "Only show the affected subscribers and what may be missing." };
         var command = new Command(
             "recover",
-            "Recover from data loss. Without arguments, show the recovery state, the number of subscribers on hold, what each may have lost, "
-            + "and the next step; exits with 1 if action is needed. "
+            "Recover from data loss, when pim doctor advises it. Without arguments, show the recovery state, the number of subscribers on hold, "
+            + "what each may have lost, and the next step; exits with 1 if action is needed. "
             + "With arguments, lift the hold for subscribers whose missing changes are permanently lost.")
         {
             all, dryRun,
@@ -50,12 +50,17 @@ internal static class RecoverCommand
 
     private static Command End(CommandContext context)
     {
-        var command = new Command("end", "Cancel a recovery that was declared by mistake. All subscribers are served as before, and no data is discarded.");
+        var command = new Command(
+            "end",
+            "Cancel a recovery that was declared by mistake. All subscribers are served as before, and no data is discarded. "
+            + "After a total loss: stop creating accounts on hold.");
         context.SetAction(
             command,
             static async (client, _, cancellationToken) =>
             {
                 var report = await client.GetRecoveryAsync(cancellationToken).ConfigureAwait(false);
+                if (report.AfterTotalLoss)
+                    return await client.EndTotalLossAsync(cancellationToken).ConfigureAwait(false);
                 if (report is not { State: RecoveryReport.Recovering, Id: { } id })
                     throw new CliException(ExitCode.Failed, "No recovery is in progress.");
                 return report.Declared

@@ -33,13 +33,19 @@ internal static class RegionCommands
             Description = "A permanently lost region to recreate and refill from the others. Afterwards its deleted container can never be restored.",
             HelpName = "NAME",
         };
-        init.Options.Add(program);
-        init.Options.Add(recreate);
+        var afterLoss = new Option<bool>("--after-total-loss")
+        {
+            Description = "Start again after all regions and the vault were lost. Keeps the keys, and creates accounts on hold, so that phones keep their data.",
+        };
+        var locations = new LocationOptions(environment);
+        foreach (var option in (Option[])[program, recreate, afterLoss, locations.Data, locations.Vault])
+            init.Options.Add(option);
         init.SetAction(async (parsed, cancellationToken) =>
         {
             var node = NodeProgramPath.Find(parsed.GetValue(program), environment);
-            var settings = (parsed.GetValue(recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name));
-            return await NodeTask.RunAsync(node, settings.Append(("Pim__Role", "init")), environment, cancellationToken).ConfigureAwait(false);
+            var settings = (parsed.GetValue(recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name)).Concat(locations.SettingsOf(parsed));
+            var role = parsed.GetValue(afterLoss) ? "startagain" : "init";
+            return await NodeTask.RunAsync(node, settings.Append(("Pim__Role", role)), environment, cancellationToken).ConfigureAwait(false);
         });
         return init;
     }

@@ -19,6 +19,7 @@ internal static class RecoveryTable
             RecoveryReport.Recovering => $"RECOVERING since {report.Since:u}: every subscriber is on hold (503) until you lift the hold. {report.Cause}",
             RecoveryReport.Uniting => string.Create(CultureInfo.InvariantCulture, $"MERGING the remaining data. Blobs so far: {report.Done:N0}."),
             RecoveryReport.Needed => $"NO SUBSCRIBER IS SERVED. {report.Cause}",
+            _ when report.AfterTotalLoss => "STARTED AGAIN after a total loss: accounts are created on hold.",
             _ => "No recovery is in progress.",
         });
         if (report is { Restoring: { } beside } && (beside.IsOnHold || report.State == RecoveryReport.None))

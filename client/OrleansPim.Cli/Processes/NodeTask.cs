@@ -10,11 +10,19 @@ internal static class NodeTask
     /// <param name="settings">Settings above those of this process.</param>
     /// <param name="environment">The console.</param>
     /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="arguments">The program's arguments.</param>
     /// <returns>0, <see cref="ExitCode.Incomplete"/>, or <see cref="ExitCode.Failed"/>.</returns>
     public static async Task<int> RunAsync(
-        string program, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
+        string program, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken,
+        params string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet", [program])
+        if (environment.RunNode is { } run)
+        {
+            var options = settings.Select(setting => $"--{setting.Name.Replace("__", ":", StringComparison.Ordinal)}={setting.Value}");
+            return ToExitCode(await run(options.Concat(arguments)).ConfigureAwait(false));
+        }
+
+        var start = new ProcessStartInfo("dotnet", [program, .. arguments])
         {
             WorkingDirectory = environment.Folder,
             RedirectStandardOutput = true,
@@ -44,8 +52,10 @@ internal static class NodeTask
                 .ConfigureAwait(false);
         }
 
-        return process.ExitCode is (int)ExitCode.Ok or (int)ExitCode.Incomplete ? process.ExitCode : (int)ExitCode.Failed;
+        return ToExitCode(process.ExitCode);
     }
+
+    private static int ToExitCode(int code) => code is (int)ExitCode.Ok or (int)ExitCode.Incomplete ? code : (int)ExitCode.Failed;
 
     private static async Task CopyAsync(StreamReader from, TextWriter to, CancellationToken cancellationToken)
     {

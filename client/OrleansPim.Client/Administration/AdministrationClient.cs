@@ -381,7 +381,7 @@ public sealed partial class AdministrationClient
     public Task EndDrillAsync(string name, CancellationToken cancellationToken) =>
         TellAsync(HttpMethod.Delete, $"admin/drill/{Segment(name)}", body: null, cancellationToken);
 
-    private static string Subscriber(string id) => $"admin/subscribers/{Segment(id)}";
+    internal static string Subscriber(string id) => $"admin/subscribers/{Segment(id)}";
 
     internal static string Device(string id, string device) => $"{Subscriber(id)}/devices/{Segment(device)}";
 

@@ -13,8 +13,11 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
     {
         var http = context.HttpContext;
         using var trace = RequestTrace.Start(http.Request.Method);
-        if (http.Request.Path.Value!.EndsWith("/import", StringComparison.Ordinal) || IsPhotoUpload(http.Request))
+        var isImport = http.Request.Path.Value!.EndsWith("/import", StringComparison.Ordinal);
+        if (isImport || IsPhotoUpload(http.Request))
             BodyReader.LiftServerLimit(http);
+        if (isImport && HttpMethods.IsPost(http.Request.Method))
+            ImportSignIn.Announce();
         RequestPurpose.Announce(http.Request);
         try
         {

@@ -30,7 +30,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         if (!Guid.TryParse(visit.Field("epoch"), out var epoch))
             throw new BadHttpRequestException("The form does not specify a rollback.");
         return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation)
-            ? visit.Done(List, visit.Words["rollback.dismissed"], undo: null)
+            ? visit.Done(List, visit.Info.AwaitsData ? visit.Words["loss.confirmed"] : visit.Words["rollback.dismissed"], undo: null)
             : Refuse(visit, RefusalReason.NotAllowed);
     }
 

@@ -32,6 +32,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         // The devices first: one that is made again in between must not lend its stamp to the password of the one before.
         var subscriber = client.Subscriber(id);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation);
+        ImportSignIn.Announce();
         var label = (await subscriber.AuthenticateAsync(password, guest.Cancellation)).Device;
 
         // A device with that label would act with the rights of staff.

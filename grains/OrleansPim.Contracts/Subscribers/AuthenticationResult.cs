@@ -17,4 +17,8 @@ public sealed record AuthenticationResult([property: Id(0)] DeviceId? Device)
     /// <summary>Gets the <see cref="DeviceInfo.Stamp"/> of the device, for a <see cref="CallerCredential"/>. It is 0 from a silo before 0.5.0.</summary>
     [Id(46)]
     public long Stamp { get; init; }
+
+    /// <summary>Gets a value indicating whether the password was accepted only because of <see cref="ImportSignIn"/>. Do not cache the result.</summary>
+    [Id(47)]
+    public bool IsOnHold { get; init; }
 }

@@ -25,4 +25,8 @@ public sealed record ProvisionRequest
     /// <remarks>A retry replaces the first password or link only if no later run has replaced it and the account is otherwise unchanged.</remarks>
     [Id(4)]
     public int? Run { get; init; }
+
+    /// <summary>Gets a value indicating whether no device has earlier data of this subscriber. After a total loss, other accounts start on hold.</summary>
+    [Id(5)]
+    public bool IsNew { get; init; }
 }

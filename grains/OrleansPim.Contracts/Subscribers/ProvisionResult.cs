@@ -21,4 +21,8 @@ public sealed record ProvisionResult
     /// </summary>
     [Id(3)]
     public OneTimeLink? Link { get; init; }
+
+    /// <summary>Gets a value indicating whether the account was created on hold, for <see cref="HeldReason.TotalLoss"/>.</summary>
+    [Id(4)]
+    public bool IsOnHold { get; init; }
 }

@@ -90,6 +90,10 @@ public sealed record SubscriberInfo
     [Id(45)]
     public AccountRollback? Rollback { get; init; }
 
+    /// <summary>Gets a value indicating whether devices are on hold for <see cref="HeldReason.TotalLoss"/>.</summary>
+    [Id(85)]
+    public bool AwaitsData { get; init; }
+
     /// <summary>Gets the remembered browsers and other state of the web portal. It is <see langword="null"/> only from an older silo.</summary>
     [Id(47)]
     public SignInInfo? SignIn { get; init; }

@@ -11,4 +11,8 @@ public sealed record SubscriberStanding(
     /// <summary>Gets a value indicating whether the account is deleted but still contains data, because the deletion was interrupted.</summary>
     [Id(3)]
     public bool IsLeaving { get; init; }
+
+    /// <summary>Gets the hold for <see cref="HeldReason.TotalLoss"/>, if there is one. It refuses devices although the state can be trusted.</summary>
+    [Id(4)]
+    public SubscriberHold? TotalLossHold { get; init; }
 }

@@ -16,12 +16,12 @@ internal static class DeviceDecider
 {
     /// <summary>Makes a subscriber; <see cref="ProvisionResult.Created"/> is false if there is one already.</summary>
     public static Decision<ProvisionResult> Decide(
-        SubscriberState state, ProvisionRequest request, AppPassword password, Guid epoch, ClusterRecovery? recovery = null)
+        SubscriberState state, ProvisionRequest request, AppPassword password, Guid epoch, ClusterRecovery? recovery = null, bool isOnHold = false)
     {
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Provision, Run = request.Run ?? 0 } };
         if (state.Sequence == 0)
         {
-            content.Mutations.AddRange(Found(epoch, recovery, request.Profile));
+            content.Mutations.AddRange(Found(epoch, recovery, request.Profile, isOnHold));
         }
         else if (state.Requests.Find(request.RequestId) is not { } done || RequestKinds.Expect(done.Result, RequestKind.Provision) is null)
         {
@@ -31,7 +31,7 @@ internal static class DeviceDecider
         content.Mutations.Add(Add(request.Device, password));
         var hasProfile = content.Mutations[0].AccountRecordReplaced?.Subscriber.Profile is not null || state.Stored.Profile is not null;
         var result = new ProvisionResult { Created = true, HasProfile = hasProfile, Credential = new DeviceCredential(request.Device, password.Text) };
-        return Decision<ProvisionResult>.Commit(content, _ => result);
+        return Decision<ProvisionResult>.Commit(content, _ => result with { IsOnHold = state.Sequence == 0 ? isOnHold : TotalLossHold.IsSet(state) });
     }
 
     /// <summary>Whether a request of a list comes too late to replace the secret that it made before: a later run has done so, or the account is in use.</summary>
@@ -46,11 +46,12 @@ internal static class DeviceDecider
         || state.Devices.Values.Any(device => device.LastChangedUnixMs > device.CreatedUnixMs);
 
     /// <summary>What the first entry makes of a subscriber, without a device.</summary>
-    public static IEnumerable<Mutation> Found(Guid epoch, ClusterRecovery? recovery, SubscriberProfile? profile = null)
+    public static IEnumerable<Mutation> Found(Guid epoch, ClusterRecovery? recovery, SubscriberProfile? profile = null, bool isOnHold = false)
     {
         var subscriber = new StoredSubscriber { Epoch = ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true)), Profile = profile.ToStored() };
         if (subscriber.Profile is { Email.Length: > 0 })
             subscriber.Profile.IsEmailProvisioned = true;
+        subscriber.AwaitsData = isOnHold;
         RecoveryRelease.Record(subscriber, recovery);
         return CollectionDecider.CreateDefaults().Prepend(AccountRecord.Replace(subscriber));
     }

@@ -64,16 +64,19 @@ internal static class LinkDecider
 
     /// <summary>Makes a subscriber with a link in place of a first device; <see cref="ProvisionResult.Created"/> is false if there is one already.</summary>
     /// <remarks>A retry gets the fresh link in place of the one that was never seen, unless that one was used after all.</remarks>
-    public static Decision<ProvisionResult> Decide(SubscriberState state, ProvisionRequest request, OneTimeLink link, Guid epoch, ClusterRecovery? recovery)
+    public static Decision<ProvisionResult> Decide(
+        SubscriberState state, ProvisionRequest request, OneTimeLink link, Guid epoch, ClusterRecovery? recovery, bool isOnHold = false)
     {
         var isRetry = state.Requests.Find(request.RequestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Provision) is not null;
         if (state.Sequence > 0 && (!isRetry || state.Access().HasOwnPassword))
             return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false });
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Provision, Run = request.Run ?? 0 } };
-        content.Mutations.AddRange(isRetry ? [AccessEntry.Change(state, access => access.Links.Clear())] : DeviceDecider.Found(epoch, recovery, request.Profile));
+        content.Mutations.AddRange(
+            isRetry ? [AccessEntry.Change(state, access => access.Links.Clear())] : DeviceDecider.Found(epoch, recovery, request.Profile, isOnHold));
         var subscriber = content.Mutations[0].AccountRecordReplaced.Subscriber;
         (subscriber.Access ??= new StoredAccess()).Links.Add(Store(new LinkRequest(LinkPurpose.Account, DeviceId.Administration), link, subscriber.Epoch));
-        return Decision<ProvisionResult>.Commit(content, _ => new ProvisionResult { Created = true, HasProfile = subscriber.Profile is not null, Link = link });
+        var result = new ProvisionResult { Created = true, HasProfile = subscriber.Profile is not null, Link = link, IsOnHold = subscriber.AwaitsData };
+        return Decision<ProvisionResult>.Commit(content, _ => result);
     }
 
     /// <summary>Makes a further link to the own password of an account that nobody has ever signed in to.</summary>

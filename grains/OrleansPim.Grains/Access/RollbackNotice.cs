@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -39,10 +40,13 @@ internal static class RollbackNotice
     }
 
     /// <summary>Removes the notice. Only an owner may: a phone may be the very device that the rollback has let in again.</summary>
+    /// <remarks>The notice of a <see cref="TotalLossHold"/> is shown in place of any other, and dismissing it lifts that hold.</remarks>
     public static Decision<bool> DecideDismissal(SubscriberState state, Guid epoch, DeviceId by)
     {
         if (!state.FindDevice(by).Owns())
             return Decision<bool>.Nothing(false);
+        if (TotalLossHold.IsSet(state) && state.Epoch == epoch)
+            return AccessEntry.Commit(true, [AccessEntry.Replace(state, TotalLossHold.Lift)]);
         return state.Stored.Rollback is null || state.Epoch != epoch
             ? Decision<bool>.Nothing(true)
             : AccessEntry.Commit(true, [AccessEntry.Replace(state, subscriber => subscriber.Rollback = null)]);

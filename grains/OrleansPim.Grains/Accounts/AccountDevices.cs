@@ -1,5 +1,6 @@
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.History;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
@@ -26,6 +27,8 @@ internal sealed class AccountDevices(
             return AuthenticationResult.Denied;
         }
 
+        if (TotalLossHold.IsSet(state) && !ImportSignIn.IsAnnounced)
+            throw TotalLossHold.Refusal();
         var id = new DeviceId(device.Id);
         logins.Note(id);
         _lastUse.Note(device);
@@ -35,6 +38,7 @@ internal sealed class AccountDevices(
         {
             IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, subscriber.Settings.Time.GetUtcNow()),
             Stamp = device.Stamp(),
+            IsOnHold = TotalLossHold.IsSet(state),
         };
     }
 

@@ -80,8 +80,9 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         var (ids, recovery) = (subscriber.Settings.Ids, subscriber.Settings.Regions.Recovery);
         if (state.IsDeleted || DeviceDecider.IsOvertaken(state, request))
             return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false }).EvenIfDeleted();
+        var isOnHold = subscriber.Settings.Regions.IsAfterTotalLoss && !request.IsNew;
         return request.LinkLifetime is { } lifetime
-            ? LinkDecider.Decide(state, request, AccountAccess.NewLink(subscriber, lifetime), ids.NextId(), recovery)
-            : DeviceDecider.Decide(state, request, AppPassword.Generate(ids), ids.NextId(), recovery);
+            ? LinkDecider.Decide(state, request, AccountAccess.NewLink(subscriber, lifetime), ids.NextId(), recovery, isOnHold)
+            : DeviceDecider.Decide(state, request, AppPassword.Generate(ids), ids.NextId(), recovery, isOnHold);
     };
 }

@@ -222,6 +222,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
             return new SubscriberStanding(ledger is not null, ledger?.Committed.Sequence, null)
             {
                 IsLeaving = Returns == 0 && ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },
+                TotalLossHold = ledger is null ? null : TotalLossHold.Find(ledger.Committed),
             };
         }
         catch (Exception exception) when (Hold is not null && exception is UnavailableException or CorruptReplicasException)

@@ -47,7 +47,12 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         // The existence record may be undecided too (rule V2e), and an opening without a head needs it.
         if (salvages)
             await subscriber.Existence.DecideAsync(cancellationToken);
-        var hold = await GetHoldAsync(cancellationToken);
+        var standing = await subscriber.ExamineAsync(cancellationToken);
+
+        // The end of a later recovery says nothing about what the devices have saved, so it leaves this hold.
+        if (salvages && standing.TotalLossHold is { } waiting)
+            return await LiftAsync(waiting, cancellationToken);
+        var hold = GetHold(standing);
         if (NeedsSalvage(hold) && !salvages)
             throw new InvalidException(
                 InvalidReason.NotHeld,
@@ -65,7 +70,10 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
     /// <exception cref="InvalidException">The subscriber is not on hold, or no usable data remains.</exception>
     public async Task<SubscriberHold> PreviewAsync(CancellationToken cancellationToken)
     {
-        var hold = await GetHoldAsync(cancellationToken);
+        var standing = await subscriber.ExamineAsync(cancellationToken);
+        if (standing.TotalLossHold is { } waiting)
+            return waiting;
+        var hold = GetHold(standing);
         if (!NeedsSalvage(hold))
             return hold.ToContract();
         await EnsureUnambiguousAsync(hold, cancellationToken);
@@ -75,9 +83,17 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
 
     private static InvalidException NoDataLeft() => new(InvalidReason.NotHeld, "No data is left to recover from.");
 
-    private async Task<Hold> GetHoldAsync(CancellationToken cancellationToken)
+    private Task<SubscriberHold> LiftAsync(SubscriberHold hold, CancellationToken cancellationToken) => changes.RunAsync(
+        new RequestId(subscriber.Settings.Ids.NextId()),
+        DeviceId.Administration,
+        (state, _) => TotalLossHold.IsSet(state)
+            ? AccessEntry.Commit(hold, [AccessEntry.Replace(state, TotalLossHold.Lift)])
+            : Decision<SubscriberHold>.Nothing(hold),
+        cancellationToken);
+
+    private Hold GetHold(SubscriberStanding standing)
     {
-        if (!(await subscriber.ExamineAsync(cancellationToken)).Exists)
+        if (!standing.Exists)
             throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
         if (subscriber.Hold is not { } hold)
             throw new InvalidException(InvalidReason.NotHeld, "The subscriber is not on hold, so there is no loss to accept.");

@@ -39,7 +39,7 @@ internal static partial class SubscriberLog
 
     [LoggerMessage(3017, LogLevel.Warning,
         "A device of subscriber {Subscriber} presented an unverifiable sync token for data that is not here. "
-        + "If both data and the sync token key were lost, set Pim:Gateway:AfterTotalLoss")]
+        + "If both data and the sync token key were lost, see pim doctor and Pim:Gateway:AfterTotalLoss")]
     public static partial void UnprovenToken(ILogger logger, LedgerId subscriber);
 
     [LoggerMessage(3018, LogLevel.Warning,

@@ -128,7 +128,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
         throw new UnavailableException("The sync token cannot be verified, and claims data that the service does not have.");
     }
 
-    // A caller that names no key vouches for the token: a gateway after a declared total loss, or one before version 0.5.0.
+    // A caller that names no key vouches for the token: a gateway after a declared total loss, or one before 0.5.0. So does a recorded total loss.
     private async Task<bool> MayBeGenuineAsync(SubscriberState state, SyncRequest request, CancellationToken cancellationToken) =>
-        holds is null || await holds.JudgeClaimAsync(request.TokenKey, request.Epoch == state.Epoch, cancellationToken);
+        holds is null || await holds.JudgeClaimAsync(
+            subscriber.Settings.Regions.IsAfterTotalLoss ? 0 : request.TokenKey, request.Epoch == state.Epoch, cancellationToken);
 }

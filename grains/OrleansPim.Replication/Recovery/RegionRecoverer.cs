@@ -107,6 +107,18 @@ public sealed class RegionRecoverer
             RecoveryLog.Ended(_context.Logger, id);
     }
 
+    /// <summary>Sets or clears <see cref="ClusterConfiguration.TotalLossAt"/>. Other processes follow with their next inspection.</summary>
+    /// <exception cref="ReplicationException">It was not changed, or the outcome is unknown.</exception>
+    internal async Task SetTotalLossAsync(bool isLost, CancellationToken cancellationToken)
+    {
+        await VersionAfterLoss.ChangeAsync(
+            _regions,
+            _context,
+            before => before.TotalLossAt.HasValue == isLost ? before : before with { TotalLossAt = isLost ? _context.Time.GetUtcNow() : null },
+            cancellationToken);
+        _regions.IsAfterTotalLoss = isLost;
+    }
+
     /// <summary>Records the progress of a full restore. The first call lets silos start.</summary>
     /// <param name="id">The restore.</param>
     /// <param name="servedUnder">

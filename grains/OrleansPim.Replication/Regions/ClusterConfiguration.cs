@@ -83,6 +83,9 @@ public sealed record ClusterConfiguration(
     /// <summary>The configuration id after the step of a resize that is in progress; otherwise <see cref="ConfigurationId"/>.</summary>
     internal long NewestId => Resize?.Step?.ConfigurationId ?? ConfigurationId;
 
+    /// <summary>When the deployment was started again after a total loss. While it is set, accounts are created on hold.</summary>
+    internal DateTimeOffset? TotalLossAt { get; init; }
+
     /// <inheritdoc cref="Recoveries.Displaced"/>
     internal ClusterRecovery? DisplacedRestore { get; init; }
 
@@ -160,6 +163,7 @@ public sealed record ClusterConfiguration(
             IsUpgradeFinalized = IsUpgradeFinalized,
             Deployment = ByteString.CopyFrom(Deployment.ToByteArray()),
             ConfigurationId = ConfigurationId,
+            TotalLossUnixMs = TotalLossAt?.ToUnixTimeMilliseconds() ?? 0,
             SealStage = (uint)SealStage,
             Resize = Resize?.ToMessage(),
             KeyRing = KeyRing?.ToMessage(),
@@ -209,6 +213,8 @@ public sealed record ClusterConfiguration(
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),
                 IsUpgradeFinalized = message.IsUpgradeFinalized,
                 Withheld = ReadIncarnations(message.Withheld),
+                TotalLossAt = message.TotalLossUnixMs == 0 ? null
+                    : DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(message.TotalLossUnixMs, 1, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())),
                 LackingContent = ReadIncarnations(message.LackingContent),
                 Former = [.. message.Former.Where(RegionName.IsValid).Select(name => new RegionName(name))],
             }

@@ -20,6 +20,7 @@ public sealed class RegionSet
     private long _version;
     private long _outranking;
     private volatile bool _isUpgradeFinalized;
+    private volatile bool _isAfterTotalLoss;
     private volatile Recoveries _recoveries = new(Latest: null);
 
     /// <summary>Initializes a new set of regions.</summary>
@@ -74,6 +75,13 @@ public sealed class RegionSet
     {
         get => _isUpgradeFinalized;
         internal set => _isUpgradeFinalized = value;
+    }
+
+    /// <summary>Whether the configuration has a <see cref="ClusterConfiguration.TotalLossAt"/>. It is set before any store gets a vote.</summary>
+    internal bool IsAfterTotalLoss
+    {
+        get => _isAfterTotalLoss;
+        set => _isAfterTotalLoss = value;
     }
 
     /// <summary>The fixed sets of voters. An operation that counts votes takes one of them, and keeps it.</summary>

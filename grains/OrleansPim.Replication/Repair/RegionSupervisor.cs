@@ -126,7 +126,11 @@ public sealed class RegionSupervisor
     {
         // A vault may hold blobs of the newest format, so a restored deployment must keep older releases out.
         var isFinalized = restored is not null || _options.FormsFinalized;
-        var forming = new RegionForming(_regions, _configurationRegister, _context) { Encrypts = isFinalized && _options.FormsEncrypted };
+        var forming = new RegionForming(_regions, _configurationRegister, _context)
+        {
+            Encrypts = isFinalized && _options.FormsEncrypted,
+            IsAfterTotalLoss = _options.FormsAfterTotalLoss,
+        };
         await forming.RunAsync(restored, recovery, isFinalized, cancellationToken);
         await InspectAsync(cancellationToken);
     }
@@ -304,6 +308,7 @@ public sealed class RegionSupervisor
         _regions.IsUpgradeFinalized = configuration.IsUpgradeFinalized;
         foreach (var region in _regions.Regions)
             region.LacksContent = configuration.LacksContent(region.Name);
+        _regions.IsAfterTotalLoss = configuration.TotalLossAt is not null;
         _regions.Learn(configuration.Version);
         _regions.Learn(configuration.Recovery, configuration.DisplacedRestore);
     }

@@ -47,6 +47,9 @@ public sealed class SupervisorOptions
     /// </summary>
     public bool FormsEncrypted { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether a new deployment records that it replaces one that was lost without a backup.</summary>
+    internal bool FormsAfterTotalLoss { get; set; }
+
     /// <summary>Gets or sets a value indicating whether this process updates the key ring. A process that only reads the regions does not.</summary>
     internal bool KeepsKeyRing { get; set; } = true;
 

@@ -85,6 +85,7 @@ internal static class NewSubscribersEndpoint
         Profile = profile,
         LinkLifetime = part.LinkDays is { } days ? TimeSpan.FromDays(days) : null,
         Run = part.Run,
+        IsNew = part.AreNew,
     };
 
     private static async Task<SubscriberOutcome<FirstSecret>> AddOneAsync(PimClient client, string id, ProvisionRequest request, CancellationToken cancellationToken)

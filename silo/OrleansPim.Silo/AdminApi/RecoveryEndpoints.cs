@@ -20,6 +20,7 @@ internal static class RecoveryEndpoints
             TypedResults.Ok(await reporter.ReportAsync(cancellationToken))).WithMetadata(AnsweredBeforeStart.Mark).Needs(OperatorRole.Viewer);
         routes.MapPost("/recovery", BeginAsync).WithMetadata(AnsweredBeforeStart.Mark).NeedsToAct(OperatorRole.Operator);
         routes.MapDelete("/recovery/{recovery:guid}", EndAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapDelete("/recovery/total-loss", EndTotalLossAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPost("/recovery/subscribers", ReleaseAsync).NeedsToAct(OperatorRole.Operator);
     }
 
@@ -52,6 +53,21 @@ internal static class RecoveryEndpoints
             }
         });
     }
+
+    private static Task<IResult> EndTotalLossAsync(
+        RegionRecoverer recoverer, RecoveryReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind("stop creating accounts on hold after the total loss"), async () =>
+        {
+            try
+            {
+                await recoverer.SetTotalLossAsync(isLost: false, cancellationToken);
+                return TypedResults.Ok(await reporter.ReportAsync(cancellationToken));
+            }
+            catch (ReplicationException exception)
+            {
+                throw new UnavailableException($"It is unknown whether accounts are still created on hold. Try again. {exception.Message}");
+            }
+        });
 
     private static Task<IResult> EndAsync(
         Guid recovery, RegionSet regions, RegionRecoverer recoverer, RecoveryRound round, RecoveryReporter reporter, AdminRequest admin,

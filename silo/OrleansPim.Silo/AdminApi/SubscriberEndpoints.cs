@@ -45,13 +45,15 @@ internal static class SubscriberEndpoints
         return TypedResults.Ok(Figures(info));
     }
 
-    private static Task<IResult> AddAsync(string id, string? device, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+    private static Task<IResult> AddAsync(
+        string id, string? device, bool? isNew, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind("add the subscriber"), [id], async () =>
         {
             var subscriber = SubscriberId.Parse(id);
-            var result = await client.Subscriber(subscriber).ProvisionAsync(Device(device ?? DefaultDevice), cancellationToken);
+            var request = new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = Device(device ?? DefaultDevice), IsNew = isNew is true };
+            var result = await client.Subscriber(subscriber).ProvisionAsync(request, cancellationToken);
             return result is { Created: true, Credential: { } credential }
-                ? Added(subscriber, credential)
+                ? Added(subscriber, credential, result.IsOnHold)
                 : TypedResults.Problem($"Subscriber {subscriber} already exists and was not changed.", statusCode: StatusCodes.Status409Conflict);
         });
 
@@ -146,9 +148,9 @@ internal static class SubscriberEndpoints
             };
         });
 
-    private static Created<SubscriberAdded> Added(SubscriberId subscriber, DeviceCredential credential) => TypedResults.Created(
+    private static Created<SubscriberAdded> Added(SubscriberId subscriber, DeviceCredential credential, bool isOnHold = false) => TypedResults.Created(
         $"/admin/subscribers/{Uri.EscapeDataString(subscriber.Value)}",
-        new SubscriberAdded(subscriber.Value, credential.Device.Value, credential.Password));
+        new SubscriberAdded(subscriber.Value, credential.Device.Value, credential.Password) { IsOnHold = isOnHold });
 
     private static string Refusal(SubscriberId subscriber, DeviceId device, Contracts.Changes.RefusalReason? reason) =>
         reason switch

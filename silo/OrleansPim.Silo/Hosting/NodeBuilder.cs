@@ -7,6 +7,7 @@ using OrleansPim.Grains.Hosting;
 using OrleansPim.Silo.AdminApi.Debugging;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Hosting.Demo;
+using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Logs;
 using OrleansPim.Silo.Monitoring.Metrics;
@@ -75,6 +76,8 @@ internal static class NodeBuilder
         services.AddRegions(settings);
         services.AddSingleton<RegionStart>();
         services.AddSingleton<RegionInit>();
+        services.AddSingleton<TotalLossInit>();
+        builder.AddDoctor(settings);
         if (role.HoldsLedgers())
             services.AddFaults();
 
@@ -105,7 +108,7 @@ internal static class NodeBuilder
     // A process of a cluster that is told all its secrets keeps nothing, and may run on a disk that it cannot write.
     private static bool NeedsFolder(this WebApplicationBuilder builder, NodeSettings settings) =>
         settings.Node.Role is NodeRole.All or NodeRole.Init or NodeRole.Restore
-        || (settings.Node.Role != NodeRole.Prune && settings.KnowsRegions && string.IsNullOrEmpty(settings.Administration.Token))
+        || (!settings.Node.Role.RunsOnce() && settings.KnowsRegions && string.IsNullOrEmpty(settings.Administration.Token))
         || (settings.Node.Role == NodeRole.Gateway && string.IsNullOrEmpty(builder.Configuration[$"{GatewayEndpointOptions.Section}:SyncTokenKey"]));
 
     // A grain needs a replica timeout to say that its regions do not answer: until then it is not silent, and must not be asked once more.

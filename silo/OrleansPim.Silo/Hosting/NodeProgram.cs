@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Files;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Hosting;
@@ -8,12 +9,15 @@ namespace OrleansPim.Silo.Hosting;
 /// <summary>Runs a node from start to end and turns what can go wrong into a message and an exit code.</summary>
 internal static class NodeProgram
 {
+    // Not a setting: `pim doctor` passes its option on.
+    private const string JsonOption = "--json";
+
     private const string Help =
         """
         Runs an OrleansPim node until it is stopped. The first start creates the folder ./data and prints the settings to enter on a phone.
 
         Use environment variables (Pim__Gateway__Url=...) or arguments (--Pim:Gateway:Url=...) for settings. See docs/reference/settings.md.
-        To operate the node, use the pim command: see pim --help.
+        To operate the node, use the pim command: see pim --help. If it does not start, run pim doctor.
         """;
 
     /// <summary>Runs until somebody stops it.</summary>
@@ -35,10 +39,12 @@ internal static class NodeProgram
         var worksOnVault = false;
         try
         {
-            var node = PimNode.Build(arguments, output, prepare);
+            var node = PimNode.Build([.. arguments.Where(argument => argument != JsonOption)], output, prepare);
             worksOnVault = node.WorksOnVault;
             try
             {
+                if (node.IsDoctor)
+                    return await node.Services.GetRequiredService<DoctorRun>().RunAsync(output, arguments.Contains(JsonOption), CancellationToken.None);
                 await (node.RunsOnce ? node.RunOnceAsync(CancellationToken.None) : RunAsync(node));
             }
             finally

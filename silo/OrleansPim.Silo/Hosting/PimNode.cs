@@ -86,6 +86,9 @@ internal sealed class PimNode : IAsyncDisposable
     /// <summary>Whether it does one thing and ends, see <see cref="RunOnceAsync"/>.</summary>
     public bool RunsOnce => _settings.Node.Role.RunsOnce();
 
+    /// <summary>Whether it runs as <c>pim doctor</c>.</summary>
+    public bool IsDoctor => _settings.Node.Role == NodeRole.Doctor;
+
     /// <inheritdoc cref="NodeRoles.WorksOnVault"/>
     public bool WorksOnVault => _settings.Node.Role.WorksOnVault();
 
@@ -98,6 +101,8 @@ internal sealed class PimNode : IAsyncDisposable
     {
         if (_settings.Node.Role == NodeRole.Prune)
             return Services.GetRequiredService<VaultPruning>().RunAsync(_console, cancellationToken);
+        if (_settings.Node.Role == NodeRole.StartAgain)
+            return Services.GetRequiredService<TotalLossInit>().RunAsync(_console, cancellationToken);
         if (_settings.Node.Role != NodeRole.Restore)
             return Services.GetRequiredService<RegionInit>().RunAsync(_console, cancellationToken);
         var options = Services.GetRequiredService<PersonOptions>();

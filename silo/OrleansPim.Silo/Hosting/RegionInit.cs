@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
@@ -15,7 +16,8 @@ namespace OrleansPim.Silo.Hosting;
 /// by an order that names it, without a vote until it is rebuilt.
 /// </remarks>
 internal sealed class RegionInit(
-    RegionStart start, LossWatch watch, NodeMemoryFile memory, RegionSet regions, ConfiguredRegions configured, RegionSupervisor supervisor, IOptions<NodeOptions> options)
+    RegionStart start, LossWatch watch, NodeMemoryFile memory, RegionSet regions, ConfiguredRegions configured, RegionSupervisor supervisor,
+    DoctorRun doctor, IOptions<NodeOptions> options)
 {
     /// <summary>Makes and forms.</summary>
     /// <param name="console">Where a person reads what was done.</param>
@@ -40,7 +42,11 @@ internal sealed class RegionInit(
             && known.Incarnations.Count < places.Count).Select(place => place.Name);
         List<string> created = [.. options.Value.Recreate.Union(joining)];
         if (InitDecision.FindObstacle(isKnown, places, created, regions.Quorum.Size) is { } obstacle)
-            throw new StartRefusedException(NodeExitCode.DataMissing, obstacle);
+        {
+            throw StartDecision.IsEverythingLost(findings) && isKnown
+                ? await doctor.RefuseAsync("This deployment exists, but no region is left, and none was created.", NodeExitCode.DataMissing, cancellationToken)
+                : new StartRefusedException(NodeExitCode.DataMissing, obstacle);
+        }
 
         await start.RunAsync(cancellationToken);
         foreach (var region in regions.Regions.Where(region => created.Contains(region.Name.Value)))
@@ -103,7 +109,7 @@ internal static class InitDecision
             + "Restore the missing storage: mount the disk, or restore the container (az storage container list --include-deleted, "
             + "az storage container restore), which is no longer possible after another container is created with its name. "
             + "A deleted S3 bucket cannot be restored. "
-            + $"Only if a region is permanently lost: `pim region init --recreate {missing[0].Name}` recreates it, and it is refilled from the others."
-            + (places.All(place => place.Finding == StoreFinding.Missing) ? $" No region is left. {StartDecision.PhoneProtection}" : string.Empty);
+            + $"Only if a region is permanently lost: `pim region init --recreate {missing[0].Name}` recreates it, and it is refilled from the others. "
+            + "`pim doctor` shows what is left.";
     }
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
@@ -18,7 +19,7 @@ namespace OrleansPim.Silo.Hosting;
 /// </remarks>
 internal sealed partial class RegionStart(
     LossWatch watch,
-    ConfiguredRegions regions,
+    DoctorRun doctor,
     RegionSupervisor supervisor,
     NodeMemoryFile file,
     RegionNotes notes,
@@ -35,8 +36,20 @@ internal sealed partial class RegionStart(
     /// <exception cref="StartRefusedException">The node must not start; the message says why and what to do.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (vault.FindBrokenRestore() is { } broken)
-            throw new StartRefusedException(NodeExitCode.DataMissing, broken);
+        try
+        {
+            await StartAsync(cancellationToken);
+        }
+        catch (StartRefusedException refusal) when (!refusal.HasVerdict)
+        {
+            throw doctor.Refer(refusal);
+        }
+    }
+
+    private async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (RestoreNote.Read(options.Value) is { IsServable: false })
+            throw await doctor.RefuseAsync("A restore into this data folder is unfinished.", NodeExitCode.DataMissing, cancellationToken);
         var names = options.Value.Regions.Select(region => region.Name).ToList();
         var memory = file.Read();
         if (memory is not null && (memory.MayBeReplaced(names) || memory.MayBeResized(names)) && await ListsAllAsync(names, cancellationToken))
@@ -45,11 +58,9 @@ internal sealed partial class RegionStart(
         switch (decision.Action)
         {
             case StartAction.Refuse:
-                throw decision.IsAllLost
-                    ? RefuseAfterTotalLoss(decision.Reason, await vault.FindWayBackAsync(cancellationToken))
-                    : new StartRefusedException(NodeExitCode.DataMissing, decision.Reason);
-            case StartAction.Form when await vault.FindWayBackAsync(cancellationToken) is { } wayBack:
-                throw RefuseAfterTotalLoss($"No data was found, but this is not a first start. {wayBack}");
+                throw await doctor.RefuseAsync(decision.Reason, NodeExitCode.DataMissing, cancellationToken);
+            case StartAction.Form when await doctor.ObserveAsync(cancellationToken) is { ContradictsFirstStart: true } found:
+                throw doctor.Refuse("No data was found, but this may not be a first start.", found);
             case StartAction.Form:
                 LogForming(decision.Reason);
                 recordKey.Keep();
@@ -66,20 +77,18 @@ internal sealed partial class RegionStart(
         if (supervisor is { KeyObstacle: { } obstacle, KeyHold: null })
         {
             var wayBack = recordKey.IsMissing && supervisor.MissingKey is { } key ? await vault.BringBackAsync(key, recordKey, cancellationToken) : null;
-            throw new StartRefusedException(NodeExitCode.WrongSetting, wayBack ?? $"The regions cannot be read. {obstacle}");
+            throw wayBack is null
+                ? await doctor.RefuseAsync($"The regions cannot be read. {obstacle}", NodeExitCode.WrongSetting, cancellationToken)
+                : new StartRefusedException(NodeExitCode.WrongSetting, wayBack);
         }
 
         // Remembered, they would be held against the right ones.
-        if (supervisor.SettingsFault is { } fault)
-            throw new StartRefusedException(NodeExitCode.WrongSetting, $"Pim:Regions: {fault}");
+        if (supervisor.SettingsFault is not null)
+            throw await doctor.RefuseAsync("Pim:Regions does not list the deployment's regions.", NodeExitCode.WrongSetting, cancellationToken);
         recordKey.Keep();
         if (memory is null)
             file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()));
     }
-
-    // Each of these refusals names a way to start empty, so each ends with what protects the phones then.
-    private static StartRefusedException RefuseAfterTotalLoss(params string?[] advice) =>
-        new(NodeExitCode.DataMissing, string.Join(Environment.NewLine, advice.OfType<string>().Append(StartDecision.PhoneProtection)));
 
     // The settings name other regions than before: only the regions themselves can tell whether these include all of the deployment's.
     private async Task<bool> ListsAllAsync(List<string> names, CancellationToken cancellationToken)
@@ -100,16 +109,10 @@ internal sealed partial class RegionStart(
         {
             var findings = await watch.LookAsync(cancellationToken);
             var decision = StartDecision.Decide(memory, names, findings);
-            if (decision.Action != StartAction.Refuse || !findings.Contains(StoreFinding.Unreadable))
+            if (decision.Action != StartAction.Refuse || !findings.Contains(StoreFinding.Unreadable) || look == LooksBeforeRefusal)
                 return decision;
-            if (look == LooksBeforeRefusal)
-                return decision with { Reason = decision.Reason + CausesOf(findings) };
         }
     }
-
-    private string CausesOf(IReadOnlyList<StoreFinding> findings) => string.Concat(regions.Set.Regions
-        .Where((_, index) => findings[index] == StoreFinding.Unreadable)
-        .Select(region => regions.HealthOf(region.Name).Troubles.MaxBy(trouble => trouble.At) is { } last ? $" {region.Name}: {last.Message}" : string.Empty));
 
     private async Task FormAsync(CancellationToken cancellationToken)
     {

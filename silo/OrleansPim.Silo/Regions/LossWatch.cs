@@ -32,7 +32,7 @@ internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider t
                 NodeExitCode.DataMissing,
                 "All region stores were deleted while the node was running. It stops instead of starting empty, because phones would then "
                 + "delete their own copies. Restore the regions' folders or containers, then restart. If they are permanently lost, "
-                + "restart anyway: the node prints the command for a full restore from the vault.");
+                + "`pim doctor` prints the next command.");
         }
     }
 

@@ -11,6 +11,12 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
     /// <summary>A restore counts as stopped if no process has reported for this long.</summary>
     public static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(2);
 
+    /// <summary>What an operator does after <c>pim region init --after-total-loss</c>.</summary>
+    public const string AfterTotalLoss =
+        "Add the subscribers under their former ids with `pim subscriber add`. Each account is on hold, so that its devices keep their copies, "
+        + "until the subscriber has imported that data and confirms it in the web portal, or you run `pim subscriber accept-loss ID`. "
+        + "`pim impact` lists these accounts. Add people who had no account with `--new`. When all former subscribers are added, run `pim recover end`.";
+
     private static readonly RecoveryReport Nothing = new(
         RecoveryReport.None, null, null, string.Empty, [], [], 0, null,
         "`pim impact` lists single subscribers on hold. "
@@ -77,6 +83,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
 
         return !supervisor.HasQuorum ? await PlanAsync(work, cancellationToken)
             : ProgressOf(regions.Recoveries, time.GetUtcNow()) is { } restoring ? Nothing with { Restoring = restoring, Next = restoring.DescribeNextStep() }
+            : regions.IsAfterTotalLoss ? Nothing with { AfterTotalLoss = true, Next = AfterTotalLoss }
             : Nothing;
     }
 

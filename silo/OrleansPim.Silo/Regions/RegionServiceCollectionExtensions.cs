@@ -86,6 +86,7 @@ internal static class RegionServiceCollectionExtensions
     {
         var supervision = settings.Replication.ToSupervisor();
         supervision.RebuildsByItself &= settings.Node.Role.HoldsLedgers();
+        supervision.FormsAfterTotalLoss = settings.Node.Role == NodeRole.StartAgain;
         supervision.KeepsKeyRing = settings.Node.Role.HoldsLedgers();
         if (settings.Node.Regions.Any(region => !region.IsFolder))
             supervision.VerificationInterval ??= ReplicationOptions.CloudVerificationInterval;

@@ -9,4 +9,7 @@ internal sealed class StartRefusedException(NodeExitCode exitCode, string messag
 {
     /// <summary>What the process returns.</summary>
     public NodeExitCode ExitCode { get; } = exitCode;
+
+    /// <summary>Whether the message includes the verdict of <c>pim doctor</c>.</summary>
+    public bool HasVerdict { get; init; }
 }

@@ -5,6 +5,9 @@ namespace OrleansPim.Silo.Settings;
 /// <summary>Names the files that a node keeps in its data folder beside the regions.</summary>
 internal static class NodeFiles
 {
+    /// <summary>How the name of a folder with files from before a total loss begins.</summary>
+    public const string SetAsidePrefix = "before-total-loss-";
+
     private static readonly HashSet<string> Names =
     [
         "admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys",
@@ -55,7 +58,15 @@ internal static class NodeFiles
 
     /// <summary>Whether a node keeps such a file, or a draft of it, in its data folder, beside its regions.</summary>
     public static bool AreBesideRegions(string path) =>
-        Path.GetFileName(path) is var file && Names.Any(name => file == name || AtomicFile.IsDraftOf(file, name));
+        Path.GetFileName(path) is var file
+        && (file.StartsWith(SetAsidePrefix, StringComparison.Ordinal) || Names.Any(name => file == name || AtomicFile.IsDraftOf(file, name)));
+
+    /// <summary>The files that describe one deployment, and would be held against another. No key is among them.</summary>
+    public static IEnumerable<string> OfDeployment(NodeOptions options) =>
+    [
+        In(options, "node.json"), Witness(options), RegionNotes(options), SeenVault(options), Restore(options), Incomplete(options), RestoredAccess(options),
+        LockedOut(options), AheadDevices(options), Growth(options), SeenOrders(options.DataPath)!, WaitingOrders(options.DataPath)!,
+    ];
 
     private static string In(NodeOptions options, string name) => Path.Combine(Path.GetFullPath(options.DataPath), name);
 

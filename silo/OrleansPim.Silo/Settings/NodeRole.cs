@@ -23,6 +23,12 @@ internal enum NodeRole
 
     /// <summary>Deletes what nobody may go back to any more from the vault, and ends. The only one who needs to delete there.</summary>
     Prune,
+
+    /// <summary>Reads the regions, the data folder and the vault, prints what happened and what to do, and ends. It changes nothing.</summary>
+    Doctor,
+
+    /// <summary>Like <see cref="Init"/>, in place of a deployment that was lost without a backup.</summary>
+    StartAgain,
 }
 
 /// <summary>What roles have in common.</summary>
@@ -35,7 +41,7 @@ internal static class NodeRoles
     public static bool ServesPhones(this NodeRole role) => role is NodeRole.All or NodeRole.Gateway;
 
     /// <summary>Whether such a process does one thing and ends: nobody connects to it.</summary>
-    public static bool RunsOnce(this NodeRole role) => role is NodeRole.Init or NodeRole.Restore or NodeRole.Prune;
+    public static bool RunsOnce(this NodeRole role) => role is NodeRole.Init or NodeRole.Restore or NodeRole.Prune or NodeRole.Doctor or NodeRole.StartAgain;
 
     /// <summary>Whether such a process reads or writes the vault, and serves no phones.</summary>
     public static bool WorksOnVault(this NodeRole role) => role is NodeRole.Vault or NodeRole.Restore or NodeRole.Prune;

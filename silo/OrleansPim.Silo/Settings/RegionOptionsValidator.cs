@@ -45,7 +45,8 @@ internal sealed class RegionOptionsValidator : IValidateOptions<NodeOptions>
             if (!string.IsNullOrEmpty(region.Path))
                 failures.Add($"{setting}:Path is only for an embedded store, but the region has {setting}:{(region.Azure is null ? "S3" : "Azure")}.");
         }
-        else if (options.Role != NodeRole.All && options.DataPath is { Length: > 0 } && NetworkOf(options.PathOf(region)) is { } network)
+        else if (options.Role is not (NodeRole.All or NodeRole.Doctor or NodeRole.StartAgain)
+            && options.DataPath is { Length: > 0 } && NetworkOf(options.PathOf(region)) is { } network)
         {
             failures.Add(
                 $"{setting}:Path is on a network file system ({network}), where only one process at a time can use a region, but a cluster has several. "

@@ -48,7 +48,7 @@ internal sealed class ImpactSurvey(
     private async Task<AffectedSubscriber?> ExamineAsync(string id, IReadOnlyList<string> missingIn, CancellationToken cancellationToken)
     {
         var standing = await client.Subscriber(SubscriberId.Parse(id)).GetStandingAsync(cancellationToken);
-        if (standing.Hold is { } hold)
+        if ((standing.Hold ?? standing.TotalLossHold) is { } hold)
             return Of(id, hold, missingIn);
 
         var loss = scrubber.Losses?.Found.GetValueOrDefault(new LedgerId(id));

@@ -60,6 +60,14 @@ internal static class AtomicFile
         }
     }
 
+    /// <summary>Moves a file or a folder into another folder of the same disk, which it creates. It overwrites nothing.</summary>
+    public static void MoveInto(string path, string folder)
+    {
+        var target = Path.Combine(Directory.CreateDirectory(folder).FullName, Path.GetFileName(path));
+        Directory.Move(path, target);
+        SyncName(target, withParents: true);
+    }
+
     /// <summary>Whether a file name is that of a draft which a killed process left beside its target.</summary>
     public static bool IsDraftOf(string name, string target) =>
         name.StartsWith($"{target}.", StringComparison.Ordinal) && name.EndsWith(DraftSuffix, StringComparison.Ordinal);

@@ -42,7 +42,7 @@ internal static class RegionSchema
     /// <see cref="RegionFailure.Missing"/> for an empty file, as a creation that broke off or a truncation leaves it;
     /// <see cref="RegionFailure.Corrupt"/> for a file of somebody else.
     /// </exception>
-    public static void Verify(SqliteConnection connection)
+    public static void Recognize(SqliteConnection connection)
     {
         if (IsEmpty(connection))
             throw new RegionUnavailableException(RegionFailure.Missing, "The file of the region store is empty.");
@@ -53,6 +53,14 @@ internal static class RegionSchema
         if (layout != Text(LayoutVersion))
             throw new RegionUnavailableException(
                 RegionFailure.Unreachable, $"The region store has layout {layout}, but this version supports layout {LayoutVersion}.");
+    }
+
+    /// <summary>The same for a connection that writes, which needs the write-ahead log.</summary>
+    /// <inheritdoc cref="Recognize"/>
+    public static void Verify(SqliteConnection connection)
+    {
+        Recognize(connection);
+
         // A copy made by other tools may have left this mode; in it already, this does nothing.
         if (connection.Query("PRAGMA journal_mode=WAL") != "wal")
             throw new RegionUnavailableException(RegionFailure.Denied, "A write-ahead log cannot be used in this folder.");

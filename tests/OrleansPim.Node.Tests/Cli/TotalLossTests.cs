@@ -1,5 +1,7 @@
-using System.Text.RegularExpressions;
-using OrleansPim.Silo.Runtime;
+using System.Text.Json;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.TestKit.Browser;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo;
 
@@ -7,7 +9,7 @@ namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: 2009 does not happen again. Method: everything is lost, the operator begins anew and gives people their accounts back, and their phones return.</summary>
 [Trait("Category", "Integration")]
-public sealed partial class TotalLossTests
+public sealed class TotalLossTests
 {
     [Fact]
     public async Task Phone_keeps_its_copy_when_a_deployment_is_made_anew_after_a_total_loss()
@@ -32,38 +34,48 @@ public sealed partial class TotalLossTests
         Assert.Equal(207, (await phone.SyncAsync(phone.Contacts, again.SyncToken)).Code);
     }
 
-    /// <summary>The test does what the refusal says, and nothing else: it removes the files and applies the settings that the message names.</summary>
-    [Theory, InlineData("regions", "vault"), InlineData("regions"), InlineData("data"), InlineData("data", "packs")]
-    public async Task Following_the_refusal_after_a_total_loss_keeps_the_phones_copies(params string[] lost)
+    [Fact]
+    public async Task After_starting_again_only_a_person_lifts_the_hold_of_an_account()
     {
-        await using var node = new RunningNode();
-        await node.InitializeAsync();
-        var (token, book) = await FillAsync(node);
-        Assert.Equal(0, (await CommandLine.RunAsync(node, "vault", "run")).ExitCode);
+        await using var node = await StartAgainAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
         await node.StopAsync();
-        foreach (var name in lost)
-            Directory.Delete(Directory.GetDirectories(node.Folder, name, SearchOption.AllDirectories).Single(), recursive: true);
+        await node.InitializeAsync();
+        phone = phone.At(node.Gateway);
+        using var browser = new FormClient(node.Gateway);
+        Assert.Equal("/", (await browser.SignInAsync("ann", phone.Password!)).Address);
+        Assert.Equal(503, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
 
-        var advice = (await Assert.ThrowsAsync<StartRefusedException>(node.StartAsync)).Message;
-        var removal = Removal().Match(advice).Value;
-        foreach (var file in Directory.GetFiles(node.DataPath).Where(file => removal.Contains(Path.GetFileName(file), StringComparison.Ordinal)))
-            File.Delete(file);
-        string[] vault = advice.Contains("Pim:Vault:Path", StringComparison.Ordinal) ? [$"--Pim:Vault:Path={Path.Combine(node.Folder, "another")}"] : [];
-        await using var fresh = new RunningNode { MoreArguments = [.. vault, .. Setting().Matches(advice).Select(setting => $"--{setting.Value}")] };
-        Directory.Move(node.DataPath, fresh.DataPath);
-        await fresh.StartAsync();
-        await fresh.AwaitReadyAsync();
-        var phone = await CommandLine.AddPhoneAsync(fresh, "ann");
+        // Neither a sign-in to the portal nor the end of a later recovery opens the account to a device.
+        (await CommandLine.RunAsync(node, "recover", "begin")).Succeeded();
+        (await CommandLine.RunAsync(node, "recover", "--all")).Succeeded();
+        (await CommandLine.RunAsync(node, "recover", "end")).Succeeded();
+        Assert.Equal(503, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
+        Assert.Equal(503, (await phone.GetAsync("/api/v1/subscribers/ann/collections")).Code);
+        Assert.Contains("totalLoss", (await CommandLine.RunAsync(node, "impact", "--json")).Output, StringComparison.Ordinal);
 
-        var (team, sync) = (await phone.SyncAsync($"/dav/addressbooks/{phone.Segment}/team/", book), await phone.SyncAsync(phone.Contacts, token));
-        var (full, list) = (await phone.SyncAsync(phone.Contacts, ""), await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>"));
-        Assert.Equal((503, 503, 503, 503), (team.Code, sync.Code, full.Code, list.Code));
-        Assert.Contains("ann", (await CommandLine.RunAsync(fresh, "impact")).Output, StringComparison.Ordinal);
+        await browser.PressAsync(await browser.GetAsync("/"), "My data is saved: resume syncing");
+        Assert.Equal(207, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
+    }
 
-        // Once the loss is accepted, the old token is neither refused nor answered with a removal.
-        Assert.Equal(0, (await CommandLine.RunAsync(fresh, "subscriber", "accept-loss", "ann")).ExitCode);
-        var again = await phone.SyncAsync(phone.Contacts, token);
-        Assert.Equal((207, 0), (again.Code, again.Hrefs.Count));
+    [Fact]
+    public async Task New_subscribers_are_served_at_once_and_an_old_token_still_holds_them()
+    {
+        var (token, _) = await LoseEverythingAsync();
+        await using var node = await StartAgainAsync();
+        var added = JsonElement.Parse((await CommandLine.RunAsync(node, "subscriber", "add", "ann", "--new", "--json")).Output);
+        var ann = new Phone(node.Gateway, SubscriberId.Parse("ann"), added.GetProperty("password").GetString());
+        (await CommandLine.PipeAsync(node, "ben", "subscriber", "add", "--from", "-", "--new", "--passwords", "new.csv")).Succeeded();
+        (await CommandLine.PipeAsync(node, "cy", "subscriber", "add", "--from", "-", "--links", "old.csv", "--pages-url", "https://pim.example")).Succeeded();
+
+        Assert.Equal(207, (await ann.SyncAsync(ann.Contacts, "")).Code);
+        Assert.Equal((503, 503), ((await ann.SyncAsync(ann.Contacts, token)).Code, (await ann.SyncAsync(ann.Contacts, "")).Code));
+        Assert.NotEqual(0, (await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ben")).ExitCode);
+        (await CommandLine.RunAsync(node, "subscriber", "accept-loss", "cy")).Succeeded();
+
+        (await CommandLine.RunAsync(node, "recover", "end")).Succeeded();
+        var later = await CommandLine.AddPhoneAsync(node, "di");
+        Assert.Equal(207, (await later.SyncAsync(later.Contacts, "")).Code);
     }
 
     [Fact]
@@ -100,6 +112,14 @@ public sealed partial class TotalLossTests
         Assert.Equal(401, (await phone.At(fresh.Gateway).SyncAsync(phone.Contacts, "")).Code);
     }
 
+    private static async Task<RunningNode> StartAgainAsync()
+    {
+        var node = new RunningNode();
+        (await CommandLine.RunInAsync(node.Folder, [], "region", "init", "--after-total-loss")).Succeeded();
+        await node.InitializeAsync();
+        return node;
+    }
+
     private static async Task<(string Contacts, string Team)> LoseEverythingAsync()
     {
         await using var lost = new RunningNode();
@@ -115,10 +135,4 @@ public sealed partial class TotalLossTests
         Assert.Equal(201, (await phone.SendAsync("MKCOL", team)).Code);
         return ((await phone.SyncAsync(phone.Contacts, "")).SyncToken, (await phone.SyncAsync(team, "")).SyncToken);
     }
-
-    [GeneratedRegex("remove .*? from the data folder")]
-    private static partial Regex Removal();
-
-    [GeneratedRegex(@"Pim(:\w+)+=\w+")]
-    private static partial Regex Setting();
 }

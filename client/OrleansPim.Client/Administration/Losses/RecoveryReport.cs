@@ -27,6 +27,9 @@ public sealed record RecoveryReport(
     /// <summary>Gets the progress of a full restore from the vault, or <see langword="null"/> if none is in progress.</summary>
     public RestoreProgress? Restoring { get; init; }
 
+    /// <summary>Gets whether the deployment was started again after a total loss, and still creates accounts on hold.</summary>
+    public bool AfterTotalLoss { get; init; }
+
     /// <summary>The regions record no need for a recovery.</summary>
     public const string None = "none";
 

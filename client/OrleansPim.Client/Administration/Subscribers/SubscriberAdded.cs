@@ -6,6 +6,9 @@ namespace OrleansPim.Client.Administration;
 /// <param name="Password">The app password, in clear text.</param>
 public sealed record SubscriberAdded(string Id, string Device, string Password)
 {
+    /// <summary>Gets a value indicating whether the account was created on hold, because the deployment was started again after a total loss.</summary>
+    public bool IsOnHold { get; init; }
+
     /// <summary>Returns a string that omits the password, so that it is never logged.</summary>
     public override string ToString() => $"SubscriberAdded {{ Id = {Id}, Device = {Device} }}";
 }

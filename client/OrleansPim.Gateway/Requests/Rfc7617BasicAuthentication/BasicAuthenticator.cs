@@ -41,9 +41,13 @@ internal sealed partial class BasicAuthenticator(
 
     /// <summary>Checks what was typed into a form, under the same throttle; no challenge is made.</summary>
     /// <inheritdoc cref="AuthenticateAsync"/>
-    public Task<AuthenticatedDevice?> CheckAsync(HttpContext http, BasicCredentials credentials) => credentials.ToHeader() is { Length: <= BasicCredentials.MaximumLength } header
-        ? ConfirmAsync(http, credentials, CredentialFingerprint.Of(header))
-        : Task.FromResult(Refuse(http, "a credential that is too long"));
+    public async Task<AuthenticatedDevice?> CheckAsync(HttpContext http, BasicCredentials credentials)
+    {
+        ImportSignIn.Announce();
+        return credentials.ToHeader() is { Length: <= BasicCredentials.MaximumLength } header
+            ? await ConfirmAsync(http, credentials, CredentialFingerprint.Of(header))
+            : Refuse(http, "a credential that is too long");
+    }
 
     /// <summary>Adds the challenge to the response, and drops the cached password, if a request failed because its credential was revoked.</summary>
     public void ChallengeIfRevoked(HttpContext http, Exception failure)
@@ -92,7 +96,8 @@ internal sealed partial class BasicAuthenticator(
         if (result.IsRollbackMessageDue)
             rollbacks.Add(subscriber);
         var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp);
-        cache.Add(fingerprint, authenticated);
+        if (!result.IsOnHold)
+            cache.Add(fingerprint, authenticated);
         if (former is null)
             traffic.Admit(subscriber, device);
         return authenticated;

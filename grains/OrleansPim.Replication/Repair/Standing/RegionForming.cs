@@ -13,6 +13,9 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
     /// <summary>Whether the deployment is encrypted from its first blob. One that is not sealed is encrypted as soon as it is.</summary>
     public bool Encrypts { get; init; }
 
+    /// <summary>Whether the first configuration records a total loss, so that no silo ever serves the deployment without it.</summary>
+    public bool IsAfterTotalLoss { get; init; }
+
     /// <inheritdoc cref="RegionSupervisor.FormAsync(CancellationToken)"/>
     /// <param name="restored">The deployment that comes back into new stores; <see langword="null"/> for one that never was.</param>
     /// <param name="recovery">What is under way from the first moment on; <see langword="null"/> if nothing is.</param>
@@ -51,6 +54,7 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
             before => before ?? Encrypt(Describe(deployment, marked), isNew: restored is null) with
             {
                 Recovery = recovery,
+                TotalLossAt = IsAfterTotalLoss ? context.Time.GetUtcNow() : null,
                 Version = version,
                 IsUpgradeFinalized = isFinalized,
             },

@@ -48,14 +48,14 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
     [LoggerMessage(5020, LogLevel.Error,
         "Not serving: {Needed} of {Regions} regions must vote, and too few do. Retrying until they do. "
         + "Restore any deleted container and mount any missing disk. Only if a region is permanently lost, recreate it with `pim region init --recreate NAME`. "
-        + "{Obstacles}")]
+        + "`pim doctor` names the next step. {Obstacles}")]
     private partial void LogWaiting(int needed, int regions, string obstacles);
 
     [LoggerMessage(5022, LogLevel.Error,
         "Not serving: no reachable region contains a deployment. Retrying until one does. "
         + "If regions were deleted, restore them first: a deleted container cannot be restored after another one is created with its name. "
         + "Only if this deployment is new and has never stored data, create its regions with `pim region init`. "
-        + "If all data is lost, follow docs/disaster-recovery.md instead: phones delete their copies of an empty account. {Obstacles}")]
+        + "If it has stored data, run `pim doctor` instead: phones delete their copies of an empty account. {Obstacles}")]
     private partial void LogNothing(string obstacles);
 
     [LoggerMessage(5023, LogLevel.Error, "Not serving: the settings are invalid. {Fault}")]

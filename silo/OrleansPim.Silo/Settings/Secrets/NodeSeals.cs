@@ -17,7 +17,8 @@ internal static class NodeSeals
         var keys = replication.RecordKeys.Select(text => new RecordKey(text)).ToList();
 
         // A restore finds those that the vault had. One of its own would seal a cluster's regions, and be gone with its folder.
-        if (keys.Count == 0 && (node.Role == NodeRole.All || File.Exists(file.Path)))
+        if (keys.Count == 0 && (node.Role == NodeRole.All || (node.Role == NodeRole.StartAgain && node.Regions.All(region => region.IsFolder))
+            || File.Exists(file.Path)))
             keys.Add(file.Read());
 
         // Who says that the one before is lost for good wants a new one, and seals with it at once.

@@ -21,13 +21,17 @@ internal sealed class SqliteConnection : IDisposable
     /// <param name="create">Whether it is made if it is missing.</param>
     /// <param name="cacheKibibytes">Memory for its pages.</param>
     /// <param name="isAlone">Whether no other connection may use the file until this one is closed: then none has to share memory with it.</param>
-    public SqliteConnection(string path, bool create, int cacheKibibytes, bool isAlone = false)
+    /// <param name="readOnly">The URI parameters with which the file is opened for reading only; <see langword="null"/> to write too.</param>
+    public SqliteConnection(string path, bool create, int cacheKibibytes, bool isAlone = false, string? readOnly = null)
     {
         if (sqlite3_libversion_number() < SqliteLimits.OldestSqliteVersion)
             throw new NotSupportedException($"SQLite {sqlite3_libversion().utf8_to_string()} can lose commits.");
 
         var flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | (create ? SQLITE_OPEN_CREATE : 0);
-        var code = sqlite3_open_v2(path, out _handle, flags, null);
+        var code = readOnly is null
+            ? sqlite3_open_v2(path, out _handle, flags, null)
+            : sqlite3_open_v2(
+                $"file:{Uri.EscapeDataString(path)}?{readOnly}", out _handle, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_URI, null);
         try
         {
             Check(code);

@@ -185,6 +185,7 @@ public sealed class AccountRecordTests
         (record.CreatedUnixMs, record.BornUnixMs, record.Sequence, record.Recovery, record.PushSecret) = (Time, Time, Sequence, Bytes(16), Bytes(32));
         record.Rollback = new StoredRollback { AtUnixMs = Time, SinceUnixMs = Time, Claim = Bytes(16) };
         record.Resync = new StoredResync { Sequence = Sequence, Stamp = Time, PhotoStamp = Time };
+        record.AwaitsData = true;
         record.Profile = new StoredProfile { Name = text, Email = text, OwnEmail = text, Phone = text };
         (record.Profile.IsEmailProvisioned, record.Profile.IsOwnEmailProvisioned) = (true, true);
         (record.Profile.Language, record.Profile.TimeZone) = (new string('l', 30), new string('z', text.Length));

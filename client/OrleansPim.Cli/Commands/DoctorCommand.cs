@@ -1,0 +1,48 @@
+using System.CommandLine;
+using OrleansPim.Cli.Processes;
+
+namespace OrleansPim.Cli.Commands;
+
+/// <summary><c>pim doctor</c>: runs the node's program, which reads the stores itself, so no node needs to run.</summary>
+internal static class DoctorCommand
+{
+    public static Command Create(CommandContext context)
+    {
+        var (locations, key, program) = (new LocationOptions(context.Environment), VaultFolderOption.NewKey(), NodeProgramPath.NewOption());
+        var command = new Command(
+            "doctor",
+            "Start here if data is missing or the node does not start. Read the regions, the data folder and the vault of the node's settings (Pim__...), "
+            + "and show what happened, the next command, and what it would lose. Changes nothing, and needs no running node. Exits with 1 if action is needed.")
+        {
+            locations.Data, locations.Vault, key, program,
+        };
+        command.SetAction((parsed, cancellationToken) => NodeTask.RunAsync(
+            NodeProgramPath.Find(parsed.GetValue(program), context.Environment),
+            [("Pim__Role", "doctor"), .. locations.SettingsOf(parsed), .. VaultFolderOption.KeySettingOf(parsed.GetValue(key), context.Environment)],
+            context.Environment,
+            cancellationToken,
+            context.IsJson(parsed) ? ["--json"] : []));
+        return command;
+    }
+}
+
+/// <summary><c>--data</c> and <c>--vault</c>, for a command that must look where the node does. Without them, the node's own defaults apply.</summary>
+internal sealed class LocationOptions(CliEnvironment environment)
+{
+    public Option<string> Data { get; } = VaultFolderOption.NewData("The node's data folder.");
+
+    public Option<string> Vault { get; } = new("--vault")
+    {
+        Description = "The vault's folder. Default: the storage location in Pim__Vault__..., then the node's default beside the data folder.",
+        HelpName = "PATH",
+    };
+
+    /// <summary>The settings for the options that were given.</summary>
+    public IEnumerable<(string Name, string Value)> SettingsOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(Data) is { } data)
+            yield return VaultFolderOption.DataSettingOf(data, environment);
+        if (parsed.GetValue(Vault) is { } vault)
+            yield return ("Pim__Vault__Path", Path.GetFullPath(vault, environment.Folder));
+    }
+}

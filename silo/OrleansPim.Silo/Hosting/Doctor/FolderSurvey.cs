@@ -1,0 +1,98 @@
+using System.Text.Json;
+using OrleansPim.Replication.Recovery;
+using OrleansPim.Replication.Seals;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Silo.Vault;
+
+namespace OrleansPim.Silo.Hosting.Doctor;
+
+/// <summary>Reads the data folder once, and creates nothing in it. A file that cannot be used is evidence, not a failure.</summary>
+internal sealed class FolderSurvey
+{
+    private readonly NodeSettings _settings;
+    private string? _damage;
+
+    /// <summary>Reads the folder.</summary>
+    /// <param name="settings">Where it is.</param>
+    /// <param name="vault">The vault's location.</param>
+    public FolderSurvey(NodeSettings settings, string vault)
+    {
+        _settings = settings;
+        var (node, memory) = (settings.Node, new NodeMemoryFile(settings.Node.DataPath));
+        var isSingleNode = File.Exists(NodeFiles.Witness(node)) || node.Regions.All(region => region.IsFolder);
+        Memory = Try(memory.Read);
+        Sighting = ReadSighting(node);
+        NewSeals();
+        Try(() => RecoveryKeyFile.Read(settings));
+        Evidence = new(Path.GetFullPath(node.DataPath), new[] { memory.Path, NodeFiles.RegionNotes(node), NodeFiles.SeenVault(node) }.Any(File.Exists))
+        {
+            IsInUse = node.Role != NodeRole.All && IsLocked(NodeFiles.Witness(node)),
+            LacksTokenKey = isSingleNode && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey) && !File.Exists(NodeFiles.SyncTokenKey(node)),
+            RestoringFrom = Try(() => RestoreNote.TryRead(node) is { } note ? (note.IsServable ? null : note.Vault)
+                : File.Exists(NodeFiles.Restore(node)) ? vault : null),
+            HadVault = settings.Vault.Enabled && Try(() => new SeenVault(node).Had(vault)),
+            Damage = _damage,
+            DamagedMemory = Memory is null && File.Exists(memory.Path) ? memory.Path : null,
+        };
+    }
+
+    /// <summary>What the folder shows.</summary>
+    public FolderEvidence Evidence { get; }
+
+    /// <summary>The record of the first start; <see langword="null"/> if there is no usable one.</summary>
+    public NodeMemory? Memory { get; }
+
+    /// <summary>How far the regions were seen; <see langword="null"/> if that is unknown.</summary>
+    public DeploymentSighting? Sighting { get; }
+
+    /// <summary>The keys that a node would have. Where there is none, a random one stands in: without any key, sealed regions would be trusted unchecked.</summary>
+    public RecordSeals NewSeals()
+    {
+        var file = new RecordKeyFile(_settings.Node);
+        var hasKey = _settings.Replication.RecordKeys.Count > 0 || File.Exists(file.Path);
+        return (hasKey ? Try(() => NodeSeals.Read(_settings.Node, _settings.Replication, file)) : null)
+            ?? new RecordSeals([new RecordKey(SecretFile.NewSecret())], [.. _settings.Replication.LostRecordKeys.Select(RecordKeyId.Parse)]);
+    }
+
+    // A node starts without this file too.
+    private static DeploymentSighting? ReadSighting(NodeOptions node)
+    {
+        try
+        {
+            return RegionNotes.ReadFile(NodeFiles.RegionNotes(node));
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static bool IsLocked(string path)
+    {
+        try
+        {
+            File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite).Dispose();
+            return false;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return exception is not (FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException);
+        }
+    }
+
+    private T? Try<T>(Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception exception) when (exception is StartRefusedException or IOException or UnauthorizedAccessException)
+        {
+            _damage ??= exception.Message;
+            return default;
+        }
+    }
+}

@@ -1,0 +1,171 @@
+namespace OrleansPim.Silo.Hosting.Doctor;
+
+/// <summary>Everything that was observed of a deployment. <see cref="Triage"/> decides from this alone.</summary>
+/// <param name="Regions">The regions of the settings, in order.</param>
+/// <param name="Folder">The data folder.</param>
+/// <param name="Vault">The vault.</param>
+internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEvidence Folder, VaultEvidence Vault)
+{
+    /// <summary>Whether any store has the records of a deployment.</summary>
+    public bool HasDeployment { get; init; }
+
+    /// <summary>Whether a process that started with these settings would find a quorum.</summary>
+    public bool HasQuorum { get; init; }
+
+    /// <summary>The id of the integrity key without which nothing is served; <see langword="null"/> if none is missing.</summary>
+    public string? MissingKey { get; init; }
+
+    /// <summary>Whether the other regions have a quorum, which is held because those under <see cref="MissingKey"/> may be newer (rule V3a).</summary>
+    public bool IsKeyHold { get; init; }
+
+    /// <summary>Why the settings do not fit the deployment's regions; <see langword="null"/> if they do.</summary>
+    public string? SettingsFault { get; init; }
+
+    /// <summary>The regions that the settings should list; empty if that is unknown.</summary>
+    public IReadOnlyList<string> ExpectedRegions { get; init; } = [];
+
+    /// <summary>Why a forced recovery would be refused; <see langword="null"/> if it would not, or if none is needed.</summary>
+    public string? RecoveryRefusal { get; init; }
+
+    /// <summary>Whether all regions are behind what the data folder has recorded of them.</summary>
+    public bool IsRolledBack { get; init; }
+
+    /// <summary>The cause of the recovery that holds all subscribers; <see langword="null"/> if there is none.</summary>
+    public string? Recovery { get; init; }
+
+    /// <summary>Whether the regions record an unfinished full restore.</summary>
+    public bool IsRestoring { get; init; }
+
+    /// <summary>Whether the regions record an unfinished rotation of the integrity key.</summary>
+    public bool IsRotating { get; init; }
+
+    /// <summary>When the deployment was started again after a total loss, while accounts are created on hold.</summary>
+    public DateTimeOffset? TotalLossAt { get; init; }
+
+    /// <summary>Whether any region is known to have a subscriber.</summary>
+    public bool HasSubscribers => Regions.Any(region => region.HasSubscribers);
+
+    /// <summary>Whether no region that responds has anything to continue from.</summary>
+    public bool IsBlank => !HasSubscribers && !HasDeployment && MissingKey is null;
+
+    /// <summary>Whether regions without a subscriber may be what a loss has left, so that no process may form them as new.</summary>
+    public bool ContradictsFirstStart =>
+        Vault.Condition is VaultCondition.HasBackups or VaultCondition.LostPacks or VaultCondition.Unreachable || (IsBlank && Folder.HasServed);
+
+    /// <summary>The regions in one condition.</summary>
+    public IReadOnlyList<RegionEvidence> Those(RegionCondition condition) => [.. Regions.Where(region => region.Condition == condition)];
+}
+
+/// <summary>What was observed of one region.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Place">Its folder; <see langword="null"/> for a container or a bucket.</param>
+/// <param name="Condition">Its condition.</param>
+/// <param name="HasSubscribers">Whether it is known to have a subscriber.</param>
+/// <param name="Detail">The failure, the evidence, or the key's id.</param>
+internal sealed record RegionEvidence(string Name, string? Place, RegionCondition Condition, bool HasSubscribers, string Detail = "")
+{
+    /// <summary>Whether its store does not exist, as opposed to being empty.</summary>
+    public bool IsDeleted { get; init; }
+}
+
+/// <summary>The condition of a region.</summary>
+internal enum RegionCondition
+{
+    /// <summary>It has a vote.</summary>
+    Intact,
+
+    /// <summary>It responded that it does not exist, or has no data.</summary>
+    Lost,
+
+    /// <summary>It is an old copy, is damaged, or is being rebuilt.</summary>
+    Old,
+
+    /// <summary>It could not be read, so it may have any data.</summary>
+    Unreachable,
+
+    /// <summary>It is authenticated with an integrity key that the settings and the data folder lack.</summary>
+    UnknownKey,
+
+    /// <summary>It has data, and there is no quorum to judge it.</summary>
+    Unconfirmed,
+
+    /// <summary>It waits for an operator to order its rebuild.</summary>
+    Quarantined,
+
+    /// <summary>The deployment does not use it, as before or after a resize.</summary>
+    Unused,
+}
+
+/// <summary>What was observed of the data folder.</summary>
+/// <param name="Path">Its full path.</param>
+/// <param name="HasServed">Whether it has any record of a deployment.</param>
+internal sealed record FolderEvidence(string Path, bool HasServed)
+{
+    /// <summary>Whether a single node has it open.</summary>
+    public bool IsInUse { get; init; }
+
+    /// <summary>Whether it belongs to a single node that has the sync token key neither there nor in its settings.</summary>
+    public bool LacksTokenKey { get; init; }
+
+    /// <summary>Which of its files cannot be used, and why; <see langword="null"/> if all can.</summary>
+    public string? Damage { get; init; }
+
+    /// <summary>The path of the record of the first start, if that is the file of <see cref="Damage"/>.</summary>
+    public string? DamagedMemory { get; init; }
+
+    /// <summary>The vault of a full restore into this folder that has not finished its first phase; <see langword="null"/> if there is none.</summary>
+    public string? RestoringFrom { get; init; }
+
+    /// <summary>Whether it records a vault in the vault's location.</summary>
+    public bool HadVault { get; init; }
+}
+
+/// <summary>What was observed of the vault.</summary>
+/// <param name="Place">Its folder or address.</param>
+/// <param name="Condition">Its condition.</param>
+/// <param name="Detail">The failure, or what is lost.</param>
+internal sealed record VaultEvidence(string Place, VaultCondition Condition, string Detail = "")
+{
+    /// <summary>A time at which it was backed up, usually the last; <see langword="null"/> without backups.</summary>
+    public DateTimeOffset? BackedUpAt { get; init; }
+
+    /// <summary>The deployment that it belongs to; <see langword="null"/> if there is no vault.</summary>
+    public Guid? Deployment { get; init; }
+
+    /// <summary>Whether it belongs to another deployment than the regions.</summary>
+    public bool IsForeign { get; init; }
+
+    /// <summary>Whether a recovery key locks its secrets.</summary>
+    public bool HasRecoveryKey { get; init; }
+
+    /// <summary>Whether its secrets need a recovery key that was not given, so that they are unknown.</summary>
+    public bool IsLocked { get; init; }
+
+    /// <summary>The ids of the integrity keys that it has.</summary>
+    public IReadOnlyList<string> Keys { get; init; } = [];
+
+    /// <summary>Whether it has the sync token key.</summary>
+    public bool HasTokenKey { get; init; }
+}
+
+/// <summary>The condition of a vault.</summary>
+internal enum VaultCondition
+{
+    /// <summary>It has backups of subscribers.</summary>
+    HasBackups,
+
+    /// <summary>Its location is missing or empty.</summary>
+    Missing,
+
+    /// <summary>It exists, and has never had a subscriber.</summary>
+    Unused,
+
+    /// <summary>It has had subscribers, and has lost all of their data.</summary>
+    LostPacks,
+
+    /// <summary>It could not be read, so it may have backups.</summary>
+    Unreachable,
+
+    /// <summary>The settings look like a silo's, and do not say where it is.</summary>
+    Unnamed,
+}

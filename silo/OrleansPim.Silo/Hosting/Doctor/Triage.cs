@@ -1,0 +1,280 @@
+using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Vault;
+
+namespace OrleansPim.Silo.Hosting.Doctor;
+
+/// <summary>Decides what happened and what to do next, for <c>pim doctor</c> and for the refusals at start. Pure.</summary>
+/// <remarks>
+/// The order of the cases protects data. What cannot be read, or lacks a key or a setting, may be intact, so no step that loses data is advised before that
+/// is settled. A full restore or a new start is advised only if no region has a subscriber.
+/// </remarks>
+internal sealed class Triage
+{
+    /// <summary>The step for which there is no command, because each deployment starts its processes in its own way.</summary>
+    public const string StartText = "Start the node, or the silos and gateways, unless they run with the current keys and settings.";
+
+    /// <summary>The opposite step.</summary>
+    public const string StopText = "Stop the node, or all silos and gateways and the vault process.";
+
+    /// <summary>The loss that no evidence can show.</summary>
+    public const string UndetectedCopies =
+        "Copies of a quorum of regions from one moment cannot be recognized if the data folder is as old, or was lost. "
+        + "If you have put back such copies, run `pim recover begin` before phones connect.";
+
+    private const string RegionsFirst =
+        "First check that these are the node's settings, and mount any missing disk. Put back any region that was moved, and undelete any container "
+        + "(az storage container restore): a region that returns loses less, and cannot be undeleted after these steps.";
+
+    private const string ListingClients =
+        "Phones with sync tokens keep the lost items. Clients that compare whole listings, such as vdirsyncer, delete them: export their data first.";
+
+    private static readonly Step Start = new(StartText), Stop = new(StopText);
+
+    private readonly Situation _found;
+    private readonly CommandLines _lines;
+
+    private Triage(Situation found, CommandLines lines) => (_found, _lines) = (found, lines);
+
+    private VaultEvidence Vault => _found.Vault;
+
+    private Step Again => new("Then check again:", _lines.Pim("doctor"));
+
+    private string RecoveryKey => Vault.IsLocked ? " --recovery-key -" : string.Empty;
+
+    // Folders are created without an order.
+    private string Recreate => string.Concat(
+        _found.Those(RegionCondition.Lost).Where(region => region is { Place: null, IsDeleted: true }).Select(region => $" --recreate {region.Name}"));
+
+    private string NewerThanRegions => $"The changes that the remaining regions lack. {ListingClients}" + (Vault.Condition == VaultCondition.HasBackups
+        ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --from-fork` restores them."
+        : null);
+
+    /// <summary>Decides.</summary>
+    public static Verdict Decide(Situation found, CommandLines lines) => new Triage(found, lines).Decide() with { Observations = Observations.Of(found) };
+
+    private static string Names(IEnumerable<RegionEvidence> regions) => string.Join(", ", regions.Select(region => region.Name));
+
+    private Verdict Decide()
+    {
+        if (_found.Folder.RestoringFrom is { } source && (source != Vault.Place || Vault.Condition == VaultCondition.HasBackups))
+            return ResumeRestore(_lines.Vault is null ? _lines : _lines with { Vault = source });
+        if (_found.SettingsFault is { } fault && _found.MissingKey is null)
+            return WrongRegions(fault);
+        if (_found.IsBlank)
+            return Unreachable() ?? WithoutRegions();
+        if (!_found.HasSubscribers && !_found.IsRestoring && Vault.Condition == VaultCondition.HasBackups)
+            return Unreachable() ?? Occupied();
+        if (_found.MissingKey is { } key)
+            return WithoutKey(key);
+        return FolderTrouble() ?? (_found.HasQuorum ? WithQuorum() : Unreachable() ?? WithoutQuorum());
+    }
+
+    private Verdict WrongRegions(string fault) => new(VerdictKind.WrongRegions, $"Pim:Regions: {fault}",
+    [
+        new(
+            "List the deployment's regions in the settings of every process, each with its folder, container or bucket.",
+            [.. _found.ExpectedRegions.Select((name, index) => $"export Pim__Regions__{index}__Name={name}")]),
+        new("Then check again:", (_lines with { Variables = null }).Pim("doctor")),
+    ]);
+
+    private Verdict? Unreachable() => _found.Those(RegionCondition.Unreachable) is { Count: > 0 } regions
+        ? new(
+            VerdictKind.RegionUnreachable,
+            $"These regions cannot be read, which is no sign that they are lost: {Names(regions)}. "
+            + (_found.HasQuorum ? "The others are a quorum, so the service continues." : "No subscriber is served until enough of them respond."),
+            [new("Fix the cause that is named above. Only if a region is permanently lost, configure an empty folder or container for it."), Again])
+        : null;
+
+    private Verdict WithoutRegions() => Vault.Condition switch
+    {
+        VaultCondition.HasBackups => new(
+            VerdictKind.FullRestore,
+            "All regions are lost. The service does not start empty, because phones would then delete their own copies.",
+            [Stop, new("Restore all subscribers from the vault:", _lines.RestoreAll() + Recreate + RecoveryKey), Start, Again])
+        {
+            Safer = RegionsFirst,
+            Loses = StepLoss.NewerThanBackup,
+            Loss = $"The changes since {Vault.BackedUpAt:u}. {ListingClients}",
+        },
+        VaultCondition.Unreachable => UnusableVault("No region has data, and the vault may contain subscribers."),
+        VaultCondition.Unnamed when _found.Folder.HasServed => UnusableVault("All regions are lost, and the vault may contain subscribers."),
+        _ when _found.ContradictsFirstStart => new(
+            VerdictKind.StartAgain,
+            "All regions are lost, and there is no backup. The service does not start empty, because phones would then delete the last copies.",
+            [Stop, new("Start again. This keeps the keys, and creates accounts on hold until their devices' data is saved:", StartAgain()), Again])
+        {
+            Safer = $"{RegionsFirst} Also look for the vault, and for copies of it or of the regions.",
+            Loses = StepLoss.Everything,
+            Loss = "All accounts and passwords, and all data that is not on a device.",
+        },
+        _ => new(
+            VerdictKind.NoDeployment,
+            "There is no deployment here, and no sign that there was one.",
+            [new("If the deployment is new, start a single node, or run `pim region init` for a cluster. If all its data is lost, run:", StartAgain())])
+        {
+            Safer = "If it is elsewhere, give this command its settings (Pim__Regions__..., Pim__Vault__...), or --data and --vault.",
+            Loses = StepLoss.Everything,
+            Loss = "Nothing of a new deployment. Of a lost one, all data that is not on a device.",
+        },
+    };
+
+    private string StartAgain() => _lines.Pim("region init --after-total-loss") + Recreate;
+
+    private Verdict UnusableVault(string cause) => new(VerdictKind.VaultUnusable, cause,
+    [
+        new(Vault.Condition switch
+        {
+            VaultCondition.Unnamed =>
+                "Add the vault's settings (Pim__Vault__...) with a credential that can read it. Only if there never was a vault, set Pim__Vault__Enabled=false.",
+            VaultCondition.Unreachable => "Make the vault readable. Only if it is permanently lost, set an empty storage location in Pim:Vault.",
+            _ => "Keep that vault, and set the right storage location in Pim:Vault, or an empty one.",
+        }),
+        Again,
+    ]);
+
+    private Verdict Occupied() => ReplaceRegions("The regions hold no subscriber, but the vault does. They were formed after a loss, or are very old copies.");
+
+    private Verdict ReplaceRegions(string cause) => new(
+        VerdictKind.ReplaceRegions,
+        cause,
+        [Stop, new("Keep these regions, and configure others in their place: their newest copies, or else empty folders or containers."), Again]);
+
+    private Verdict ResumeRestore(CommandLines lines) => new(
+        VerdictKind.ResumeRestore,
+        "A full restore is unfinished, so some subscribers, photos or history are not restored yet.",
+        [new("Unless it is still running, resume it:", lines.RestoreAll() + RecoveryKey), Start, Again])
+    {
+        Loses = StepLoss.NewerThanBackup,
+        Loss = "Only what the vault lacks. The changes since the restore began are kept.",
+    };
+
+    private Verdict WithoutKey(string key)
+    {
+        var cause = $"Integrity key {key} is neither in the settings nor in the data folder, so no subscriber is served. The regions are not lost.";
+        if (!Vault.IsForeign && (Vault.IsLocked || Vault.Keys.Contains(key)))
+            return RestoreKeys(cause);
+        if (Vault.Condition is VaultCondition.Unreachable or VaultCondition.Unnamed)
+            return UnusableVault($"{cause} The vault may have the key.");
+        var safer = "The vault does not have that key. First look for it in record.key of any copy of the data folder, and in the settings of other "
+            + "processes, and add it to Pim:Replication:RecordKeys.";
+        var regions = _found.Those(RegionCondition.UnknownKey);
+        if (!_found.IsKeyHold)
+        {
+            return new(VerdictKind.KeyLost, cause,
+            [
+                Stop,
+                new(
+                    "Only if the key is permanently lost, and no outsider could write to the regions, declare that. In a cluster, also set a new key "
+                    + "(docs/disaster-recovery.md, \"Lost integrity key\").",
+                    $"export Pim__Replication__LostRecordKeys__0={key}"),
+                Start,
+                new("Authenticate the regions with the new key, and then remove the setting:", "pim region seal --yes"),
+                Again,
+            ])
+            { Safer = safer };
+        }
+
+        return new(
+            VerdictKind.Quarantine,
+            $"{cause} Those under that key may be newer than the others: {Names(regions)}.",
+            [
+                Start,
+                new(
+                    "Only if the key is permanently lost, or never existed, continue without them:",
+                    [.. regions.Select(one => $"pim region quarantine {one.Name}")]),
+                Again,
+            ])
+        { Safer = safer, Loses = StepLoss.NewerThanRegions, Loss = NewerThanRegions };
+    }
+
+    // The command refuses a vault without a recovery key. A node that starts takes the current keys from such a vault itself.
+    private Verdict RestoreKeys(string cause) => new(VerdictKind.RestoreKeys, cause, Vault.HasRecoveryKey
+        ? [Stop, new("Restore the keys from the vault:", _lines.Pim("vault restore --keys") + RecoveryKey), Again]
+        : [Stop, new("A single node restores the keys from this vault when it starts, and then asks for a restart."), Start, Again]);
+
+    private Verdict? FolderTrouble() => _found.Folder switch
+    {
+        { Damage: { } damage, DamagedMemory: { } path } => new(VerdictKind.DamagedFile, damage,
+        [
+            new(
+                "Unless a newer version wrote it, you can also set it aside. The regions exist, so the next start writes it again:",
+                $"mv {RestoreAllCommandLine.Quote(path)} {RestoreAllCommandLine.Quote(Path.Combine(_found.Folder.Path, ".node.json.damaged"))}"),
+            Again,
+        ]),
+        { Damage: { } damage } => new(VerdictKind.DamagedFile, damage, [new("Put back a copy of that file."), Again]),
+        { LacksTokenKey: true } when _found.HasSubscribers && !Vault.IsForeign && (Vault.IsLocked || Vault.HasTokenKey) =>
+            RestoreKeys("The sync token key is missing. With a new one, every phone would download all of its data again."),
+        _ => null,
+    };
+
+    private Verdict WithoutQuorum()
+    {
+        if (_found.RecoveryRefusal is { } refusal)
+            return ReplaceRegions($"The regions have no quorum, and a forced recovery is not possible. {refusal}");
+        return new(
+            VerdictKind.ForceRecovery,
+            "Too many regions are lost or outdated for a quorum, so no subscriber is served.",
+            [.. CreateLost(), Start, new("Continue from the remaining data. Subscribers who may lack changes stay on hold:", "pim recover begin"), Again])
+        { Safer = RegionsFirst, Loses = StepLoss.NewerThanRegions, Loss = NewerThanRegions };
+    }
+
+    private Step[] CreateLost() =>
+        Recreate.Length == 0 ? [] : [new("Only if they are permanently lost, create empty regions:", _lines.Pim("region init") + Recreate)];
+
+    private Verdict WithQuorum()
+    {
+        if ((_found.IsRolledBack ? RecoveryReporter.Describe(RecoveryCause.WentBack) : _found.Recovery) is { } cause)
+            return LiftHolds(cause);
+        if (_found.IsRestoring)
+            return ResumeRestore(_lines);
+        if ((Unreachable() ?? Rebuild()) is { } region)
+            return region;
+        if (_found.IsRotating)
+            return new(VerdictKind.ResumeRotation, "A rotation of the integrity key is unfinished.", [Start, new("Resume it:", "pim region rotate-key"), Again]);
+        return VaultTrouble() ?? (_found.TotalLossAt is { } since ? AddSubscribers(since) : Healthy());
+    }
+
+    private Verdict LiftHolds(string cause) => new(
+        VerdictKind.LiftHolds,
+        $"{cause} Subscribers who may lack changes are on hold.",
+        [Start, new("List what each subscriber may lack:", "pim recover"), new("Serve them all from the remaining data:", "pim recover --all"), Again])
+    {
+        Safer = "First look for newer copies of the regions. If you find a quorum of them, stop all processes and put those in place: no data is lost.",
+        Loses = StepLoss.NewerThanRegions,
+        Loss = NewerThanRegions,
+    };
+
+    private Verdict? Rebuild()
+    {
+        var regions = _found.Regions.Where(region => region.Condition is not (RegionCondition.Intact or RegionCondition.Unused)).ToList();
+        string[] orders = [.. _found.Those(RegionCondition.Quarantined).Select(region => $"pim region rebuild {region.Name}")];
+        Step[] ordered = orders.Length == 0 ? [] : [new("Order the rebuild:", orders)];
+        return regions.Count == 0 ? null : new(
+            VerdictKind.Rebuild,
+            $"These regions have no vote: {Names(regions)}. The others have all data, and the service refills them while it continues.",
+            [.. CreateLost(), Start, .. ordered, new("Follow the rebuild:", "pim status")])
+        { Safer = UndetectedCopies };
+    }
+
+    private Verdict? VaultTrouble() => Vault switch
+    {
+        { Condition: VaultCondition.Unreachable } => UnusableVault("The regions have all data, but the vault cannot be read."),
+        { IsForeign: true } => UnusableVault("The regions have a quorum, but the vault belongs to another deployment."),
+        { Condition: VaultCondition.Missing } when _found.Folder.HadVault => new(
+            VerdictKind.VaultLost,
+            "The regions have all data, but the vault is gone, so nothing is backed up.",
+            [Start, new("Only if it is permanently lost, start a new vault from the regions:", "pim vault run --new"), Again])
+        { Safer = "First mount its disk, or put it back.", Loss = "No current data. The older history that only the vault had stays lost." },
+        _ => null,
+    };
+
+    private static Verdict AddSubscribers(DateTimeOffset since) => new(
+        VerdictKind.AddSubscribers, $"The deployment was started again after a total loss, at {since:u}.", [Start, new(RecoveryReporter.AfterTotalLoss)]);
+
+    private static Verdict Healthy() => new(
+        VerdictKind.Healthy, "The regions agree, and nothing shows a loss.", [Start, new("For the health of the running service, see:", "pim status")])
+    {
+        Safer = UndetectedCopies,
+    };
+}

@@ -1,0 +1,126 @@
+using OrleansPim.Replication;
+using OrleansPim.Silo.Hosting.Doctor;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Vault;
+using static OrleansPim.Tests.Silo.Hosting.Doctor.Fate;
+
+namespace OrleansPim.Tests.Silo.Hosting.Doctor;
+
+/// <summary>A disaster whose advice is followed with real nodes.</summary>
+/// <param name="Disaster">The row of the table.</param>
+/// <param name="Expects">Kinds of advice that must be given, in this order, beginning with the first.</param>
+internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expects)
+{
+    private static readonly Disaster Nothing = new(Change.None), AllRegions = new(Change.None, Lost, Lost, Lost);
+
+    /// <summary>The cases of the default tier.</summary>
+    public static IReadOnlyList<AdviceCase> Quick { get; } =
+    [
+        new(AllRegions with { Vault = Old }, VerdictKind.FullRestore) { Refusal = "All region stores (" },
+        new(AllRegions with { Vault = Lost }, VerdictKind.StartAgain, VerdictKind.AddSubscribers) { Refusal = "All region stores (" },
+        new(new Disaster(Change.None, Intact, Lost, Old), VerdictKind.ForceRecovery, VerdictKind.LiftHolds),
+    ];
+
+    /// <summary>One row for each kind of advice after each event: the one with the most damage. Then the cases that the table cannot express.</summary>
+    public static IReadOnlyList<AdviceCase> Slow { get; } =
+    [
+        .. from disaster in Disaster.All
+           where !disaster.IsUndetectable && (AwaitingMerge.IsOn || !AwaitingMerge.IsNeededBy(disaster))
+           group disaster by (disaster.Event, disaster.PredictVerdict().Kind) into rows
+           select new AdviceCase(rows.MaxBy(DamageOf)!, rows.Key.Kind),
+        .. Special(),
+        .. AwaitingMerge.IsOn ? AwaitingMerge.Cases : [],
+    ];
+
+    /// <summary>How the refusal begins, if the operator first starts the node; <see langword="null"/> to begin with <c>pim doctor</c>.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>What else is wrong, for the name of the test.</summary>
+    public string Remark { get; init; } = string.Empty;
+
+    /// <summary>Causes that.</summary>
+    public Func<Site, Task>? Break { get; init; }
+
+    /// <summary>Does what the first advice describes without a command, such as mounting a disk.</summary>
+    public Action<Site>? Mend { get; init; }
+
+    public string Name => $"{Disaster}{Remark}{(Refusal is null ? null : ", at start")}";
+
+    /// <summary>Adapts a synchronous action for <see cref="Break"/>.</summary>
+    public static Func<Site, Task> Do(Action<Site> action) => site =>
+    {
+        action(site);
+        return Task.CompletedTask;
+    };
+
+    private static int DamageOf(Disaster disaster) =>
+        disaster.Regions.Distinct().Count() + disaster.Regions.Concat([disaster.Folder, disaster.Key, disaster.Vault]).Count(fate => fate != Intact);
+
+    private static IEnumerable<AdviceCase> Special() =>
+    [
+        new(AllRegions with { Folder = Lost, Key = Lost }, VerdictKind.FullRestore) { Refusal = "No data was found" },
+        new(AllRegions with { Vault = Lost }, VerdictKind.StartAgain)
+        {
+            Remark = ", node.json deleted by hand", Refusal = "No data was found", Break = Do(site => File.Delete(Path.Combine(site.Data, "node.json"))),
+        },
+        new(AllRegions, VerdictKind.StartAgain)
+        {
+            Remark = ", packs lost", Break = Do(site => Directory.Delete(Path.Combine(site.Vault, "packs"), recursive: true)),
+        },
+        new(AllRegions, VerdictKind.VaultUnusable, VerdictKind.FullRestore)
+        {
+            Remark = ", vault unmounted", Break = Do(site => Unmount(site.Vault)), Mend = site => Mount(site.Vault),
+        },
+        new(new Disaster(Change.None, Intact, Lost, Lost, Folder: Lost, Vault: Lost), VerdictKind.RegionUnreachable, VerdictKind.ForceRecovery)
+        {
+            Remark = ", alpha unreadable", Refusal = "This looks like a first start", Break = Do(site => Garble(site, "alpha")),
+            Mend = site => Mount(site.RegionPath("alpha")),
+        },
+        new(Nothing, VerdictKind.DamagedFile) { Remark = ", node.json damaged", Break = Do(site => File.WriteAllText(Path.Combine(site.Data, "node.json"), "{")) },
+        new(Nothing, VerdictKind.WrongRegions)
+        {
+            Remark = ", regions reordered", Refusal = "Pim:Regions lists other regions", Break = Do(site => site.SetRegions("beta", "alpha", "gamma")),
+        },
+        new(Nothing with { Folder = Lost, Vault = Lost }, VerdictKind.WrongRegions)
+        {
+            Remark = ", regions renamed", Refusal = "Pim:Regions does not list", Break = Do(site => site.SetRegions("alpha", "north", "south")),
+        },
+        new(Nothing with { Vault = Lost }, VerdictKind.KeyLost)
+        {
+            Remark = ", foreign key", Refusal = "The regions cannot be read.",
+            Break = Do(site => File.WriteAllText(Path.Combine(site.Data, "record.key"), new string('7', 64))),
+        },
+        new(AllRegions, VerdictKind.ResumeRestore) { Remark = ", restore interrupted", Refusal = "A restore into this data folder", Break = Do(BeginRestore) },
+        new(AllRegions with { Folder = Lost }, VerdictKind.ReplaceRegions, VerdictKind.FullRestore)
+        {
+            Remark = ", empty regions formed",
+            Break = async site => (await site.RunAsync($"pim region init --vault {site.Folder}/another")).Succeeded(),
+            Mend = site => Directory.Move(Path.Combine(site.Data, "regions"), Path.Combine(site.Folder, "kept")),
+        },
+    ];
+
+    private static void BeginRestore(Site site) =>
+        new RestoreNote(RestoreNote.CurrentFormat, new RandomIdSource().NextId(), TimeProvider.System.GetUtcNow(), "1.0", site.Vault)
+            .Write(new NodeOptions { DataPath = site.Data });
+
+    private static void Unmount(string folder)
+    {
+        Directory.Move(folder, $"{folder}-disk");
+        File.CreateSymbolicLink(folder, $"{folder}-nowhere");
+    }
+
+    private static void Garble(Site site, string region)
+    {
+        Directory.Move(site.RegionPath(region), $"{site.RegionPath(region)}-disk");
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(site.RegionPath(region)).FullName, "region.db"), new string('x', 8192));
+    }
+
+    private static void Mount(string folder)
+    {
+        if (Directory.Exists(folder))
+            Directory.Delete(folder, recursive: true);
+        else
+            File.Delete(folder);
+        Directory.Move($"{folder}-disk", folder);
+    }
+}

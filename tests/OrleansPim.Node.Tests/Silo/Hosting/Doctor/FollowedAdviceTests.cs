@@ -1,0 +1,39 @@
+using System.Text.RegularExpressions;
+using OrleansPim.Silo.Hosting.Doctor;
+using OrleansPim.Tests.Tidy;
+
+namespace OrleansPim.Tests.Silo.Hosting.Doctor;
+
+/// <summary>Goal: advice leads back to service, and loses no more than it announces. Method: do what it says, with real nodes.</summary>
+public sealed partial class FollowedAdviceTests(Histories histories) : IClassFixture<Histories>
+{
+    public static TheoryData<string> Quick => [.. AdviceCase.Quick.Select(one => one.Name)];
+
+    public static TheoryData<string> Slow => [.. AdviceCase.Slow.Select(one => one.Name).Distinct()];
+
+    private static IEnumerable<AdviceCase> All => [.. AdviceCase.Quick, .. AdviceCase.Slow, .. AwaitingMerge.Cases];
+
+    [Theory, MemberData(nameof(Quick)), Trait("Category", "Smoke")]
+    public Task Advice_after_a_common_disaster_loses_no_more_than_it_announces(string disaster) =>
+        ObedientOperator.RunAsync(AdviceCase.Quick.Single(one => one.Name == disaster), histories);
+
+    [Theory, MemberData(nameof(Slow)), Trait("Category", "Slow")]
+    public Task Each_kind_of_advice_after_each_event_loses_no_more_than_it_announces(string disaster) =>
+        ObedientOperator.RunAsync(AdviceCase.Slow.Last(one => one.Name == disaster), histories);
+
+    [Fact]
+    public void Every_kind_of_advice_has_a_case() => Assert.Empty(Enum.GetValues<VerdictKind>().Except(All.SelectMany(one => one.Expects)));
+
+    [Fact]
+    public void Every_refusal_at_start_has_a_case()
+    {
+        var source = Repository.Read("silo/OrleansPim.Silo/Hosting/RegionStart.cs") + Repository.Read("silo/OrleansPim.Silo/Regions/Start/StartDecision.cs");
+        var reasons = Reason().Matches(source).Select(match => match.Groups[1].Value).ToList();
+
+        Assert.NotEmpty(reasons);
+        Assert.All(reasons, reason => Assert.Contains(All, one => one.Refusal is { } start && reason.StartsWith(start, StringComparison.Ordinal)));
+    }
+
+    [GeneratedRegex("""Refuse(?:Async)?\(\s*\$?"([^"]+)""")]
+    private static partial Regex Reason();
+}

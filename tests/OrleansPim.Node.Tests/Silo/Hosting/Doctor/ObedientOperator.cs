@@ -1,0 +1,189 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using OrleansPim.Silo.Hosting.Doctor;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
+
+namespace OrleansPim.Tests.Silo.Hosting.Doctor;
+
+/// <summary>Does literally what the advice says until the service is back, and then compares the server's items with the device's copy.</summary>
+internal sealed partial class ObedientOperator(AdviceCase @case, History history, Site site)
+{
+    private const int MaximumRounds = 8;
+
+    private readonly List<VerdictKind> _kinds = [];
+    private readonly StringBuilder _transcript = new();
+    private StepLoss _announced;
+    private DateTimeOffset _backedUpAt = DateTimeOffset.MaxValue;
+
+    private Phone Phone => history.Phone.At(site.Node!.GatewayAddress);
+
+    // What no announced loss covers.
+    private IEnumerable<DeviceItem> Promised => history.Items.Where(item => _announced switch
+    {
+        StepLoss.Nothing => true,
+        StepLoss.NewerThanRegions => item.IsOld || (@case.Disaster.Count(Fate.Intact) > 0 && !_kinds.Contains(VerdictKind.Quarantine)),
+        StepLoss.NewerThanBackup => item.IsOld || item.SentAt < _backedUpAt || @case.Disaster.Vault == Fate.Intact,
+        _ => false,
+    });
+
+    public static async Task RunAsync(AdviceCase @case, Histories histories)
+    {
+        var history = await histories.OfAsync(@case.Disaster.Event);
+        await using var site = new Site();
+        history.Apply(@case.Disaster, site);
+        if (@case.Break is { } harm)
+            await harm(site);
+        var obedient = new ObedientOperator(@case, history, site);
+        try
+        {
+            await obedient.RecoverAsync();
+            await (obedient._kinds[^1] == VerdictKind.AddSubscribers ? obedient.ImportAsync() : obedient.CompareAsync());
+        }
+        catch (Exception failure)
+        {
+            throw new InvalidOperationException($"{failure.Message}{Environment.NewLine}{obedient._transcript}", failure);
+        }
+    }
+
+    [GeneratedRegex(@"since (\S+ \S+Z)")]
+    private static partial Regex Since();
+
+    private async Task RecoverAsync()
+    {
+        var advice = @case.Refusal is null ? await RunAsync("pim doctor") : (await Assert.ThrowsAsync<StartRefusedException>(site.StartAsync)).Message;
+        Assert.StartsWith(@case.Refusal ?? "Region", advice, StringComparison.Ordinal);
+        for (var round = 1; _kinds is not [.., VerdictKind.Healthy or VerdictKind.AddSubscribers]; round++)
+        {
+            Assert.True(round <= MaximumRounds, "The advice does not end.");
+            Note(await DiagnoseAsync());
+            advice = await FollowAsync(advice, round == 1 ? @case.Mend : null) ?? await AwaitOtherAdviceAsync();
+        }
+
+        Assert.Equal(@case.Expects[0], _kinds[0]);
+        Assert.Equal(@case.Expects, _kinds.Distinct().Where(@case.Expects.Contains));
+    }
+
+    private async Task<JsonElement> DiagnoseAsync() => JsonElement.Parse((await site.RunAsync("pim doctor --json")).Output);
+
+    private static VerdictKind KindOf(JsonElement verdict) => Enum.Parse<VerdictKind>(verdict.GetProperty("kind").GetString()!, ignoreCase: true);
+
+    private void Note(JsonElement verdict)
+    {
+        _kinds.Add(KindOf(verdict));
+        var loss = Enum.Parse<StepLoss>(verdict.GetProperty("loses").GetString()!, ignoreCase: true);
+        _announced = loss > _announced ? loss : _announced;
+        if (loss == StepLoss.NewerThanBackup && Since().Match(verdict.GetProperty("loss").GetString()!) is { Success: true } since)
+            _backedUpAt = DateTimeOffset.Parse(since.Groups[1].Value, CultureInfo.InvariantCulture);
+    }
+
+    // Returns the next advice: a refusal, or the output of pim doctor.
+    private async Task<string?> FollowAsync(string advice, Action<Site>? mend)
+    {
+        _transcript.AppendLine(advice);
+        mend?.Invoke(site);
+        foreach (var line in advice.Split(Environment.NewLine))
+        {
+            if (line == Triage.StopText)
+                await site.StopAsync();
+            else if (line == Triage.StartText && await TryStartAsync() is { } refusal)
+                return refusal;
+            else if (line.StartsWith("  ", StringComparison.Ordinal) && await RunAsync(line) is var output && line.Contains(" doctor ", StringComparison.Ordinal))
+                return output;
+        }
+
+        return null;
+    }
+
+    // A client that compares listings deletes what a listing lacks.
+    private async Task<string?> TryStartAsync()
+    {
+        try
+        {
+            await site.StartAsync();
+        }
+        catch (StartRefusedException refusal)
+        {
+            return refusal.Message;
+        }
+
+        if (await Phone.PropfindAsync(Phone.Contacts, 1, "<getetag/>") is { Code: 207 } listing)
+            Assert.Empty(history.Items.Where(item => item.IsContact && (Promised.Contains(item) || _kinds is [VerdictKind.ForceRecovery or VerdictKind.LiftHolds]))
+                .Select(item => item.Path).Except(listing.Hrefs));
+        return null;
+    }
+
+    // The reports exit with 1 while there is something to do.
+    private async Task<string> RunAsync(string line)
+    {
+        var result = await site.RunAsync(line);
+        var isReport = line.Trim() is "pim status" or "pim recover" || line.Contains("pim doctor", StringComparison.Ordinal);
+        _transcript.AppendLine(CultureInfo.InvariantCulture, $"$ {line.Trim()} -> {result.ExitCode} {result.Error}");
+        Assert.True(result.ExitCode == 0 || (isReport && result.ExitCode == 1), result.Output);
+        return result.Output;
+    }
+
+    private async Task<string> AwaitOtherAdviceAsync()
+    {
+        if (_kinds[^1] == VerdictKind.Rebuild)
+            await Eventually.HoldsAsync("the rebuild has ended", async () => KindOf(await DiagnoseAsync()) != VerdictKind.Rebuild);
+        return await RunAsync("pim doctor");
+    }
+
+    private async Task CompareAsync()
+    {
+        foreach (var item in history.Items)
+        {
+            var answer = await Phone.GetAsync(item.Path);
+            if (answer.Code == 404 && !Promised.Contains(item))
+                continue;
+            Assert.Equal((item.Path, 200, item.ETag), (item.Path, answer.Code, answer.ETag));
+            Assert.Equal(item.Body, answer.Body);
+        }
+
+        // Only with the sync token key is a token valid. Without it, a refusal makes the device compare listings, which is safe if nothing is lost.
+        var sync = await Phone.SyncAsync(Phone.Contacts, history.Token);
+        if (@case.Disaster is { Folder: Fate.Lost, Vault: Fate.Lost } && sync.Code == 403)
+        {
+            Assert.Equal(history.Items, Promised);
+            return;
+        }
+
+        AssertNoRemovals(sync);
+        if (_announced == StepLoss.Nothing && @case.Disaster is not { Folder: Fate.Lost, Vault: Fate.Lost })
+            Assert.Empty(sync.Hrefs);
+    }
+
+    private async Task ImportAsync()
+    {
+        Assert.Equal(StepLoss.Everything, _announced);
+        var phone = Phone.With((await site.AskAsync("pim subscriber add ann")).GetProperty("password").GetString());
+        var contacts = history.Items.Where(item => item.IsContact).ToList();
+        foreach (var contact in contacts)
+        {
+            Assert.Equal(503, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
+            Assert.Equal(503, (await phone.SyncAsync(phone.Contacts, history.Token)).Code);
+            (await phone.SendAsync("POST", "/api/v1/subscribers/ann/import", Encoding.UTF8.GetString(contact.Body))).EnsureSuccess();
+        }
+
+        await RunAsync("pim subscriber accept-loss ann");
+        var sync = await phone.SyncAsync(phone.Contacts, history.Token);
+        AssertNoRemovals(sync);
+        var bodies = await Task.WhenAll(sync.Hrefs.Select(async href => (await phone.GetAsync(href)).Text));
+        Assert.Equal(contacts.Select(contact => Encoding.UTF8.GetString(contact.Body)).Order(StringComparer.Ordinal), bodies.Order(StringComparer.Ordinal));
+
+        // The new deployment is backed up, and nothing else is left to do.
+        await RunAsync("pim vault run");
+        await RunAsync("pim recover end");
+        Assert.Equal(VerdictKind.Healthy, KindOf(await DiagnoseAsync()));
+    }
+
+    private static void AssertNoRemovals(Answer sync)
+    {
+        Assert.Equal(207, sync.Code);
+        Assert.DoesNotContain(" 404 ", sync.Text, StringComparison.Ordinal);
+    }
+}

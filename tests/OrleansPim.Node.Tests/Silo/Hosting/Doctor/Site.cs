@@ -1,0 +1,131 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Cli;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Programs;
+using OrleansPim.Tests.Cli;
+
+namespace OrleansPim.Tests.Silo.Hosting.Doctor;
+
+/// <summary>An operator's machine: a folder, a shell with exported settings, and a node. Commands and the node run in this process.</summary>
+internal sealed class Site : IAsyncDisposable
+{
+    private static readonly string[] Usual =
+    [
+        "--Pim:Gateway:Url=http://127.0.0.1:0", "--Pim:Admin:Url=http://127.0.0.1:0", "--Pim:Silo:Port=0", "--Pim:Silo:GatewayPort=0",
+        "--Pim:Demo:Subscriber=", "--Logging:LogLevel:Default=None", "--Logging:LogLevel:OrleansPim=None", "--Logging:LogLevel:Orleans=None",
+        .. PatientTimeouts.Arguments,
+    ];
+
+    private readonly TemporaryFolder _folder = new();
+
+    public string Folder => _folder.Path;
+
+    public string Data => Path.Combine(Folder, "data");
+
+    public string Vault => Path.Combine(Folder, "vault");
+
+    /// <summary>The exported variables.</summary>
+    public Dictionary<string, string> Settings { get; } = [];
+
+    /// <summary>What the operator types when a command asks for the recovery key.</summary>
+    public string RecoveryKey { get; set; } = string.Empty;
+
+    public PimNode? Node { get; private set; }
+
+    public string RegionPath(string name) => Path.Combine(Data, "regions", name);
+
+    public void SetRegions(params string[] names)
+    {
+        foreach (var name in Settings.Keys.Where(name => name.StartsWith("Pim__Regions__", StringComparison.Ordinal)).ToList())
+            Settings.Remove(name);
+        foreach (var (index, name) in names.Index())
+            Settings[$"Pim__Regions__{index}__Name"] = name;
+    }
+
+    /// <summary>Starts the node, unless it runs.</summary>
+    public async Task StartAsync()
+    {
+        if (Node is not null)
+            return;
+        var node = PimNode.Build(ArgumentsOf(Settings), TextWriter.Null);
+        try
+        {
+            await node.StartAsync(CancellationToken.None);
+            Node = node;
+        }
+        catch
+        {
+            await node.DisposeAsync();
+            throw;
+        }
+    }
+
+    public async Task StopAsync()
+    {
+        if (Node is not { } node)
+            return;
+        Node = null;
+        await node.StopAsync(CancellationToken.None);
+        await node.DisposeAsync();
+    }
+
+    public Task AwaitAllVotesAsync() => Eventually.HoldsAsync("every region votes", () =>
+        Node!.Services.GetRequiredService<RegionSupervisor>().Statuses.All(status => status.Region.Standing.HasVote));
+
+    /// <summary>Runs a line as a shell would. No path of a test needs quotes.</summary>
+    public async Task<CommandLine> RunAsync(string line)
+    {
+        var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var variables = new Dictionary<string, string>(Settings);
+        foreach (var parts in words.TakeWhile(word => word.Contains('=', StringComparison.Ordinal)).Select(word => word.Split('=', 2)))
+            variables[parts[0]] = parts[1];
+        switch (words.SkipWhile(word => word.Contains('=', StringComparison.Ordinal)).ToArray())
+        {
+            case ["export", var setting]:
+                Settings[setting.Split('=')[0]] = setting.Split('=', 2)[1];
+                return new CommandLine(0, string.Empty, string.Empty);
+            case ["mv", var from, var to]:
+                File.Move(from, to);
+                return new CommandLine(0, string.Empty, string.Empty);
+            case ["pim", .. var arguments]:
+                return await RunPimAsync(arguments, variables);
+            case ["dotnet", var program, .. var arguments] when Path.GetFileName(program) == "pim.dll":
+                return await RunPimAsync(arguments, variables);
+            default:
+                throw new InvalidOperationException($"A shell could not run: {line}");
+        }
+    }
+
+    /// <summary>Runs a command that must succeed, with <c>--json</c>.</summary>
+    public async Task<JsonElement> AskAsync(string line)
+    {
+        var result = await RunAsync($"{line} --json");
+        result.Succeeded();
+        return JsonElement.Parse(result.Output);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _folder.Dispose();
+    }
+
+    private string[] ArgumentsOf(Dictionary<string, string> variables) =>
+        [.. Usual, $"--Pim:DataPath={Data}", .. variables.Select(one => $"--{one.Key.Replace("__", ":", StringComparison.Ordinal)}={one.Value}")];
+
+    private async Task<CommandLine> RunPimAsync(string[] arguments, Dictionary<string, string> variables)
+    {
+        using var output = new StringWriter();
+        using var error = new StringWriter();
+        using var input = new StringReader(RecoveryKey);
+        var environment = new CliEnvironment(output, error, variables.GetValueOrDefault, Folder)
+        {
+            Input = input,
+            RunNode = more => NodeProgram.RunAsync([.. ArgumentsOf(variables), .. more], output, error),
+        };
+        return new CommandLine(await PimProgram.RunAsync(arguments, environment), output.ToString(), error.ToString());
+    }
+}
