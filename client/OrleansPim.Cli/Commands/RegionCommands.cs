@@ -35,7 +35,7 @@ internal static class RegionCommands
         };
         var afterLoss = new Option<bool>("--after-total-loss")
         {
-            Description = "Start again after all regions and the vault were lost. Keeps the keys, and creates accounts on hold, so that phones keep their data.",
+            Description = "Start again after all regions and the vault were lost. Keeps the keys, and creates accounts on hold, which protects phones.",
         };
         var locations = new LocationOptions(environment);
         foreach (var option in (Option[])[program, recreate, afterLoss, locations.Data, locations.Vault])

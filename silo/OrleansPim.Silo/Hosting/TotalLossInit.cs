@@ -33,6 +33,8 @@ internal sealed class TotalLossInit(
         { Vault.Condition: VaultCondition.Unreachable } => "the vault cannot be read, and may contain subscribers",
         { Vault.Condition: VaultCondition.Unnamed } => "the settings do not name the vault, which may contain subscribers. Add its settings "
             + "(Pim__Vault__...). Only if there never was a vault, set Pim__Vault__Enabled=false",
+        { SettingsFault: not null } => "the settings do not list the deployment's regions, which may hold subscribers",
+        { Folder.Failure: not null } => "the data folder cannot be read",
         { Folder.IsInUse: true } => "a node is running on the data folder. Stop it first",
         { IsBlank: false } and ({ HasQuorum: false } or { IsRestoring: true } or { Recovery: not null }) =>
             "the regions hold the records of a deployment that cannot continue. Keep them, and configure empty folders or containers",

@@ -14,6 +14,7 @@ internal sealed class FolderSurvey
 {
     private readonly NodeSettings _settings;
     private string? _damage;
+    private string? _failure;
 
     /// <summary>Reads the folder.</summary>
     /// <param name="settings">Where it is.</param>
@@ -23,6 +24,9 @@ internal sealed class FolderSurvey
         _settings = settings;
         var (node, memory) = (settings.Node, new NodeMemoryFile(settings.Node.DataPath));
         var isSingleNode = File.Exists(NodeFiles.Witness(node)) || node.Regions.All(region => region.IsFolder);
+
+        // The files of a folder that this user may not open look absent.
+        Try(() => Directory.Exists(node.DataPath) && Directory.EnumerateFileSystemEntries(node.DataPath).Any());
         Memory = Try(memory.Read);
         Sighting = ReadSighting(node);
         NewSeals();
@@ -35,6 +39,7 @@ internal sealed class FolderSurvey
                 : File.Exists(NodeFiles.Restore(node)) ? vault : null),
             HadVault = settings.Vault.Enabled && Try(() => new SeenVault(node).Had(vault)),
             Damage = _damage,
+            Failure = _failure,
             DamagedMemory = Memory is null && File.Exists(memory.Path) ? memory.Path : null,
         };
     }
@@ -48,7 +53,7 @@ internal sealed class FolderSurvey
     /// <summary>How far the regions were seen; <see langword="null"/> if that is unknown.</summary>
     public DeploymentSighting? Sighting { get; }
 
-    /// <summary>The keys that a node would have. Where there is none, a random one stands in: without any key, sealed regions would be trusted unchecked.</summary>
+    /// <summary>The keys that a node would have. Where there is none, a random one stands in, or sealed regions would be trusted unchecked.</summary>
     public RecordSeals NewSeals()
     {
         var file = new RecordKeyFile(_settings.Node);
@@ -89,10 +94,15 @@ internal sealed class FolderSurvey
         {
             return read();
         }
-        catch (Exception exception) when (exception is StartRefusedException or IOException or UnauthorizedAccessException)
+        catch (StartRefusedException exception)
         {
             _damage ??= exception.Message;
-            return default;
         }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            _failure ??= exception.Message;
+        }
+
+        return default;
     }
 }

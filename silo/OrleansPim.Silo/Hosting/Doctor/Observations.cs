@@ -20,6 +20,7 @@ internal static class Observations
 
     private static string Of(FolderEvidence folder) => $"The data folder {folder.Path} " + folder switch
     {
+        { Failure: not null } => "cannot be read.",
         { Damage: not null } => "has a file that cannot be used.",
         { IsInUse: true } => "is in use by a running node.",
         { HasServed: true } => "records an earlier start.",

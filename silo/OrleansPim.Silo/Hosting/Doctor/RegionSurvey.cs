@@ -24,7 +24,8 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
     /// <summary>Returns the situation, with what the regions show added to the other evidence.</summary>
     public async Task<Situation> RunAsync(FolderSurvey folder, VaultEvidence vault, CancellationToken cancellationToken)
     {
-        var situation = new Situation(await Task.WhenAll(settings.Node.Regions.Select(region => ProbeAsync(region, cancellationToken))), folder.Evidence, vault);
+        var probed = await Task.WhenAll(settings.Node.Regions.Select(region => ProbeAsync(region, cancellationToken)));
+        var situation = new Situation(probed, folder.Evidence, vault) { LostKeys = settings.Replication.LostRecordKeys.Count };
         if (situation.Those(RegionCondition.Unconfirmed).Count > 0)
             situation = await InspectAsync(situation, folder, cancellationToken);
 

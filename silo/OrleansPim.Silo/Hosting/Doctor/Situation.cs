@@ -18,6 +18,9 @@ internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEv
     /// <summary>Whether the other regions have a quorum, which is held because those under <see cref="MissingKey"/> may be newer (rule V3a).</summary>
     public bool IsKeyHold { get; init; }
 
+    /// <summary>How many integrity keys the settings declare as lost.</summary>
+    public int LostKeys { get; init; }
+
     /// <summary>Why the settings do not fit the deployment's regions; <see langword="null"/> if they do.</summary>
     public string? SettingsFault { get; init; }
 
@@ -106,6 +109,9 @@ internal sealed record FolderEvidence(string Path, bool HasServed)
 
     /// <summary>Whether it belongs to a single node that has the sync token key neither there nor in its settings.</summary>
     public bool LacksTokenKey { get; init; }
+
+    /// <summary>Why it, or a file in it, cannot be read; <see langword="null"/> if all can. The keys may then be intact.</summary>
+    public string? Failure { get; init; }
 
     /// <summary>Which of its files cannot be used, and why; <see langword="null"/> if all can.</summary>
     public string? Damage { get; init; }

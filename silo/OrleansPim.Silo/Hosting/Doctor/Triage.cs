@@ -57,6 +57,8 @@ internal sealed class Triage
 
     private Verdict Decide()
     {
+        if (_found.Folder.Failure is { } failure)
+            return new(VerdictKind.DamagedFile, failure, [new("Run this command as the node's user, or make the data folder readable."), Again]);
         if (_found.Folder.RestoringFrom is { } source && (source != Vault.Place || Vault.Condition == VaultCondition.HasBackups))
             return ResumeRestore(_lines.Vault is null ? _lines : _lines with { Vault = source });
         if (_found.SettingsFault is { } fault && _found.MissingKey is null)
@@ -126,7 +128,7 @@ internal sealed class Triage
         new(Vault.Condition switch
         {
             VaultCondition.Unnamed =>
-                "Add the vault's settings (Pim__Vault__...) with a credential that can read it. Only if there never was a vault, set Pim__Vault__Enabled=false.",
+                "Add the vault's settings (Pim__Vault__...) with a read credential. Only if there never was a vault, set Pim__Vault__Enabled=false.",
             VaultCondition.Unreachable => "Make the vault readable. Only if it is permanently lost, set an empty storage location in Pim:Vault.",
             _ => "Keep that vault, and set the right storage location in Pim:Vault, or an empty one.",
         }),
@@ -168,11 +170,9 @@ internal sealed class Triage
                     "Only if the key is permanently lost, and no outsider could write to the regions, declare that. In a cluster, also set a new key "
                     + "(docs/disaster-recovery.md, \"Lost integrity key\").",
                     $"export Pim__Replication__LostRecordKeys__0={key}"),
-                Start,
-                new("Authenticate the regions with the new key, and then remove the setting:", "pim region seal --yes"),
                 Again,
             ])
-            { Safer = safer };
+            { Safer = safer, Loss = "No data, if two regions are intact. One encrypted region alone cannot be read without its key." };
         }
 
         return new(
@@ -230,10 +230,22 @@ internal sealed class Triage
             return ResumeRestore(_lines);
         if ((Unreachable() ?? Rebuild()) is { } region)
             return region;
+        if (_found.LostKeys > 0)
+            return SealAgain();
         if (_found.IsRotating)
-            return new(VerdictKind.ResumeRotation, "A rotation of the integrity key is unfinished.", [Start, new("Resume it:", "pim region rotate-key"), Again]);
+            return new(VerdictKind.ResumeRotation, "A key rotation is unfinished.", [Start, new("Resume it:", "pim region rotate-key"), Again]);
         return VaultTrouble() ?? (_found.TotalLossAt is { } since ? AddSubscribers(since) : Healthy());
     }
+
+    private Verdict SealAgain() => new(VerdictKind.SealAgain, "The settings declare an integrity key as lost, so records under it are trusted unchecked.",
+    [
+        Start,
+        new("Authenticate the regions with the new key:", "pim region seal --yes"),
+        new(
+            "Remove the setting from every process:",
+            [.. Enumerable.Range(0, _found.LostKeys).Select(index => $"unset Pim__Replication__LostRecordKeys__{index}")]),
+        Again,
+    ]);
 
     private Verdict LiftHolds(string cause) => new(
         VerdictKind.LiftHolds,

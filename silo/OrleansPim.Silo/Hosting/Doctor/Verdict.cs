@@ -84,6 +84,9 @@ internal enum VerdictKind
     /// <summary>The integrity key is missing, and the vault lacks it.</summary>
     KeyLost,
 
+    /// <summary>The settings declare a key as lost, so its replacement is unfinished.</summary>
+    SealAgain,
+
     /// <summary>A region may be newer than the others, and its key is nowhere.</summary>
     Quarantine,
 

@@ -51,6 +51,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "PUT /admin/debug/log-level: operator",
         "DELETE /admin/drill/{name}: operator",
         "DELETE /admin/faults/{region}: operator",
+        "DELETE /admin/recovery/total-loss: operator",
         "DELETE /admin/recovery/{recovery:guid}: operator",
         "DELETE /admin/regions/{name}/replacement: operator",
         "DELETE /admin/subscribers/{id}/devices/{device}/suspension: operator",

@@ -41,8 +41,8 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
     /// <summary>Causes that.</summary>
     public Func<Site, Task>? Break { get; init; }
 
-    /// <summary>Does what the first advice describes without a command, such as mounting a disk.</summary>
-    public Action<Site>? Mend { get; init; }
+    /// <summary>Does what an advice describes without a command, such as mounting a disk. By default it moves the regions away.</summary>
+    public Action<Site> Mend { get; init; } = site => Directory.Move(Path.Combine(site.Data, "regions"), Path.Combine(site.Folder, "kept"));
 
     public string Name => $"{Disaster}{Remark}{(Refusal is null ? null : ", at start")}";
 
@@ -76,7 +76,10 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
             Remark = ", alpha unreadable", Refusal = "This looks like a first start", Break = Do(site => Garble(site, "alpha")),
             Mend = site => Mount(site.RegionPath("alpha")),
         },
-        new(Nothing, VerdictKind.DamagedFile) { Remark = ", node.json damaged", Break = Do(site => File.WriteAllText(Path.Combine(site.Data, "node.json"), "{")) },
+        new(Nothing, VerdictKind.DamagedFile)
+        {
+            Remark = ", node.json damaged", Break = Do(site => File.WriteAllText(Path.Combine(site.Data, "node.json"), "{")),
+        },
         new(Nothing, VerdictKind.WrongRegions)
         {
             Remark = ", regions reordered", Refusal = "Pim:Regions lists other regions", Break = Do(site => site.SetRegions("beta", "alpha", "gamma")),
@@ -85,7 +88,7 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
         {
             Remark = ", regions renamed", Refusal = "Pim:Regions does not list", Break = Do(site => site.SetRegions("alpha", "north", "south")),
         },
-        new(Nothing with { Vault = Lost }, VerdictKind.KeyLost)
+        new(Nothing with { Vault = Lost }, VerdictKind.KeyLost, VerdictKind.SealAgain)
         {
             Remark = ", foreign key", Refusal = "The regions cannot be read.",
             Break = Do(site => File.WriteAllText(Path.Combine(site.Data, "record.key"), new string('7', 64))),
@@ -95,8 +98,8 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
         {
             Remark = ", empty regions formed",
             Break = async site => (await site.RunAsync($"pim region init --vault {site.Folder}/another")).Succeeded(),
-            Mend = site => Directory.Move(Path.Combine(site.Data, "regions"), Path.Combine(site.Folder, "kept")),
         },
+        new(new Disaster(Change.None, Intact, Intact, Lost, Key: Lost, Vault: Lost), VerdictKind.KeyLost, VerdictKind.Rebuild, VerdictKind.SealAgain),
     ];
 
     private static void BeginRestore(Site site) =>

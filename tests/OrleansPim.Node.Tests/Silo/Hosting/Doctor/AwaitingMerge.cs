@@ -37,7 +37,8 @@ internal static class AwaitingMerge
 
         var (path, key) = (Path.Combine(site.Data, "record.key"), new string('5', 64));
         await site.StopAsync();
-        (site.Settings["Pim__Replication__RecordKeys__0"], site.Settings["Pim__Replication__RecordKeys__1"]) = (key, (await File.ReadAllTextAsync(path)).Trim());
+        site.Settings["Pim__Replication__RecordKeys__0"] = key;
+        site.Settings["Pim__Replication__RecordKeys__1"] = (await File.ReadAllTextAsync(path)).Trim();
         await site.StartAsync();
         (await site.RunAsync("pim region seal --yes")).Succeeded();
         await site.StopAsync();

@@ -38,6 +38,9 @@ internal sealed record Disaster(
     /// <summary>Whether a quorum of old copies is all that is left, and nothing outside the regions is newer.</summary>
     public bool IsUndetectable => Count(Fate.Intact) == 0 && Count(Fate.Old) >= 2 && Folder != Fate.Intact;
 
+    /// <summary>Whether only the data folder names regions, and names two more than the settings.</summary>
+    public bool RemembersOtherRegions => Event == Change.Resize && Folder == Fate.Old && Count(Fate.Lost) == Names.Length;
+
     public int Count(Fate fate) => Regions.Count(region => region == fate);
 
     /// <summary>What should be observed. The tests with real nodes check this model by its verdicts.</summary>
@@ -63,7 +66,7 @@ internal sealed record Disaster(
             HasQuorum = hasQuorum,
             MissingKey = unknown.Count == 0 ? null : KeyOf(unknown.Min()),
             IsKeyHold = unknown is [Fate.Intact] && Count(Fate.Old) == 2,
-            SettingsFault = hasFormerList ? "The deployment has five regions." : null,
+            SettingsFault = hasFormerList || RemembersOtherRegions ? "The deployment has five regions." : null,
             IsRolledBack = hasQuorum && best == Fate.Old && Folder == Fate.Intact,
         };
     }

@@ -76,7 +76,8 @@ public sealed class DoctorCommandTests(Histories histories, S3Fixture s3) : ICla
     public async Task Starting_again_is_refused_while_a_region_or_the_vault_has_data(bool hasRegion)
     {
         await using var site = new Site();
-        var disaster = new Disaster(Change.None, hasRegion ? Fate.Old : Fate.Lost, Fate.Lost, Fate.Lost, Key: Fate.Lost, Vault: hasRegion ? Fate.Lost : Fate.Old);
+        var (alpha, vault) = hasRegion ? (Fate.Old, Fate.Lost) : (Fate.Lost, Fate.Old);
+        var disaster = new Disaster(Change.None, alpha, Fate.Lost, Fate.Lost, Key: Fate.Lost, Vault: vault);
         (await histories.OfAsync(Change.None)).Apply(disaster, site);
         var before = Snapshot(site.Folder);
 
@@ -126,6 +127,9 @@ public sealed class DoctorCommandTests(Histories histories, S3Fixture s3) : ICla
 
         Assert.Contains("do not name the vault", (await site.RunAsync("pim region init --after-total-loss")).Error, StringComparison.Ordinal);
         var advice = (await site.RunAsync($"pim doctor --vault {site.Vault}")).Output.Split(Environment.NewLine);
+
+        // The region's credential may not create buckets.
+        await server.CreateBucketAsync(bucket.Bucket, Stop);
         (await site.RunAsync(advice.Single(line => line.EndsWith("--recreate beta", StringComparison.Ordinal)))).Succeeded();
 
         Assert.Equal("addSubscribers", JsonElement.Parse((await site.RunAsync("pim doctor --json")).Output).GetProperty("kind").GetString());

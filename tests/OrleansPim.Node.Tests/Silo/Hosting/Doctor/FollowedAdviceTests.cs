@@ -7,9 +7,9 @@ namespace OrleansPim.Tests.Silo.Hosting.Doctor;
 /// <summary>Goal: advice leads back to service, and loses no more than it announces. Method: do what it says, with real nodes.</summary>
 public sealed partial class FollowedAdviceTests(Histories histories) : IClassFixture<Histories>
 {
-    public static TheoryData<string> Quick => [.. AdviceCase.Quick.Select(one => one.Name)];
+    public static IEnumerable<TheoryDataRow<string>> Quick => RowsOf(AdviceCase.Quick);
 
-    public static TheoryData<string> Slow => [.. AdviceCase.Slow.Select(one => one.Name).Distinct()];
+    public static IEnumerable<TheoryDataRow<string>> Slow => RowsOf(AdviceCase.Slow);
 
     private static IEnumerable<AdviceCase> All => [.. AdviceCase.Quick, .. AdviceCase.Slow, .. AwaitingMerge.Cases];
 
@@ -33,6 +33,10 @@ public sealed partial class FollowedAdviceTests(Histories histories) : IClassFix
         Assert.NotEmpty(reasons);
         Assert.All(reasons, reason => Assert.Contains(All, one => one.Refusal is { } start && reason.StartsWith(start, StringComparison.Ordinal)));
     }
+
+    // The runner shortens an argument, but not a label.
+    private static IEnumerable<TheoryDataRow<string>> RowsOf(IEnumerable<AdviceCase> cases) =>
+        cases.Select(one => one.Name).Distinct().Select(name => new TheoryDataRow<string>(name) { Label = name });
 
     [GeneratedRegex("""Refuse(?:Async)?\(\s*\$?"([^"]+)""")]
     private static partial Regex Reason();

@@ -45,7 +45,7 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         }
         catch (Exception failure)
         {
-            throw new InvalidOperationException($"{failure.Message}{Environment.NewLine}{obedient._transcript}", failure);
+            throw new InvalidOperationException($"{obedient._transcript}{failure.Message}", failure);
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         {
             Assert.True(round <= MaximumRounds, "The advice does not end.");
             Note(await DiagnoseAsync());
-            advice = await FollowAsync(advice, round == 1 ? @case.Mend : null) ?? await AwaitOtherAdviceAsync();
+            advice = await FollowAsync(advice) ?? await AwaitOtherAdviceAsync();
         }
 
         Assert.Equal(@case.Expects[0], _kinds[0]);
@@ -81,18 +81,25 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
     }
 
     // Returns the next advice: a refusal, or the output of pim doctor.
-    private async Task<string?> FollowAsync(string advice, Action<Site>? mend)
+    private async Task<string?> FollowAsync(string advice)
     {
         _transcript.AppendLine(advice);
-        mend?.Invoke(site);
+        if (_kinds[^1] is VerdictKind.RegionUnreachable or VerdictKind.VaultUnusable or VerdictKind.ReplaceRegions)
+        {
+            await site.StopAsync();
+            @case.Mend(site);
+        }
+
         foreach (var line in advice.Split(Environment.NewLine))
         {
             if (line == Triage.StopText)
                 await site.StopAsync();
             else if (line == Triage.StartText && await TryStartAsync() is { } refusal)
                 return refusal;
-            else if (line.StartsWith("  ", StringComparison.Ordinal) && await RunAsync(line) is var output && line.Contains(" doctor ", StringComparison.Ordinal))
-                return output;
+            else if (line.StartsWith("  ", StringComparison.Ordinal) && line.Contains(" pim doctor ", StringComparison.Ordinal))
+                return await RunAsync(line);
+            else if (line.StartsWith("  ", StringComparison.Ordinal))
+                await RunAsync(line);
         }
 
         return null;
@@ -110,9 +117,9 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
             return refusal.Message;
         }
 
+        var needed = _kinds is [VerdictKind.ForceRecovery or VerdictKind.LiftHolds] ? history.Items : Promised;
         if (await Phone.PropfindAsync(Phone.Contacts, 1, "<getetag/>") is { Code: 207 } listing)
-            Assert.Empty(history.Items.Where(item => item.IsContact && (Promised.Contains(item) || _kinds is [VerdictKind.ForceRecovery or VerdictKind.LiftHolds]))
-                .Select(item => item.Path).Except(listing.Hrefs));
+            Assert.Empty(needed.Where(item => item.IsContact).Select(item => item.Path).Except(listing.Hrefs));
         return null;
     }
 
@@ -166,7 +173,8 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         {
             Assert.Equal(503, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
             Assert.Equal(503, (await phone.SyncAsync(phone.Contacts, history.Token)).Code);
-            (await phone.SendAsync("POST", "/api/v1/subscribers/ann/import", Encoding.UTF8.GetString(contact.Body))).EnsureSuccess();
+            using var file = new ByteArrayContent(contact.Body) { Headers = { ContentType = new("text/vcard") } };
+            (await phone.SendAsync("POST", "/api/v1/subscribers/ann/import", file)).EnsureSuccess();
         }
 
         await RunAsync("pim subscriber accept-loss ann");

@@ -87,6 +87,9 @@ internal sealed class Site : IAsyncDisposable
             case ["export", var setting]:
                 Settings[setting.Split('=')[0]] = setting.Split('=', 2)[1];
                 return new CommandLine(0, string.Empty, string.Empty);
+            case ["unset", var name]:
+                Settings.Remove(name);
+                return new CommandLine(0, string.Empty, string.Empty);
             case ["mv", var from, var to]:
                 File.Move(from, to);
                 return new CommandLine(0, string.Empty, string.Empty);

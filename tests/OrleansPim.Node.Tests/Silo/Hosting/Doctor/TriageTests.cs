@@ -16,23 +16,24 @@ public sealed class TriageTests
     });
 
     [Fact]
-    public void Without_regions_the_vault_is_restored_if_there_is_one() => Assert.All(Disaster.All.Where(row => row.Count(Fate.Lost) == 3), row =>
+    public void Without_regions_the_vault_is_restored_if_there_is_one() => Assert.All(Disaster.All.Where(HasNoRegion), row =>
     {
         var verdict = row.PredictVerdict();
-        Assert.Contains(row.Vault == Fate.Lost ? "  pim region init --after-total-loss " : "  pim vault restore --all ", verdict.ToText(), StringComparison.Ordinal);
+        var command = row.Vault == Fate.Lost ? "  pim region init --after-total-loss " : "  pim vault restore --all ";
+        Assert.Contains(command, verdict.ToText(), StringComparison.Ordinal);
         Assert.Equal(row.Vault == Fate.Lost ? StepLoss.Everything : StepLoss.NewerThanBackup, verdict.Loses);
     });
 
     [Fact]
     public void Starting_again_is_allowed_exactly_if_regions_and_vault_are_lost() => Assert.All(Disaster.All, row =>
-        Assert.Equal(row.Count(Fate.Lost) == 3 && row.Vault == Fate.Lost, TotalLossInit.FindObstacle(row.Predict(), isVaultFolder: true) is null));
+        Assert.Equal(HasNoRegion(row) && row.Vault == Fate.Lost, TotalLossInit.FindObstacle(row.Predict(), isVaultFolder: true) is null));
 
     [Fact]
     public void Intact_quorum_never_gets_advice_that_loses_data() =>
         Assert.All(Disaster.All.Where(row => row.Count(Fate.Intact) >= 2), row => Assert.Equal(StepLoss.Nothing, row.PredictVerdict().Loses));
 
     [Fact]
-    public void Missing_key_is_named_and_taken_from_a_vault_that_may_have_it() => Assert.All(Disaster.All.Where(row => row.Predict().MissingKey is not null), row =>
+    public void Missing_key_is_named_and_sought_in_the_vault() => Assert.All(Disaster.All.Where(row => row.Predict().MissingKey is not null), row =>
     {
         var (found, verdict) = (row.Predict(), row.PredictVerdict());
         Assert.Contains(found.MissingKey!, verdict.Cause, StringComparison.Ordinal);
@@ -67,6 +68,15 @@ public sealed class TriageTests
     });
 
     [Fact]
+    public void Data_folder_that_cannot_be_read_is_never_taken_for_lost() => Assert.All(Disaster.All, row =>
+    {
+        var found = row.Predict() with { Folder = new FolderEvidence("/data", HasServed: false) { Failure = "Access is denied." } };
+
+        Assert.Equal(VerdictKind.DamagedFile, Triage.Decide(found, Lines).Kind);
+        Assert.NotNull(TotalLossInit.FindObstacle(found, isVaultFolder: true));
+    });
+
+    [Fact]
     public void Deleted_buckets_are_named_in_the_command_that_replaces_them()
     {
         var found = new Disaster(Change.None, Fate.Lost, Fate.Lost, Fate.Lost).Predict();
@@ -75,4 +85,6 @@ public sealed class TriageTests
         Assert.Contains("  pim vault restore --all --data /data --recreate alpha --recreate gamma", Triage.Decide(found, Lines with { Vault = null }).ToText(),
             StringComparison.Ordinal);
     }
+
+    private static bool HasNoRegion(Disaster row) => row.Count(Fate.Lost) == 3 && !row.RemembersOtherRegions;
 }
