@@ -18,10 +18,10 @@ internal static class DoctorCommand
         };
         command.SetAction((parsed, cancellationToken) => NodeTask.RunAsync(
             NodeProgramPath.Find(parsed.GetValue(program), context.Environment),
+            context.IsJson(parsed) ? ["--json"] : [],
             [("Pim__Role", "doctor"), .. locations.SettingsOf(parsed), .. VaultFolderOption.KeySettingOf(parsed.GetValue(key), context.Environment)],
             context.Environment,
-            cancellationToken,
-            context.IsJson(parsed) ? ["--json"] : []));
+            cancellationToken));
         return command;
     }
 }

@@ -10,11 +10,14 @@ internal static class NodeTask
     /// <param name="settings">Settings above those of this process.</param>
     /// <param name="environment">The console.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <param name="arguments">The program's arguments.</param>
     /// <returns>0, <see cref="ExitCode.Incomplete"/>, or <see cref="ExitCode.Failed"/>.</returns>
+    public static Task<int> RunAsync(
+        string program, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken) =>
+        RunAsync(program, [], settings, environment, cancellationToken);
+
+    /// <summary>The same with arguments for the program.</summary>
     public static async Task<int> RunAsync(
-        string program, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken,
-        params string[] arguments)
+        string program, string[] arguments, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
     {
         if (environment.RunNode is { } run)
         {

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
@@ -12,20 +11,6 @@ using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Silo.Hosting.Doctor;
-
-/// <summary>Builds the history of each <see cref="Change"/> once for a test class.</summary>
-public sealed class Histories : IAsyncDisposable
-{
-    private readonly ConcurrentDictionary<Change, Lazy<Task<History>>> _all = new();
-
-    internal Task<History> OfAsync(Change change) => _all.GetOrAdd(change, _ => new(() => History.BuildAsync(change))).Value;
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var history in _all.Values.Select(lazy => lazy.Value).Where(task => task.IsCompletedSuccessfully))
-            await (await history).DisposeAsync();
-    }
-}
 
 /// <summary>A stopped deployment, an older copy of all its folders, and the copy of a device that has synced everything.</summary>
 internal sealed class History : IAsyncDisposable
