@@ -11,10 +11,21 @@ internal static class NodeTask
     /// <param name="environment">The console.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <returns>0, <see cref="ExitCode.Incomplete"/>, or <see cref="ExitCode.Failed"/>.</returns>
+    public static Task<int> RunAsync(
+        string program, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken) =>
+        RunAsync(program, [], settings, environment, cancellationToken);
+
+    /// <summary>The same with arguments for the program.</summary>
     public static async Task<int> RunAsync(
-        string program, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
+        string program, string[] arguments, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo("dotnet", [program])
+        if (environment.RunNode is { } run)
+        {
+            var options = settings.Select(setting => $"--{setting.Name.Replace("__", ":", StringComparison.Ordinal)}={setting.Value}");
+            return ToExitCode(await run(options.Concat(arguments)).ConfigureAwait(false));
+        }
+
+        var start = new ProcessStartInfo("dotnet", [program, .. arguments])
         {
             WorkingDirectory = environment.Folder,
             RedirectStandardOutput = true,
@@ -44,8 +55,10 @@ internal static class NodeTask
                 .ConfigureAwait(false);
         }
 
-        return process.ExitCode is (int)ExitCode.Ok or (int)ExitCode.Incomplete ? process.ExitCode : (int)ExitCode.Failed;
+        return ToExitCode(process.ExitCode);
     }
+
+    private static int ToExitCode(int code) => code is (int)ExitCode.Ok or (int)ExitCode.Incomplete ? code : (int)ExitCode.Failed;
 
     private static async Task CopyAsync(StreamReader from, TextWriter to, CancellationToken cancellationToken)
     {

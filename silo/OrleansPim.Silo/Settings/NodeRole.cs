@@ -26,6 +26,12 @@ internal enum NodeRole
 
     /// <summary>Restores the secrets of existing regions from the vault, and ends.</summary>
     Keys,
+
+    /// <summary>Reads the regions, the data folder and the vault, prints what happened and what to do, and ends. It changes nothing.</summary>
+    Doctor,
+
+    /// <summary>Like <see cref="Init"/>, in place of a deployment that was lost without a backup.</summary>
+    StartAgain,
 }
 
 /// <summary>What roles have in common.</summary>
@@ -38,7 +44,8 @@ internal static class NodeRoles
     public static bool ServesPhones(this NodeRole role) => role is NodeRole.All or NodeRole.Gateway;
 
     /// <summary>Whether such a process does one thing and ends: nobody connects to it.</summary>
-    public static bool RunsOnce(this NodeRole role) => role is NodeRole.Init or NodeRole.Restore or NodeRole.Prune or NodeRole.Keys;
+    public static bool RunsOnce(this NodeRole role) =>
+        role is NodeRole.Init or NodeRole.Restore or NodeRole.Prune or NodeRole.Keys or NodeRole.Doctor or NodeRole.StartAgain;
 
     /// <summary>Whether such a process reads or writes the vault, and serves no phones.</summary>
     public static bool WorksOnVault(this NodeRole role) => role is NodeRole.Vault or NodeRole.Restore or NodeRole.Prune;

@@ -21,7 +21,6 @@ internal static class VaultServiceCollectionExtensions
     /// <summary>Adds where it lies; and its keeper, in a process that keeps it.</summary>
     public static void AddVault(this IServiceCollection services, NodeSettings settings)
     {
-        services.AddSingleton<VaultMemory>();
         services.AddSingleton(new SyncTokenKeyFile(settings.Node));
         services.AddSingleton<StartKeys>();
         services.AddSingleton<RestoreKeysRun>();
