@@ -84,10 +84,7 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
         {
             Remark = ", regions reordered", Refusal = "Pim:Regions lists other regions", Break = Do(site => site.SetRegions("beta", "alpha", "gamma")),
         },
-        new(Nothing with { Folder = Lost, Vault = Lost }, VerdictKind.WrongRegions)
-        {
-            Remark = ", regions renamed", Refusal = "Pim:Regions does not list", Break = Do(site => site.SetRegions("alpha", "north", "south")),
-        },
+        new(Nothing, VerdictKind.WrongRegions) { Remark = ", settings from before a growth", Refusal = "Pim:Regions does not list", Break = GrowAsync },
         new(Nothing with { Vault = Lost }, VerdictKind.KeyLost, VerdictKind.SealAgain)
         {
             Remark = ", foreign key", Refusal = "The regions cannot be read.",
@@ -101,6 +98,20 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
         },
         new(new Disaster(Change.None, Intact, Intact, Lost, Key: Lost, Vault: Lost), VerdictKind.KeyLost, VerdictKind.Rebuild, VerdictKind.SealAgain),
     ];
+
+    // The node's record of its regions is as old as its settings.
+    private static async Task GrowAsync(Site site)
+    {
+        var path = Path.Combine(site.Data, "node.json");
+        var memory = await File.ReadAllBytesAsync(path);
+        site.SetRegions([.. Disaster.Names, "delta", "epsilon"]);
+        (await site.RunAsync("pim region init")).Succeeded();
+        await site.StartAsync();
+        (await site.RunAsync("pim region resize alpha beta gamma delta epsilon")).Succeeded();
+        await site.StopAsync();
+        await File.WriteAllBytesAsync(path, memory);
+        site.SetRegions(Disaster.Names);
+    }
 
     private static void BeginRestore(Site site) =>
         new RestoreNote(RestoreNote.CurrentFormat, new RandomIdSource().NextId(), TimeProvider.System.GetUtcNow(), "1.0", site.Vault)

@@ -6,6 +6,7 @@ using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Cli;
 
 namespace OrleansPim.Tests.Silo.Hosting.Doctor;
 
@@ -127,6 +128,8 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
     private async Task<string> RunAsync(string line)
     {
         var result = await site.RunAsync(line);
+        if (SaysToWait(result))
+            await Eventually.HoldsAsync("the wait has ended", async () => !SaysToWait(result = await site.RunAsync(line)), () => result.Error);
         var isReport = line.Trim() is "pim status" or "pim recover" || line.Contains("pim doctor", StringComparison.Ordinal);
         _transcript.AppendLine(CultureInfo.InvariantCulture, $"$ {line.Trim()} -> {result.ExitCode} {result.Error}");
         Assert.True(result.ExitCode == 0 || (isReport && result.ExitCode == 1), result.Output);
@@ -188,6 +191,8 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         await RunAsync("pim recover end");
         Assert.Equal(VerdictKind.Healthy, KindOf(await DiagnoseAsync()));
     }
+
+    private static bool SaysToWait(CommandLine result) => result.Error.Contains("Wait until it has finished", StringComparison.Ordinal);
 
     private static void AssertNoRemovals(Answer sync)
     {
