@@ -23,75 +23,75 @@ tests:
     alert_rule_test:
       - {alertname: PimMassDeletions, eval_time: 6h, exp_alerts: []}
 
-  - name: PimVaultUnsealed is silent
+  - name: PimVaultUnrestorable/vault-unsealed is silent
     interval: 1h
     input_series:
       - {series: 'pim_vault_unsealed{instance="a"}', values: 3x30}
     alert_rule_test:
-      - {alertname: PimVaultUnsealed, eval_time: 25h, exp_alerts: []}
+      - {alertname: PimVaultUnrestorable, eval_time: 25h, exp_alerts: []}
 
-  - name: PimVaultDamaged is silent about what has been known for a day
+  - name: PimVaultUnrestorable/vault-damaged is silent about what has been known for a day
     interval: 1h
     input_series:
       - {series: 'pim_vault_damaged{instance="a"}', values: 2x30}
     alert_rule_test:
-      - {alertname: PimVaultDamaged, eval_time: 25h, exp_alerts: []}
+      - {alertname: PimVaultUnrestorable, eval_time: 25h, exp_alerts: []}
 
-  - name: PimVaultNotRehearsed fires
+  - name: PimVaultUnverified/vault-not-rehearsed fires
     interval: 1h
     input_series:
       - {series: 'pim_vault_rehearsal_age_seconds{instance="a"}', values: 0+3600x30}
       - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x30}
       - {series: 'pim_vault_rehearsal_round_seconds{instance="b"}', values: 31536000x30}
     alert_rule_test:
-      - alertname: PimVaultNotRehearsed
+      - alertname: PimVaultUnverified
         eval_time: 25h
         exp_alerts:
-          - exp_labels: {severity: ticket, instance: a}
+          - exp_labels: {severity: ticket, cause: vault-not-rehearsed, instance: a}
             exp_annotations:
               summary: Restore tests of the backup vault on a are overdue.
-              runbook: runbooks/PimVaultNotRehearsed.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultNotRehearsed.md
-          - exp_labels: {severity: ticket, instance: b}
+              runbook: runbooks/PimVaultUnverified.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultUnverified.md
+          - exp_labels: {severity: ticket, cause: vault-not-rehearsed, instance: b}
             exp_annotations:
               summary: Restore tests of the backup vault on b are overdue.
-              runbook: runbooks/PimVaultNotRehearsed.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultNotRehearsed.md
+              runbook: runbooks/PimVaultUnverified.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultUnverified.md
 
-  - name: PimVaultNotRehearsed is silent while everybody has their turn
+  - name: PimVaultUnverified/vault-not-rehearsed is silent while everybody has their turn
     interval: 1h
     input_series:
       - {series: 'pim_vault_rehearsal_age_seconds{instance="a"}', values: 300x30}
       - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x30}
       - {series: 'pim_vault_rehearsal_round_seconds{instance="a"}', values: 1209600x30}
     alert_rule_test:
-      - {alertname: PimVaultNotRehearsed, eval_time: 25h, exp_alerts: []}
+      - {alertname: PimVaultUnverified, eval_time: 25h, exp_alerts: []}
 
-  - name: PimVaultNotVerified fires
+  - name: PimVaultUnverified/vault-not-verified fires
     interval: 5m
     input_series:
       - {series: 'pim_vault_verification_age_seconds{instance="a"}', values: 86400+300x60}
       - {series: 'pim_vault_verification_interval_seconds{instance="a"}', values: 86400x60}
       - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x60}
     alert_rule_test:
-      - {alertname: PimVaultNotVerified, eval_time: 3h, exp_alerts: []}
-      - alertname: PimVaultNotVerified
+      - {alertname: PimVaultUnverified, eval_time: 3h, exp_alerts: []}
+      - alertname: PimVaultUnverified
         eval_time: 4h
         exp_alerts:
-          - exp_labels: {severity: ticket, instance: a}
+          - exp_labels: {severity: ticket, cause: vault-not-verified, instance: a}
             exp_annotations:
               summary: The verification of backup files on a is overdue.
-              runbook: runbooks/PimVaultNotVerified.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultNotVerified.md
+              runbook: runbooks/PimVaultUnverified.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultUnverified.md
 
-  - name: PimVaultNotVerified is silent within the interval of a cloud store
+  - name: PimVaultUnverified/vault-not-verified is silent within the interval of a cloud store
     interval: 5m
     input_series:
       - {series: 'pim_vault_verification_age_seconds{instance="a"}', values: 2592000x60}
       - {series: 'pim_vault_verification_interval_seconds{instance="a"}', values: 2592000x60}
       - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x60}
     alert_rule_test:
-      - {alertname: PimVaultNotVerified, eval_time: 4h, exp_alerts: []}
+      - {alertname: PimVaultUnverified, eval_time: 4h, exp_alerts: []}
 
   - name: PimVaultRestoreTooSlow fires
     interval: 5m
@@ -103,7 +103,7 @@ tests:
       - alertname: PimVaultRestoreTooSlow
         eval_time: 6h10m
         exp_alerts:
-          - exp_labels: {severity: ticket, instance: a}
+          - exp_labels: {severity: ticket, cause: vault-restore-too-slow, instance: a}
             exp_annotations:
               summary: A full restore from the backup vault on a would take 1h 30m 0s, longer than its objective.
               runbook: runbooks/PimVaultRestoreTooSlow.md
@@ -120,65 +120,65 @@ tests:
       - {alertname: PimVaultRestoreTooSlow, eval_time: 3h, exp_alerts: []}
       - {alertname: PimVaultRestoreTooSlow, eval_time: 6h10m, exp_alerts: []}
 
-  - name: PimCommitBudgetSlowBurn fires
+  - name: PimBudgetSlowBurn/commit-budget-slow-burn fires
     interval: 5m
     input_series:
       - {series: 'pim_commits_total{outcome="committed",instance="a"}', values: 0+998x100}
       - {series: 'pim_commits_total{outcome="unknown",instance="a"}', values: 0+2x100}
     alert_rule_test:
-      - alertname: PimCommitBudgetSlowBurn
+      - alertname: PimBudgetSlowBurn
         eval_time: 7h
         exp_alerts:
-          - exp_labels: {severity: ticket}
+          - exp_labels: {severity: ticket, cause: commit-budget-slow-burn}
             exp_annotations:
               summary: 0.2% of commits have been failing for hours.
-              runbook: runbooks/PimCommitBudgetFastBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetFastBurn.md
+              runbook: runbooks/PimBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimBudgetSlowBurn.md
 
-  - name: PimCommitBudgetSlowBurn is silent
+  - name: PimBudgetSlowBurn/commit-budget-slow-burn is silent
     interval: 5m
     input_series:
       - {series: 'pim_commits_total{outcome="committed",instance="a"}', values: 0+9996x100}
       - {series: 'pim_commits_total{outcome="unknown",instance="a"}', values: 0+4x100}
     alert_rule_test:
-      - {alertname: PimCommitBudgetSlowBurn, eval_time: 7h, exp_alerts: []}
+      - {alertname: PimBudgetSlowBurn, eval_time: 7h, exp_alerts: []}
 
-  - name: PimRoomUnreported fires for a place whose figure is gone
+  - name: PimRoomShort/room-unreported fires for a place whose figure is gone
     interval: 1m
     input_series:
       - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
       - {series: 'pim_room_used_bytes{place="region alpha"}', values: 5x300}
       - {series: 'pim_room_used_bytes{place="vault"}', values: 5x10 stale}
     alert_rule_test:
-      - {alertname: PimRoomUnreported, eval_time: 3h, exp_alerts: []}
-      - alertname: PimRoomUnreported
+      - {alertname: PimRoomShort, eval_time: 3h, exp_alerts: []}
+      - alertname: PimRoomShort
         eval_time: 3h20m
         exp_alerts:
-          - exp_labels: {severity: ticket, place: vault}
+          - exp_labels: {severity: ticket, cause: room-unreported, place: vault}
             exp_annotations:
               summary: Storage use of vault has not been reported for three hours.
-              runbook: runbooks/PimRoomUnreported.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomUnreported.md
-  - name: PimRoomUnreported fires where there never was one
+              runbook: runbooks/PimRoomShort.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomShort.md
+  - name: PimRoomShort/room-unreported fires where there never was one
     interval: 1m
     input_series:
       - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
     alert_rule_test:
-      - alertname: PimRoomUnreported
+      - alertname: PimRoomShort
         eval_time: 3h20m
         exp_alerts:
-          - exp_labels: {severity: ticket}
+          - exp_labels: {severity: ticket, cause: room-unreported}
             exp_annotations:
               summary: Storage use of all locations has not been reported for three hours.
-              runbook: runbooks/PimRoomUnreported.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomUnreported.md
-  - name: PimRoomUnreported is silent while all are counted
+              runbook: runbooks/PimRoomShort.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomShort.md
+  - name: PimRoomShort/room-unreported is silent while all are counted
     interval: 1m
     input_series:
       - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
       - {series: 'pim_room_used_bytes{place="region alpha"}', values: 5x300}
     alert_rule_test:
-      - {alertname: PimRoomUnreported, eval_time: 4h, exp_alerts: []}
+      - {alertname: PimRoomShort, eval_time: 4h, exp_alerts: []}
 
   - name: PimBackgroundTrafficHigh fires
     interval: 5m
@@ -188,7 +188,7 @@ tests:
       - alertname: PimBackgroundTrafficHigh
         eval_time: 3h35m
         exp_alerts:
-          - exp_labels: {severity: ticket, region: beta}
+          - exp_labels: {severity: ticket, cause: background-traffic-high, region: beta}
             exp_annotations:
               summary: Background jobs have moved over 20 MB a second to or from region beta for three hours.
               runbook: runbooks/PimBackgroundTrafficHigh.md
@@ -201,14 +201,14 @@ tests:
     alert_rule_test:
       - {alertname: PimBackgroundTrafficHigh, eval_time: 3h35m, exp_alerts: []}
 
-  - name: PimManyAccountsTouched is silent on a day of support
+  - name: PimSuspiciousAdminAction/many-accounts-touched is silent on a day of support
     interval: 1m
     input_series:
       - {series: 'pim_orders_accounts_total{instance="a"}', values: 0+1x120}
     alert_rule_test:
-      - {alertname: PimManyAccountsTouched, eval_time: 2h, exp_alerts: []}
+      - {alertname: PimSuspiciousAdminAction, eval_time: 2h, exp_alerts: []}
 
-  - name: PimErrorBudgetSlowBurn fires for a burn rate of 10, which also pages, and of 2
+  - name: PimBudgetSlowBurn/error-budget-slow-burn fires for a burn rate of 10, which also pages, and of 2
     interval: 5m
     input_series:
       - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+995x12}
@@ -216,28 +216,28 @@ tests:
       - {series: 'pim_slo_requests_total{kind="write",outcome="fast",instance="g"}', values: 0+9990x12}
       - {series: 'pim_slo_requests_total{kind="write",outcome="failed",instance="g"}', values: 0+10x12}
     alert_rule_test:
-      - alertname: PimErrorBudgetSlowBurn
+      - alertname: PimBudgetSlowBurn
         eval_time: 1h
         exp_alerts:
-          - exp_labels: {severity: ticket, kind: read}
+          - exp_labels: {severity: ticket, cause: error-budget-slow-burn, kind: read}
             exp_annotations:
               summary: "0.5% of reads have been failing for hours; the error budget will not last."
-              runbook: runbooks/PimErrorBudgetFastBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
-          - exp_labels: {severity: ticket, kind: write}
+              runbook: runbooks/PimBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimBudgetSlowBurn.md
+          - exp_labels: {severity: ticket, cause: error-budget-slow-burn, kind: write}
             exp_annotations:
               summary: "0.1% of writes have been failing for hours; the error budget will not last."
-              runbook: runbooks/PimErrorBudgetFastBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
+              runbook: runbooks/PimBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimBudgetSlowBurn.md
       - alertname: PimErrorBudgetFastBurn
         eval_time: 1h
         exp_alerts:
-          - exp_labels: {severity: page, kind: read}
+          - exp_labels: {severity: page, cause: error-budget-fast-burn, kind: read}
             exp_annotations:
               summary: "0.5% of reads have been failing."
               runbook: runbooks/PimErrorBudgetFastBurn.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
-  - name: PimErrorBudgetSlowBurn is silent within the budget, and for a few failures
+  - name: PimBudgetSlowBurn/error-budget-slow-burn is silent within the budget, and for a few failures
     interval: 5m
     input_series:
       - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+9996x12}
@@ -245,38 +245,38 @@ tests:
       - {series: 'pim_slo_requests_total{kind="write",outcome="fast",instance="g"}', values: 0+1x12}
       - {series: 'pim_slo_requests_total{kind="write",outcome="failed",instance="g"}', values: 0 1 2x10}
     alert_rule_test:
-      - {alertname: PimErrorBudgetSlowBurn, eval_time: 1h, exp_alerts: []}
-  - name: PimLatencyBudgetSlowBurn fires, and a burn rate of 10 also pages
+      - {alertname: PimBudgetSlowBurn, eval_time: 1h, exp_alerts: []}
+  - name: PimBudgetSlowBurn/latency-budget-slow-burn fires, and a burn rate of 10 also pages
     interval: 5m
     input_series:
       - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+900x12}
       - {series: 'pim_slo_requests_total{kind="read",outcome="slow",instance="g"}', values: 0+100x12}
     alert_rule_test:
-      - alertname: PimLatencyBudgetSlowBurn
+      - alertname: PimBudgetSlowBurn
         eval_time: 1h
         exp_alerts:
-          - exp_labels: {severity: ticket, kind: read}
+          - exp_labels: {severity: ticket, cause: latency-budget-slow-burn, kind: read}
             exp_annotations:
               summary: "10% of reads have been slow for hours; the latency budget will not last."
-              runbook: runbooks/PimLatencyBudgetFastBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimLatencyBudgetFastBurn.md
+              runbook: runbooks/PimBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimBudgetSlowBurn.md
       - alertname: PimLatencyBudgetFastBurn
         eval_time: 1h
         exp_alerts:
-          - exp_labels: {severity: page, kind: read}
+          - exp_labels: {severity: page, cause: latency-budget-fast-burn, kind: read}
             exp_annotations:
               summary: "10% of reads are slow."
               runbook: runbooks/PimLatencyBudgetFastBurn.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimLatencyBudgetFastBurn.md
-  - name: PimLatencyBudgetSlowBurn is silent within the budget
+  - name: PimBudgetSlowBurn/latency-budget-slow-burn is silent within the budget
     interval: 5m
     input_series:
       - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+992x12}
       - {series: 'pim_slo_requests_total{kind="read",outcome="slow",instance="g"}', values: 0+8x12}
     alert_rule_test:
-      - {alertname: PimLatencyBudgetSlowBurn, eval_time: 1h, exp_alerts: []}
+      - {alertname: PimBudgetSlowBurn, eval_time: 1h, exp_alerts: []}
 
-  - name: PimPushFailing fires
+  - name: PimDeliveryFailing/push-failing fires
     interval: 5m
     input_series:
       - {series: 'pim_push_messages_total{outcome="sent",namespace="east"}', values: 0+25x12}
@@ -284,15 +284,15 @@ tests:
       - {series: 'pim_push_messages_total{outcome="postponed",namespace="east"}', values: 0+25x12}
       - {series: 'pim_push_messages_total{outcome="gone",namespace="east"}', values: 0+900x12}
     alert_rule_test:
-      - alertname: PimPushFailing
+      - alertname: PimDeliveryFailing
         eval_time: 45m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: east}
+          - exp_labels: {severity: ticket, cause: push-failing, namespace: east}
             exp_annotations:
               summary: "east: 75% of push messages fail; phones get changes only when they poll."
-              runbook: runbooks/PimPushFailing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimPushFailing.md
-  - name: PimPushFailing is silent for offline phones, removed registrations and a few failures
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+  - name: PimDeliveryFailing/push-failing is silent for offline phones, removed registrations and a few failures
     interval: 5m
     input_series:
       - {series: 'pim_push_messages_total{outcome="sent",namespace="east"}', values: 0+70x12}
@@ -300,9 +300,9 @@ tests:
       - {series: 'pim_push_messages_total{outcome="gone",namespace="east"}', values: 0+900x12}
       - {series: 'pim_push_messages_total{outcome="failed"}', values: 0+1x12}
     alert_rule_test:
-      - {alertname: PimPushFailing, eval_time: 45m, exp_alerts: []}
+      - {alertname: PimDeliveryFailing, eval_time: 45m, exp_alerts: []}
 
-  - name: PimMailFailing fires for mails that are given up, and for a server that accepts none
+  - name: PimDeliveryFailing/mail-failing fires for mails that are given up, and for a server that accepts none
     interval: 5m
     input_series:
       - {series: 'pim_mail_messages_total{result="sent",namespace="east"}', values: 0x12}
@@ -311,20 +311,20 @@ tests:
       - {series: 'pim_mail_messages_total{result="failed",namespace="west"}', values: 0x12}
       - {series: 'pim_mail_messages_total{result="retried",namespace="west"}', values: 0+10x12}
     alert_rule_test:
-      - alertname: PimMailFailing
+      - alertname: PimDeliveryFailing
         eval_time: 30m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: east}
+          - exp_labels: {severity: ticket, cause: mail-failing, namespace: east}
             exp_annotations:
               summary: "east: Mail fails; subscribers miss links and warnings about mass deletions."
-              runbook: runbooks/PimMailFailing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimMailFailing.md
-          - exp_labels: {severity: ticket, namespace: west}
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+          - exp_labels: {severity: ticket, cause: mail-failing, namespace: west}
             exp_annotations:
               summary: "west: Mail fails; subscribers miss links and warnings about mass deletions."
-              runbook: runbooks/PimMailFailing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimMailFailing.md
-  - name: PimMailFailing is silent for one wrong address, for greylisting, and for a few failures among many mails
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+  - name: PimDeliveryFailing/mail-failing is silent for one wrong address, for greylisting, and for a few failures among many mails
     interval: 5m
     input_series:
       - {series: 'pim_mail_messages_total{result="sent",namespace="east"}', values: 0x3 1x9}
@@ -333,30 +333,30 @@ tests:
       - {series: 'pim_mail_messages_total{result="sent",namespace="west"}', values: 0+20x12}
       - {series: 'pim_mail_messages_total{result="failed",namespace="west"}', values: 0+1x12}
     alert_rule_test:
-      - {alertname: PimMailFailing, eval_time: 30m, exp_alerts: []}
+      - {alertname: PimDeliveryFailing, eval_time: 30m, exp_alerts: []}
 
-  - name: PimInvitationsLimited fires
+  - name: PimLimitRefusals/invitations-limited fires
     interval: 5m
     input_series:
       - {series: 'pim_scheduling_messages_total{result="limited",namespace="east"}', values: 0 0 3x10}
     alert_rule_test:
-      - alertname: PimInvitationsLimited
+      - alertname: PimLimitRefusals
         eval_time: 30m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: east}
+          - exp_labels: {severity: ticket, cause: invitations-limited, namespace: east}
             exp_annotations:
               summary: "east: A subscriber has reached a daily limit of invitations, which may mean spam."
-              runbook: runbooks/PimInvitationsLimited.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsLimited.md
-  - name: PimInvitationsLimited is silent for many mails, and an hour after the last limited one
+              runbook: runbooks/PimLimitRefusals.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimLimitRefusals.md
+  - name: PimLimitRefusals/invitations-limited is silent for many mails, and an hour after the last limited one
     interval: 5m
     input_series:
       - {series: 'pim_scheduling_messages_total{result="limited",namespace="east"}', values: 0 3x20}
       - {series: 'pim_scheduling_messages_total{result="mailed",namespace="east"}', values: 0+500x21}
     alert_rule_test:
-      - {alertname: PimInvitationsLimited, eval_time: 90m, exp_alerts: []}
+      - {alertname: PimLimitRefusals, eval_time: 90m, exp_alerts: []}
 
-  - name: PimInvitationsStuck fires while no mail leaves, and for a message that is about to expire
+  - name: PimDeliveryFailing/invitations-stuck fires while no mail leaves, and for a message that is about to expire
     interval: 5m
     input_series:
       - {series: 'pim_scheduling_outbox_age_seconds{namespace="east"}', values: 3000+300x12}
@@ -366,35 +366,35 @@ tests:
       - {series: 'pim_scheduling_outbox_age_seconds{namespace="west"}', values: 180000+300x12}
       - {series: 'pim_scheduling_messages_total{result="mailed",namespace="west"}', values: 0+5x12}
     alert_rule_test:
-      - alertname: PimInvitationsStuck
+      - alertname: PimDeliveryFailing
         eval_time: 45m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: east}
+          - exp_labels: {severity: ticket, cause: invitations-stuck, namespace: east}
             exp_annotations:
               summary: "east: Invitations and replies are not being delivered."
-              runbook: runbooks/PimInvitationsStuck.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsStuck.md
-          - exp_labels: {severity: ticket, namespace: west}
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+          - exp_labels: {severity: ticket, cause: invitations-stuck, namespace: west}
             exp_annotations:
               summary: "west: Invitations and replies are not being delivered."
-              runbook: runbooks/PimInvitationsStuck.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsStuck.md
-  - name: PimInvitationsStuck fires for deferred messages while no silo sweeps the outboxes
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+  - name: PimDeliveryFailing/invitations-stuck fires for deferred messages while no silo sweeps the outboxes
     interval: 5m
     input_series:
       - {series: 'pim_scheduling_messages_total{result="deferred",namespace="east"}', values: 0+1x12}
       - {series: 'pim_scheduling_messages_total{result="deferred",namespace="west"}', values: 0+1x12}
       - {series: 'pim_scheduling_outboxes{namespace="west"}', values: 0x12}
     alert_rule_test:
-      - alertname: PimInvitationsStuck
+      - alertname: PimDeliveryFailing
         eval_time: 45m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: east}
+          - exp_labels: {severity: ticket, cause: invitations-stuck, namespace: east}
             exp_annotations:
               summary: "east: Invitations and replies are not being delivered."
-              runbook: runbooks/PimInvitationsStuck.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimInvitationsStuck.md
-  - name: PimInvitationsStuck is silent for one deferred recipient among others, and for a daily limit
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+  - name: PimDeliveryFailing/invitations-stuck is silent for one deferred recipient among others, and for a daily limit
     interval: 5m
     input_series:
       - {series: 'pim_scheduling_outboxes{namespace="east"}', values: 1x12}
@@ -405,35 +405,35 @@ tests:
       - {series: 'pim_scheduling_messages_total{result="deferred",namespace="west"}', values: 0x12}
       - {series: 'pim_scheduling_messages_total{result="limited",namespace="west"}', values: 0+1x12}
     alert_rule_test:
-      - {alertname: PimInvitationsStuck, eval_time: 45m, exp_alerts: []}
+      - {alertname: PimDeliveryFailing, eval_time: 45m, exp_alerts: []}
 
-  - name: PimReplyMailboxFailing fires for a mailbox that is not read, and for one that fills up
+  - name: PimDeliveryFailing/reply-mailbox-failing fires for a mailbox that is not read, and for one that fills up
     interval: 5m
     input_series:
       - {series: 'pim_scheduling_mailbox_age_seconds{namespace="east"}', values: 0+300x12}
       - {series: 'pim_scheduling_mailbox_age_seconds{namespace="west"}', values: 10x12}
       - {series: 'pim_scheduling_mailbox_mails{namespace="west"}', values: 2000x12}
     alert_rule_test:
-      - alertname: PimReplyMailboxFailing
+      - alertname: PimDeliveryFailing
         eval_time: 45m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: east}
+          - exp_labels: {severity: ticket, cause: reply-mailbox-failing, namespace: east}
             exp_annotations:
               summary: "east: The replies of guests wait in the reply mailbox."
-              runbook: runbooks/PimReplyMailboxFailing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimReplyMailboxFailing.md
-          - exp_labels: {severity: ticket, namespace: west}
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+          - exp_labels: {severity: ticket, cause: reply-mailbox-failing, namespace: west}
             exp_annotations:
               summary: "west: The replies of guests wait in the reply mailbox."
-              runbook: runbooks/PimReplyMailboxFailing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimReplyMailboxFailing.md
-  - name: PimReplyMailboxFailing is silent for a short outage and for a burst
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+  - name: PimDeliveryFailing/reply-mailbox-failing is silent for a short outage and for a burst
     interval: 5m
     input_series:
       - {series: 'pim_scheduling_mailbox_age_seconds{namespace="east"}', values: 0+300x4 10x8}
       - {series: 'pim_scheduling_mailbox_mails{namespace="east"}', values: 0x4 3000 900 0x6}
     alert_rule_test:
-      - {alertname: PimReplyMailboxFailing, eval_time: 30m, exp_alerts: []}
+      - {alertname: PimDeliveryFailing, eval_time: 30m, exp_alerts: []}
 
   - name: PimBackgroundTaskFailing fires
     interval: 5m
@@ -443,7 +443,7 @@ tests:
       - alertname: PimBackgroundTaskFailing
         eval_time: 40m
         exp_alerts:
-          - exp_labels: {severity: ticket, instance: a, task: LossWatch}
+          - exp_labels: {severity: ticket, cause: background-task-failing, instance: a, task: LossWatch}
             exp_annotations:
               summary: The background task LossWatch keeps failing on a.
               runbook: runbooks/PimBackgroundTaskFailing.md
@@ -458,22 +458,22 @@ tests:
       - {alertname: PimBackgroundTaskFailing, eval_time: 10m, exp_alerts: []}
       - {alertname: PimBackgroundTaskFailing, eval_time: 40m, exp_alerts: []}
 
-  - name: PimCommitBudgetFastBurn fires for a burn rate of 10
+  - name: PimErrorBudgetFastBurn/commit-budget-fast-burn fires for a burn rate of 10
     interval: 5m
     input_series:
       - {series: 'pim_commits_total{outcome="committed"}', values: 0+995x12}
       - {series: 'pim_commits_total{outcome="unknown"}', values: 0+5x12}
     alert_rule_test:
-      - alertname: PimCommitBudgetFastBurn
+      - alertname: PimErrorBudgetFastBurn
         eval_time: 1h
         exp_alerts:
-          - exp_labels: {severity: page}
+          - exp_labels: {severity: page, cause: commit-budget-fast-burn}
             exp_annotations:
               summary: "0.5% of commits have been failing."
-              runbook: runbooks/PimCommitBudgetFastBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetFastBurn.md
+              runbook: runbooks/PimErrorBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
 
-  - name: PimVaultBehind fires as a page after three more hours
+  - name: PimVaultStopped fires after three more hours
     interval: 5m
     input_series:
       - {series: 'pim_vault_behind_seconds{instance="a"}', values: 0+300x41}
@@ -482,7 +482,7 @@ tests:
       - alertname: PimVaultBehind
         eval_time: 3h15m
         exp_alerts:
-          - exp_labels: {severity: ticket, instance: a}
+          - exp_labels: {severity: ticket, cause: vault-behind, instance: a}
             exp_annotations:
               summary: "The backup on a has missed three runs."
               runbook: runbooks/PimVaultBehind.md
@@ -490,17 +490,21 @@ tests:
       - alertname: PimVaultBehind
         eval_time: 3h20m
         exp_alerts:
-          - exp_labels: {severity: ticket, instance: a}
+          - exp_labels: {severity: ticket, cause: vault-behind, instance: a}
             exp_annotations:
               summary: "The backup on a has missed three runs."
               runbook: runbooks/PimVaultBehind.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
-          - exp_labels: {severity: page}
+      - {alertname: PimVaultStopped, eval_time: 3h15m, exp_alerts: []}
+      - alertname: PimVaultStopped
+        eval_time: 3h20m
+        exp_alerts:
+          - exp_labels: {severity: page, cause: vault-stopped}
             exp_annotations:
               summary: "No backup has completed for hours; newer changes are only in the regions."
-              runbook: runbooks/PimVaultBehind.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
-  - name: PimVaultBehind fires as a page although the failing process is restarted all the time
+              runbook: runbooks/PimVaultStopped.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultStopped.md
+  - name: PimVaultStopped fires although the failing process is restarted all the time
     interval: 5m
     input_series:
       - {series: 'pim_vault_behind_seconds{instance="a"}', values: 60x20 stale}
@@ -510,15 +514,22 @@ tests:
       - {series: 'pim_vault_interval_seconds{instance="b"}', values: _x21 300x20}
       - {series: 'pim_vault_failing{instance="b"}', values: _x21 0 1x19}
     alert_rule_test:
-      - {alertname: PimVaultBehind, eval_time: 2h50m, exp_alerts: []}
-      - alertname: PimVaultBehind
+      - {alertname: PimVaultStopped, eval_time: 2h50m, exp_alerts: []}
+      - alertname: PimVaultStopped
         eval_time: 3h10m
         exp_alerts:
-          - exp_labels: {severity: page}
+          - exp_labels: {severity: page, cause: vault-stopped}
             exp_annotations:
               summary: "No backup has completed for hours; newer changes are only in the regions."
-              runbook: runbooks/PimVaultBehind.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
+              runbook: runbooks/PimVaultStopped.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultStopped.md
+  - name: PimVaultStopped is silent for a backup that is one hour late
+    interval: 5m
+    input_series:
+      - {series: 'pim_vault_behind_seconds{instance="a"}', values: 0+300x12}
+      - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x12}
+    alert_rule_test:
+      - {alertname: PimVaultStopped, eval_time: 1h, exp_alerts: []}
 
   - name: PimMaintenanceOverdue fires for a gc that has stopped or never ran, and for a pruning
     interval: 5m
@@ -533,17 +544,17 @@ tests:
       - alertname: PimMaintenanceOverdue
         eval_time: 49h30m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: stopped, task: gc}
+          - exp_labels: {severity: ticket, cause: maintenance-overdue, namespace: stopped, task: gc}
             exp_annotations:
               summary: "stopped: No garbage collection has succeeded for two days."
               runbook: runbooks/PimMaintenanceOverdue.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
-          - exp_labels: {severity: ticket, namespace: never, task: gc}
+          - exp_labels: {severity: ticket, cause: maintenance-overdue, namespace: never, task: gc}
             exp_annotations:
               summary: "never: No garbage collection has succeeded for two days."
               runbook: runbooks/PimMaintenanceOverdue.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
-          - exp_labels: {severity: ticket, namespace: vault, task: pruning}
+          - exp_labels: {severity: ticket, cause: maintenance-overdue, namespace: vault, task: pruning}
             exp_annotations:
               summary: "vault: No pruning has succeeded for five weeks."
               runbook: runbooks/PimMaintenanceOverdue.md
@@ -555,32 +566,32 @@ tests:
       - {series: 'pim_vault_pruning_age_seconds', values: 0+300x20}
     alert_rule_test:
       - {alertname: PimMaintenanceOverdue, eval_time: 90m, exp_alerts: []}
-  - name: PimErasureOverdue fires for the regions and for the vault
+  - name: PimMaintenanceOverdue/erasure-overdue fires for the regions and for the vault
     interval: 5m
     input_series:
       - {series: 'pim_gc_erasure_overdue{instance="a"}', values: 1x20}
       - {series: 'pim_vault_erasures_overdue{instance="a"}', values: 3x20}
     alert_rule_test:
-      - alertname: PimErasureOverdue
+      - alertname: PimMaintenanceOverdue
         eval_time: 90m
         exp_alerts:
-          - exp_labels: {severity: ticket, task: gc}
+          - exp_labels: {severity: ticket, cause: erasure-overdue, task: gc}
             exp_annotations:
               summary: "A deleted account is still in the regions after 35 days."
               runbook: runbooks/PimMaintenanceOverdue.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
-          - exp_labels: {severity: ticket, task: pruning}
+          - exp_labels: {severity: ticket, cause: erasure-overdue, task: pruning}
             exp_annotations:
               summary: "A deleted account is still in the backup vault after 110 days."
               runbook: runbooks/PimMaintenanceOverdue.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
-  - name: PimErasureOverdue is silent once the jobs have run
+  - name: PimMaintenanceOverdue/erasure-overdue is silent once the jobs have run
     interval: 5m
     input_series:
       - {series: 'pim_gc_erasure_overdue', values: 1x14 0x6}
       - {series: 'pim_vault_erasures_overdue', values: 0x20}
     alert_rule_test:
-      - {alertname: PimErasureOverdue, eval_time: 90m, exp_alerts: []}
+      - {alertname: PimMaintenanceOverdue, eval_time: 90m, exp_alerts: []}
 
   - name: Each process has one version, also one that reports none
     interval: 5m
@@ -605,7 +616,7 @@ tests:
       - alertname: PimVersionsMixed
         eval_time: 48h15m
         exp_alerts:
-          - exp_labels: {severity: ticket, namespace: east}
+          - exp_labels: {severity: ticket, cause: versions-mixed, namespace: east}
             exp_annotations:
               summary: "east: Processes have run 2 different versions for two days; finish the upgrade or roll it back."
               runbook: runbooks/PimVersionsMixed.md
@@ -627,7 +638,7 @@ tests:
       - alertname: PimRolloutStopped
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {severity: page, namespace: east}
+          - exp_labels: {severity: page, cause: rollout-stopped, namespace: east}
             exp_annotations:
               summary: "east: A rollout was stopped automatically; pim rollout status prints the reason and the revert command."
               runbook: runbooks/PimRolloutStopped.md
@@ -646,7 +657,7 @@ tests:
       - alertname: PimRolloutUnprotected
         eval_time: 10m
         exp_alerts:
-          - exp_labels: {severity: ticket}
+          - exp_labels: {severity: ticket, cause: rollout-unprotected}
             exp_annotations:
               summary: "A rollout's record or silos do not match its plan; pim rollout status names the problem."
               runbook: runbooks/PimRolloutUnprotected.md

@@ -56,7 +56,7 @@ tests:
       - alertname: PimErrorBudgetFastBurn
         eval_time: 66m
         exp_alerts:
-          - exp_labels: {severity: page, namespace: east, kind: read}
+          - exp_labels: {severity: page, cause: error-budget-fast-burn, namespace: east, kind: read}
             exp_annotations:
               summary: "east: 2% of reads have been failing."
               runbook: runbooks/PimErrorBudgetFastBurn.md
@@ -64,7 +64,7 @@ tests:
       - alertname: PimLatencyBudgetFastBurn
         eval_time: 65m
         exp_alerts:
-          - exp_labels: {severity: page, kind: write}
+          - exp_labels: {severity: page, cause: latency-budget-fast-burn, kind: write}
             exp_annotations:
               summary: "100% of writes are slow."
               runbook: runbooks/PimLatencyBudgetFastBurn.md
@@ -87,7 +87,7 @@ tests:
       - alertname: PimLatencyBudgetFastBurn
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {severity: page, kind: write}
+          - exp_labels: {severity: page, cause: latency-budget-fast-burn, kind: write}
             exp_annotations:
               summary: "20% of writes are slow."
               runbook: runbooks/PimLatencyBudgetFastBurn.md
@@ -99,7 +99,7 @@ tests:
       - {series: 'pim_slo_requests_total{kind="read",outcome="slow",instance="g"}', values: 0 0 12x8}
     alert_rule_test:
       - {alertname: PimLatencyBudgetFastBurn, eval_time: 5m, exp_alerts: []}
-  - name: PimCommitBudgetFastBurn is silent while retries hide the failures from phones
+  - name: PimErrorBudgetFastBurn/commit-budget-fast-burn is silent while retries hide the failures from phones
     interval: 1m
     input_series:
       - {series: 'pim_commits_total{outcome="committed",instance="s"}', values: 0+900x10}
@@ -107,7 +107,7 @@ tests:
       - {series: 'pim_slo_requests_total{kind="write",outcome="fast",instance="g"}', values: 0+900x10}
       - {series: 'pim_slo_requests_total{kind="write",outcome="failed",instance="g"}', values: 0x10}
     alert_rule_test:
-      - {alertname: PimCommitBudgetFastBurn, eval_time: 8m, exp_alerts: []}
+      - {alertname: PimErrorBudgetFastBurn, eval_time: 8m, exp_alerts: []}
 
   - name: A healthy cluster and vault hide nothing of another, and each page names its own
     interval: 1m
@@ -127,14 +127,14 @@ tests:
       - {series: 'pim_region_available{namespace="staging",region="two"}', values: 1x25}
       - {series: 'pim_region_available{namespace="staging",region="three"}', values: 1x25}
     promql_expr_test:
-      - expr: 'group by (alertname, namespace) (ALERTS{severity="page",alertstate="firing"})'
+      - expr: 'group by (alertname, cause, namespace) (ALERTS{severity="page",alertstate="firing"})'
         eval_time: 22m
         exp_samples:
-          - {labels: '{alertname="PimNoPhoneServed",namespace="east"}', value: 1}
-          - {labels: '{alertname="PimNoGateway",namespace="east"}', value: 1}
-          - {labels: '{alertname="PimNotScraped",namespace="east"}', value: 1}
-          - {labels: '{alertname="PimVaultSilent",namespace="vault"}', value: 1}
-          - {labels: '{alertname="PimNoQuorum",namespace="west"}', value: 1}
+          - {labels: '{alertname="PimNoPhoneServed",cause="no-phone-served",namespace="east"}', value: 1}
+          - {labels: '{alertname="PimNoPhoneServed",cause="no-gateway",namespace="east"}', value: 1}
+          - {labels: '{alertname="PimNoPhoneServed",cause="not-scraped",namespace="east"}', value: 1}
+          - {labels: '{alertname="PimVaultStopped",cause="vault-silent",namespace="vault"}', value: 1}
+          - {labels: '{alertname="PimNoQuorum",cause="no-quorum",namespace="west"}', value: 1}
 
   - name: The external label runbook_base sets where the runbook is
     interval: 1m
@@ -142,11 +142,11 @@ tests:
     input_series:
       - {series: 'pim_recovering{namespace="east"}', values: 1x2}
     alert_rule_test:
-      - alertname: PimRecovering
+      - alertname: PimSubscribersHeld
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: page, namespace: east}
+          - exp_labels: {severity: page, cause: recovering, namespace: east}
             exp_annotations:
               summary: "east: A forced recovery or full restore is in progress; subscribers get 503 until their hold is lifted."
-              runbook: runbooks/PimRecovering.md
-              runbook_url: https://git.example/pim/runbooks/PimRecovering.md
+              runbook: runbooks/PimSubscribersHeld.md
+              runbook_url: https://git.example/pim/runbooks/PimSubscribersHeld.md

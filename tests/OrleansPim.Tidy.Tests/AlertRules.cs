@@ -7,23 +7,35 @@ public sealed partial class AlertRules
 {
     private const string Folder = "k8s/monitoring";
     private static readonly string Rules = Repository.Read($"{Folder}/alerts.yaml");
-    private static readonly string[] Alerts = [.. Alert().Matches(Rules).Select(match => match.Groups[1].Value).Distinct()];
-
+    private static readonly string[] Bodies = Rules.Split("- alert: ")[1..];
     private static readonly string[] Pages = [.. Repository.Files(".md").Where(path => path.StartsWith($"{Folder}/runbooks/", StringComparison.Ordinal))];
 
-    // The title of a runbook lists its alerts.
-    private static readonly Dictionary<string, string> RunbookOf = Pages
-        .SelectMany(page => Repository.Read(page).Split('\n')[0]["# ".Length..].Split(", "), (page, alert) => (alert, Path.GetFileName(page))).ToDictionary();
+    private static readonly (string Alert, string Cause)[] Causes =
+        [.. Bodies.SelectMany(rule => Cause().Matches(rule), (rule, cause) => (NameOf(rule), cause.Groups[1].Value)).Distinct()];
 
     [Fact]
-    public void Every_alert_has_a_firing_and_a_silent_case()
+    public void There_are_at_most_40_rules_that_alert_and_at_most_15_page()
+    {
+        Assert.Equal(Bodies.Length, Regex.Count(Rules, @"(?m)^[^#\n]*\balert:"));
+        Assert.InRange(Bodies.Length, 1, 40);
+        Assert.InRange(Bodies.Count(rule => !rule.Contains("  severity: ticket\n", StringComparison.Ordinal)), 1, 15);
+    }
+
+    [Fact]
+    public void Every_cause_of_every_alert_has_a_firing_and_a_silent_case()
     {
         var tests = string.Concat(((string[])["alerts", "slos", "hours"]).Select(name => Repository.Read($"{Folder}/{name}.test.yaml")));
         var cases = Case().Matches(tests).Select(match => match.Groups[1].Value).ToArray();
 
-        Assert.NotEmpty(Alerts);
-        Assert.All(Alerts, alert => Assert.Contains(cases, name => name.StartsWith($"{alert} fires", StringComparison.Ordinal)));
-        Assert.All(Alerts, alert => Assert.Contains(cases, name => name.StartsWith($"{alert} is silent", StringComparison.Ordinal)));
+        Assert.Equal(Bodies.Select(NameOf), Causes.Select(one => one.Alert).Distinct());
+        Assert.Distinct(Causes.Select(one => one.Cause));
+        Assert.All(Causes, one =>
+        {
+            var isOwn = one.Alert.Equals($"Pim{one.Cause.Replace("-", "", StringComparison.Ordinal)}", StringComparison.OrdinalIgnoreCase);
+            var name = isOwn ? one.Alert : $"{one.Alert}/{one.Cause}";
+            Assert.Contains(cases, title => title.StartsWith($"{name} fires", StringComparison.Ordinal));
+            Assert.Contains(cases, title => title.StartsWith($"{name} is silent", StringComparison.Ordinal));
+        });
     }
 
     [Theory, InlineData("alerts"), InlineData("slos"), InlineData("hours")]
@@ -38,28 +50,34 @@ public sealed partial class AlertRules
     [Fact]
     public void Every_alert_has_a_page_and_every_page_an_alert()
     {
-        Assert.Equal(Alerts.Order(StringComparer.Ordinal), RunbookOf.Keys.Order(StringComparer.Ordinal));
-        Assert.All(Pages, page => Assert.Equal(Path.GetFileName(page), RunbookOf[Path.GetFileNameWithoutExtension(page)]));
+        Assert.Equal(Bodies.Select(NameOf).Order(StringComparer.Ordinal), Pages.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
+        Assert.All(Causes.GroupBy(one => one.Alert).Where(alert => alert.Count() > 1).SelectMany(alert => alert), one => Assert.Contains(
+            $"\n- `{one.Cause}`: ", Repository.Read($"{Folder}/runbooks/{one.Alert}.md").Split("## Look")[0], StringComparison.Ordinal));
         Assert.All(Pages, page => Assert.All(
             (string[])["## Look", "## Do", "## Never"], part => Assert.Contains(part, Repository.Read(page), StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void Every_alert_names_its_cluster_and_links_to_its_runbook() => Assert.All(Rules.Split("- alert: ").Skip(1), rule =>
+    public void Every_alert_names_its_cluster_and_links_to_its_runbook() => Assert.All(Bodies, rule =>
     {
         Assert.Contains("{{ with $labels.namespace }}{{ . }}: {{ end }}", rule, StringComparison.Ordinal);
-        var runbook = RunbookOf[rule[..rule.IndexOf('\n', StringComparison.Ordinal)]];
+        var runbook = $"{NameOf(rule)}.md";
         Assert.Contains($"runbook: runbooks/{runbook}", rule, StringComparison.Ordinal);
         Assert.Matches($@"runbook_url: '.*\$externalLabels\.runbook_base .*/{runbook}'", rule);
     });
 
     [Fact]
-    public void An_alert_inhibits_only_alerts_of_its_own_runbook_and_cluster()
+    public void An_alert_inhibits_only_tickets_of_its_own_cluster_and_names_causes_that_exist()
     {
         var inhibitions = Repository.Read($"{Folder}/alertmanager.yaml").Split("- source_matchers:")[1..];
 
         Assert.NotEmpty(inhibitions);
-        Assert.All(inhibitions, rule => Assert.Single(AlertName().Matches(rule).Select(match => RunbookOf[match.Groups[1].Value]).Distinct()));
+        Assert.All(inhibitions, rule =>
+        {
+            var sides = AlertName().Matches(rule);
+            Assert.Contains("  severity: ticket\n", Bodies.Single(body => NameOf(body) == sides[1].Groups[1].Value), StringComparison.Ordinal);
+            Assert.All(sides, side => Assert.All(side.Groups[2].Value.Split('|'), cause => Assert.Contains((side.Groups[1].Value, cause), Causes)));
+        });
         Assert.All(inhibitions, rule => Assert.Contains("equal: [namespace", rule, StringComparison.Ordinal));
     }
 
@@ -90,13 +108,15 @@ public sealed partial class AlertRules
             measured.Contains(UnitOrTotal().Replace(figure, string.Empty)) || measured.Any(name => figure == $"{name}_total"), $"Nothing measures {figure}."));
     }
 
+    private static string NameOf(string rule) => rule[..rule.IndexOf('\n', StringComparison.Ordinal)];
+
     [GeneratedRegex(@"\b(sum|min|max|avg|count|group)( ?\(| by \((?!namespace)).*")]
     private static partial Regex AcrossClusters();
 
-    [GeneratedRegex(@"- alert: (\w+)")]
-    private static partial Regex Alert();
+    [GeneratedRegex(@"(?:  cause: |""cause"", ""|cause=""|labels\.cause "")([a-z-]+)")]
+    private static partial Regex Cause();
 
-    [GeneratedRegex(@"alertname=""(\w+)")]
+    [GeneratedRegex(@"alertname=""(\w+)""', 'cause=~?""([a-z|-]+)")]
     private static partial Regex AlertName();
 
     [GeneratedRegex(@"^  - name: (.+)$", RegexOptions.Multiline)]

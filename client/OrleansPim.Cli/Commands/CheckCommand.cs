@@ -50,6 +50,7 @@ internal static class CheckCommand
         }
 
         printer.Line("");
+        FindingText.Print(printer, report.Findings ?? [], running: "pim check");
         printer.Line(
             $"{Count(CheckLineReport.Pass)} passed, {Count(CheckLineReport.Fail)} failed, and {Count(CheckLineReport.Unverified)} must be verified by hand. "
             + "See docs/production-checklist.md.");

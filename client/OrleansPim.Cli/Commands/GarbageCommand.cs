@@ -141,6 +141,8 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
             CultureInfo.InvariantCulture,
             $"Subscribers: {Subscribers:N0}; examined: {Examined:N0}; blobs marked: {Condemned:N0}; copies deleted: {Copies:N0} ({Bytes:N0} bytes); "
             + $"marked blobs left for a later run: {Waiting:N0}."));
+        if (Copies > 0)
+            printer.Line("The deleted bytes may remain in folder regions until pim region compact, and in cloud regions until their old versions expire.");
         foreach (var failure in Failures)
             printer.Line($"NOT DONE: {failure}");
     }

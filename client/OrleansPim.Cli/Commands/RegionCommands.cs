@@ -11,12 +11,13 @@ internal static class RegionCommands
 {
     public static Command Create(CommandContext context, CliEnvironment environment)
     {
-        var command = new Command("region", "Manage regions: check, init, quarantine, rebuild, admit, replace, resize, seal.");
+        var command = new Command("region", "Manage regions: check, init, quarantine, rebuild, admit, replace, resize, compact, seal.");
         command.Subcommands.Add(new RegionCheckCommand(context).Create());
         command.Subcommands.Add(Init(environment));
         command.Subcommands.Add(Quarantine(context));
         command.Subcommands.Add(Rebuild(context));
         command.Subcommands.Add(Admit(context));
+        command.Subcommands.Add(CompactCommand.Create(context));
         command.Subcommands.Add(ReplaceCommand.Create(context));
         command.Subcommands.Add(ResizeCommand.Create(context));
         command.Subcommands.Add(SealCommand.Create(context));

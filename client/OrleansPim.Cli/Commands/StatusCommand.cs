@@ -18,7 +18,7 @@ internal static class StatusCommand
             command,
             (client, _, cancellationToken) => ReadAsync(client, context.Environment.Time, cancellationToken),
             static (printer, report) => StatusTable.Print(printer, report),
-            static report => IsWell(report) ? ExitCode.Ok : ExitCode.Failed);
+            static report => FindingText.Judge(OlderReports.FindingsOf(report)));
         return command;
     }
 
@@ -37,9 +37,4 @@ internal static class StatusCommand
             return report;
         }
     }
-
-    private static bool IsWell(RegionsReport report) => report is { Healthy: true, CommitsNothing: false, RecoveringSince: null, Vault: null or { Healthy: true }, Silos: null or { IsComplete: true }, VaultElsewhere: null or { IsWell: true } }
-        && report is { Gateways: null or { IsComplete: true }, SilosConnected: not 0, MassDeletions: 0, Restoring: null, FailedChecks: null }
-        && report.Advice?.Alert != "PimRolloutStopped"
-        && report.Regions.All(region => DiagnosisText.IsWell(region.Diagnosis));
 }

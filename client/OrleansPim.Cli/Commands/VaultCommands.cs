@@ -19,7 +19,8 @@ internal static class VaultCommands
             Description = "Start a new vault if the previous one is permanently lost and its storage location is empty.",
         };
         var run = new Command("run", "Update the backup now. Exits with 1 if it is incomplete.") { mayBegin };
-        context.SetAction(run, Timeout, (client, parsed, _, cancellationToken) => client.RunVaultAsync(parsed.GetValue(mayBegin), cancellationToken), Print, Judge);
+        context.SetAction(
+            run, Timeout, (client, parsed, _, cancellationToken) => client.RunVaultAsync(parsed.GetValue(mayBegin), cancellationToken), Print, JudgeRun);
         var status = new Command("status", "Show the backup's lag, contents and problems. Exits with 1 if it lists a problem or no run has completed yet.");
         context.SetAction(status, static (client, _, cancellationToken) => client.GetVaultAsync(cancellationToken), Print, JudgeStatus);
         return new Command("vault", "Manage backups (the vault): status, restore, repair, prune.")
@@ -30,11 +31,11 @@ internal static class VaultCommands
         };
     }
 
-    /// <summary>Before its first complete run, a vault has no problem to report, but may still be empty.</summary>
-    public static ExitCode Judge(VaultReport report) => report is { Healthy: true, CompleteAt: not null } ? ExitCode.Ok : ExitCode.Failed;
+    /// <summary>Whether a run has backed up everything. It can, even if older files are damaged.</summary>
+    public static ExitCode JudgeRun(VaultReport report) => report is { Healthy: true, CompleteAt: not null } ? ExitCode.Ok : ExitCode.Failed;
 
-    /// <summary>Damaged and unsealed files are problems too, although a run can be complete beside them.</summary>
-    public static ExitCode JudgeStatus(VaultReport report) => report.Damaged.Count + report.Unsealed.Count > 0 ? ExitCode.Failed : Judge(report);
+    /// <summary>Before its first complete run, a vault has no finding, but may still be empty.</summary>
+    public static ExitCode JudgeStatus(VaultReport report) => report.CompleteAt is null ? ExitCode.Failed : FindingText.Judge(OlderReports.FindingsOf(report));
 
     public static void Print(Printer printer, VaultReport report)
     {
@@ -64,17 +65,11 @@ internal static class VaultCommands
         if (report.Error is not null)
             printer.Line($"NOT UP TO DATE: {report.Error}");
         if (report.Orders is not null)
-            printer.Line(
-                $"AUDIT LOG: {report.Orders} Find out who had write access to the regions. "
-                + "The vault's folder 'orders' may have the only copy of these entries. See the runbook PimOrdersCut.");
+            printer.Line($"AUDIT LOG: {report.Orders} The vault's folder 'orders' may have the only copy of these entries.");
         foreach (var pack in report.Damaged)
             printer.Line($"DAMAGED: {pack} The data that the regions still hold was backed up again.");
         foreach (var file in report.Unsealed)
             printer.Line($"UNSEALED: {file} is ignored because the vault process did not authenticate (seal) it.");
-        if (report.Unsealed.Count > 0)
-            printer.Line(
-                "Find out who has write access to the vault, and rotate that credential. "
-                + "Only if an earlier version wrote all of these files, start this version once with Pim__Vault__IncludeUnsealed=true.");
         foreach (var id in report.Forked)
             printer.Line(
                 $"FORKED: the history of {id} diverges from the backup: the regions were rolled back or rewritten. The vault keeps both histories. "
@@ -85,6 +80,7 @@ internal static class VaultCommands
             printer.Line($"DIFFERS: {id} {difference}.");
         foreach (var (id, reason) in report.Postponed)
             printer.Line($"POSTPONED: {id}: {reason}");
+        FindingText.Print(printer, report.Findings ?? [], running: "pim vault status");
     }
 }
 

@@ -28,10 +28,11 @@ internal static class StatusTable
         }
 
         printer.Show(table);
-        if (report.SettingsFault is { } fault)
+        var findings = OlderReports.FindingsOf(report);
+        if (report.SettingsFault is not null)
         {
             // The regions may be whole: all else that this process says of them follows from this.
-            printer.Line($"THIS PROCESS IS MISCONFIGURED AND CANNOT USE THE REGIONS. {fault}");
+            FindingText.Print(printer, findings);
             return;
         }
 
@@ -44,25 +45,12 @@ internal static class StatusTable
         PrintChanges(printer, report);
         if (report.Rollout is { } rollout)
             printer.Line($"{rollout} See pim rollout status.");
-        if (report.Silos is { IsComplete: false } silos)
-            printer.Line($"{silos.Describe()} {SilosReport.Step}");
-        if (report.Gateways is { IsComplete: false } gateways)
-            printer.Line($"{gateways.Describe()} {GatewaysReport.Step}");
-        if (report.FailedChecks is { } failed)
-            printer.Line($"FAILED CHECKS: {failed} Follow the runbook PimIntegrityViolation.");
-        if (report.MassDeletions > 0)
-            printer.Line(
-                $"MASS DELETIONS: devices deleted much of {report.MassDeletions} collections in the last ten minutes. "
-                + "List the subscribers with pim subscriber mass-deletions --since TIME, and follow the runbook PimMassDeletions.");
-        if (report.OrdersUnapproved > 0)
-            printer.Line(
-                $"{report.OrdersUnapproved} {(report.OrdersUnapproved == 1 ? "admin action is" : "admin actions are")} waiting for a second owner's approval. "
-                + $"See pim approve.");
         if (report.Vault is { } vault)
             printer.Line(VaultText.Summarize(vault));
-        if (report.VaultElsewhere is { } elsewhere)
-            printer.Line(elsewhere.IsWell ? elsewhere.Describe() : $"{elsewhere.Describe()} {elsewhere.Step}");
-        printer.Line($"{report.Voting} of {report.Replicas} regions have a vote; the quorum is {report.Quorum}. {Verdict(report)}");
+        if (report.VaultElsewhere is { Silence: null } elsewhere)
+            printer.Line((elsewhere with { Trouble = null }).Describe());
+        FindingText.Print(printer, findings);
+        printer.Line($"{report.Voting} of {report.Replicas} regions have a vote; the quorum is {report.Quorum}. {FindingText.Verdict(findings)}");
     }
 
     private static void PrintChanges(Printer printer, RegionsReport report)
@@ -74,7 +62,7 @@ internal static class StatusTable
         if (report.Seals is { Stage: not SealReport.Sealed } seals)
             printer.Line(Describe(seals));
         if (report.Encryption is { } encryption)
-            printer.Line(string.Join(' ', [encryption.Describe(), .. encryption.Warnings]));
+            printer.Line(string.Join(' ', [encryption.Describe(), .. encryption.Warnings, encryption.OldData ?? ""]).TrimEnd());
         if (report.Upgrade is { Finalized: false } upgrade)
             printer.Line(upgrade.Describe());
         if (report.Scheduling is { } scheduling)
@@ -120,7 +108,7 @@ internal static class StatusTable
     private static void Explain(Printer printer, RegionReport region)
     {
         if (region.Diagnosis is { IsHealthy: false } diagnosis)
-            DiagnosisText.Print(printer, region.Name, diagnosis);
+            printer.Line(DiagnosisText.Describe(region.Name, diagnosis));
         else if (region.Diagnosis is null && region.Reason.Length > 0)
             printer.Line($"Region {region.Name}: {region.Reason}");
         else if (region.Signature is { } signature)
@@ -156,28 +144,5 @@ internal static class StatusTable
         null => "-",
         { Total: { } total } => string.Create(CultureInfo.InvariantCulture, $"{rebuild.Done:N0} of {total:N0}"),
         _ => string.Create(CultureInfo.InvariantCulture, $"{rebuild.Done:N0}"),
-    };
-
-    private static string Verdict(RegionsReport report) => report switch
-    {
-        { SilosConnected: 0 } => "NO SILO IS CONNECTED to this gateway, so devices get 503. Check that silos are running and that the gateway can reach them.",
-        { HasQuorum: false } =>
-            "NO QUORUM: no change is acknowledged; clients get 503 and retry. If regions are permanently lost, run pim recover for the next steps.",
-        { Restoring.IsOnHold: false } or { Restoring: not null, RecoveringSince: null } => "The restore from the vault is not finished: see the first line.",
-        { RecoveringSince: { } since } => $"RECOVERING since {since:u}: subscribers get 503 until their hold is lifted. See pim recover.",
-        { CommitsNothing: true } => "NOTHING IS COMMITTED: the regions respond, but no change was committed in the last minute. "
-            + "They may be full or read-only. Follow the steps above, or see the node's log.",
-        { Incomplete: > 0 } => string.Create(
-            CultureInfo.InvariantCulture,
-            $"SUBSCRIBERS WITH DATA MISSING FROM ALL REGIONS: {report.Incomplete:N0}. Run pim impact for the list and the next steps."),
-        { Healthy: false } => "Changes can be acknowledged, but not all regions are complete yet.",
-        _ when report.Regions.Any(region => region.Diagnosis is { IsHealthy: false }) =>
-            "Changes are acknowledged and all regions are complete, but see the warnings above.",
-        { Silos.IsComplete: false } => "Changes are acknowledged and all regions are complete, but a silo is missing.",
-        { Gateways.IsComplete: false } => "Changes are acknowledged and all regions are complete, but a gateway is missing.",
-        { VaultElsewhere.IsWell: false } => "Changes are acknowledged and all regions are complete, but the backup may be incomplete.",
-        { Advice: { } advice } => $"{advice.Finding} Next step: {advice.Step}",
-        { Vault.Healthy: false } => "Changes are acknowledged and all regions are complete, but see the warnings above.",
-        _ => "Everything is healthy.",
     };
 }

@@ -6,11 +6,10 @@ namespace OrleansPim.Cli.Output;
 /// <summary>Says how the vault is.</summary>
 internal static class VaultText
 {
-    /// <summary>One line: how far behind, who was rehearsed last, and whether anything is wrong.</summary>
+    /// <summary>One line: how far behind, and who was rehearsed last.</summary>
     public static string Summarize(VaultReport report) => report is { Gone: true, Error: { } gone }
         ? gone
-        : $"{Describe(report)} {Rehearsals(report)}{(report.SecondsToRestore is null ? string.Empty : $" {RestoreTime(report)}")}"
-            + (report.Healthy ? string.Empty : " THE VAULT IS UNHEALTHY: see pim vault status.");
+        : $"{Describe(report)} {Rehearsals(report)}{(report.SecondsToRestore is null ? string.Empty : $" {RestoreTime(report)}")}";
 
     /// <summary>When a restore was last rehearsed, and within how long that of everybody.</summary>
     public static string Rehearsals(VaultReport report) => report switch
@@ -31,7 +30,6 @@ internal static class VaultText
     public static string RestoreTime(VaultReport report) => report.SecondsToRestore is { } seconds
         ? $"A full restore {Capacity(report)} would serve all phones after about "
             + $"{RestoreProgress.Describe(TimeSpan.FromSeconds(seconds))}; the objective is {Duration(report.SecondsOfRestoreObjective)}."
-            + (seconds > report.SecondsOfRestoreObjective ? " THAT IS TOO SLOW: see the runbook PimVaultRestoreTooSlow." : string.Empty)
         : "The time of a full restore has not been estimated yet.";
 
     /// <summary>Describes how many subscribers a full restore would copy from a base.</summary>

@@ -89,6 +89,10 @@ public sealed record VaultReport(
     /// <summary>Gets a description of any truncation or alteration of the regions' audit log, or <see langword="null"/> if there is none.</summary>
     public string? Orders { get; init; }
 
-    /// <summary>Gets whether the vault contains all data in the regions, that data continues the vault's history, and it restores correctly.</summary>
+    /// <summary>Gets the health findings about the vault, or <see langword="null"/> from versions before 0.6.0, which does not mean healthy.</summary>
+    public IReadOnlyList<HealthFinding>? Findings { get; init; }
+
+    /// <summary>Gets whether the last run backed up all data, that data continues the vault's history, and it restores correctly.</summary>
+    /// <remarks>This is the result of a run. The vault may have other problems, such as damaged packs: see <see cref="Findings"/>.</remarks>
     public bool Healthy => Error is null && Orders is null && Forked.Count + Postponed.Count + Differing.Count == 0;
 }

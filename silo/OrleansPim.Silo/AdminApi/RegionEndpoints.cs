@@ -32,6 +32,7 @@ internal static class RegionEndpoints
         routes.MapPost("/regions/{name}/replacement", ReplaceAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapDelete("/regions/{name}/replacement", GiveUpReplacementAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapResize();
+        routes.MapCompaction();
         routes.MapGet("/scrub", (RegionScrubber scrubber, RegionReporter reporter) => TypedResults.Ok(Report(scrubber.Progress, reporter)))
             .Needs(OperatorRole.Viewer);
         routes.MapPost("/scrub", ScrubAsync).NeedsToAct(OperatorRole.Operator);
@@ -41,7 +42,7 @@ internal static class RegionEndpoints
         string name,
         RegionSet regions,
         RegionSupervisor supervisor,
-        RegionReporter reporter,
+        StatusReader reporter,
         Readiness readiness,
         AdminRequest admin,
         CancellationToken cancellationToken)
@@ -68,18 +69,18 @@ internal static class RegionEndpoints
     }
 
     private static Task<IResult> RebuildAsync(
-        string name, bool? admit, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin) =>
+        string name, bool? admit, RegionSet regions, RegionSupervisor supervisor, StatusReader reporter, AdminRequest admin) =>
         admin.RunAsync(new ActionKind($"rebuild region {name}"), () => Find(regions, name) is { } region
             ? Answer(supervisor.OrderRebuild(region.Name, admit ?? true), reporter)
             : Unknown(name));
 
-    private static Task<IResult> AdmitAsync(string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin) =>
+    private static Task<IResult> AdmitAsync(string name, RegionSet regions, RegionSupervisor supervisor, StatusReader reporter, AdminRequest admin) =>
         admin.RunAsync(new ActionKind($"give region {name} its vote"), () => Find(regions, name) is { } region
             ? Answer(supervisor.OrderAdmission(region.Name), reporter)
             : Unknown(name));
 
     private static Task<IResult> SealAsync(
-        RegionSealer sealer, OlderSilos olderSilos, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        RegionSealer sealer, OlderSilos olderSilos, StatusReader reporter, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind("seal all records"), async () =>
         {
             try
@@ -93,14 +94,14 @@ internal static class RegionEndpoints
         });
 
     private static Task<IResult> ReplaceAsync(
-        string name, string by, RegionReplacer replacer, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        string name, string by, RegionReplacer replacer, StatusReader reporter, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"replace region {name} by {by}", Approval: ApprovalRule.Always), async () =>
             ChangeOf(name, by) is { } change
                 ? Answer(await replacer.OrderAsync(change, cancellationToken), reporter)
                 : Unknown($"{name} or {by}"));
 
     private static Task<IResult> GiveUpReplacementAsync(
-        string name, string by, RegionReplacer replacer, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        string name, string by, RegionReplacer replacer, StatusReader reporter, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"give up the replacement of region {name} by {by}"), async () =>
         {
             if (ChangeOf(name, by) is not { } change)
@@ -125,7 +126,7 @@ internal static class RegionEndpoints
             return TypedResults.Ok(Report(scrubber.Progress, reporter));
         });
 
-    private static Results<Ok<RegionsReport>, ProblemHttpResult> Answer(string? refusal, RegionReporter reporter) => refusal is null
+    private static Results<Ok<RegionsReport>, ProblemHttpResult> Answer(string? refusal, StatusReader reporter) => refusal is null
         ? TypedResults.Ok(reporter.Report())
         : TypedResults.Problem(refusal, statusCode: StatusCodes.Status412PreconditionFailed);
 

@@ -3,10 +3,10 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Resizing;
-using OrleansPim.Silo.Monitoring;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.StatusPage;
 
 namespace OrleansPim.Silo.AdminApi;
 
@@ -16,7 +16,7 @@ internal static class ResizeEndpoint
     public static void MapResize(this IEndpointRouteBuilder routes) => routes.MapPost("/resize", ResizeAsync).NeedsToAct(OperatorRole.Operator);
 
     private static Task<IResult> ResizeAsync(
-        string to, RegionResizer resizer, RegionSupervisor supervisor, RegionReporter reporter, IGrainFactory grains, AdminRequest admin,
+        string to, RegionResizer resizer, RegionSupervisor supervisor, StatusReader reporter, IGrainFactory grains, AdminRequest admin,
         CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"change the regions to {to}", Approval: ApprovalRule.Always), async () =>
         {

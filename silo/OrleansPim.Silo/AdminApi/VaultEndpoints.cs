@@ -6,6 +6,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.StatusPage;
 using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Vault;
 using OrleansPim.Vault.Forks;
@@ -26,7 +27,7 @@ internal static class VaultEndpoints
     /// <summary>How it is, that it is brought up to date, and what is disputed.</summary>
     public static IEndpointRouteBuilder MapVault(this IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/vault", static (VaultKeeper keeper) => TypedResults.Ok(VaultReporter.Describe(keeper, keeper.State))).Needs(OperatorRole.Viewer);
+        routes.MapGet("/vault", static (StatusReader status) => TypedResults.Ok(status.Report().Vault)).Needs(OperatorRole.Viewer);
         routes.MapGet("/vault/recovery-key", ProposeKeyAsync).Needs(OperatorRole.Owner);
         routes.MapPut("/vault/recovery-key", LockAsync).NeedsToAct(OperatorRole.Owner);
         routes.MapPost("/vault/runs", RunAsync).NeedsToAct(OperatorRole.Operator);
@@ -91,18 +92,18 @@ internal static class VaultEndpoints
     }
 
     private static Task<IResult> LockAsync(
-        [FromBody] RecoveryKeyReport key, VaultKeeper keeper, VaultLock vault, AdminRequest admin, CancellationToken cancellationToken) =>
+        [FromBody] RecoveryKeyReport key, StatusReader status, VaultLock vault, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(Lock(vault, AuditRule.Log), async () =>
         {
             var parsed = RecoveryKey.TryParse(key.Text)
                 ?? throw new InvalidException(InvalidReason.Limit, "A recovery key must have eight groups of five digits and letters.");
-            return TypedResults.Ok(VaultReporter.Describe(keeper, await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
+            return TypedResults.Ok(status.Describe(await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
         });
 
     // What is under way goes on if the operator does not wait for it.
-    private static Task<IResult> RunAsync(bool? begin, VaultKeeper keeper, AdminRequest admin, CancellationToken cancellationToken) =>
+    private static Task<IResult> RunAsync(bool? begin, VaultKeeper keeper, StatusReader status, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"bring the vault up to date{(begin == true ? ", and begin a new one if it is gone" : "")}"), async () =>
-            TypedResults.Ok(VaultReporter.Describe(keeper, await keeper.RunAsync(begin == true).WaitAsync(cancellationToken))));
+            TypedResults.Ok(status.Describe(await keeper.RunAsync(begin == true).WaitAsync(cancellationToken))));
 
     // A change of the key that will be refused anyway needs no approval.
     private static ActionKind Lock(VaultLock vault, AuditRule audit) =>

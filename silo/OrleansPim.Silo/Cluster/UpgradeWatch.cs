@@ -101,8 +101,8 @@ internal sealed partial class UpgradeWatch(
         ? null
         : await vault.AskBlobFormatAsync(cancellationToken) switch
         {
-            null => $"The vault process at {vault.Report.Url} does not respond, so its version is unknown.",
-            < (int)RegionSet.NewestBlobFormat => $"The vault process at {vault.Report.Url} runs an older version.",
+            null => $"The vault process at {vault.Answer.Report.Url} does not respond, so its version is unknown.",
+            < (int)RegionSet.NewestBlobFormat => $"The vault process at {vault.Answer.Report.Url} runs an older version.",
             _ => null,
         };
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
@@ -116,16 +117,17 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         var application = builder.Build();
         application.UseExceptionHandler();
         application.UseStatusCodePages();
-        application.MapStatusPage(node.GetRequiredService<GatewayStatus>().Read, hasDesk: false);
-        application.MapHealth();
-        MapMetrics(application);
+        MapObservation(application, node.GetRequiredService<GatewayStatus>().Read, hasDesk: false);
         application.MapFallback("/admin/{**path}", static () => Refuse("This gateway has no regions configured, so it cannot verify tokens. "
             + "Use a silo's admin API."));
         return application;
     }
 
-    private void MapMetrics(WebApplication application)
+    private void MapObservation(WebApplication application, Func<StatusView> read, bool hasDesk)
     {
+        application.MapStatusPage(read, hasDesk);
+        application.MapHealth();
+        FindingGauge.Register(node.GetRequiredService<IMeterFactory>(), read);
         node.GetRequiredService<ReadyGauge>();
         application.MapPrometheusScrapingEndpoint(MetricsRoute, node.GetRequiredService<MeterProvider>(), configureBranchedPipeline: null, optionsName: null);
     }
@@ -161,9 +163,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         application.UseWhen(
             context => context.Request.Path.StartsWithSegments("/admin"),
             branch => branch.Use(next => context => gate.InvokeAsync(context, next)));
-        application.MapStatusPage(node.GetRequiredService<StatusReader>().Read, hasDesk: Role != NodeRole.Vault);
-        application.MapHealth();
-        MapMetrics(application);
+        MapObservation(application, node.GetRequiredService<StatusReader>().Read, hasDesk: Role != NodeRole.Vault);
         var administration = application.MapGroup("/admin").AddEndpointFilter<ProblemFilter>();
         administration.MapDebugging();
         if (Role == NodeRole.Vault)

@@ -3,6 +3,7 @@ using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Monitoring;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Roles;
@@ -33,5 +34,7 @@ internal static class AdministrationServiceCollectionExtensions
         services.AddSingleton<CommitMeter>();
         services.AddSingleton<StatusReader>();
         services.AddPeriodicJob<NodeHistory>();
+        if (settings.Node.Role.HoldsLedgers())
+            services.AddPeriodicJob<FolderCompaction>();
     }
 }

@@ -1,6 +1,7 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Seals.Encryption;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Monitoring;
 
@@ -31,6 +32,26 @@ internal static class EncryptionReporter
                     + "This is corrected as soon as both are healthy."),
                 .. hasSecondKey ? [Rotating] : (string[])[],
             ],
+        };
+    }
+
+    /// <summary>Adds where the storage may keep data that was replaced or deleted, because "encrypted" and "erased" do not cover it.</summary>
+    /// <param name="report">The report about the regions.</param>
+    /// <param name="node">The regions' settings.</param>
+    /// <param name="plaintext">The folder regions that may have plaintext from before the encryption.</param>
+    public static EncryptionReport? WithOldData(EncryptionReport? report, NodeOptions node, IReadOnlyList<string> plaintext)
+    {
+        string?[] places =
+        [
+            node.Regions.Any(region => region.IsFolder) ? "Folder regions may keep deleted data in their files until you run pim region compact." : null,
+            node.Regions.All(region => region.IsFolder) ? null
+                : "Cloud regions may keep old versions of deleted data, and of plaintext from before the encryption, until their lifecycle rules delete them.",
+        ];
+        var remains = $"However, plaintext may remain in the files of {string.Join(", ", plaintext)} until you run pim region compact.";
+        return report is null ? null : report with
+        {
+            OldData = string.Join(' ', places.OfType<string>()),
+            Warnings = plaintext.Count == 0 ? report.Warnings : [remains, .. report.Warnings],
         };
     }
 

@@ -22,6 +22,7 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     private readonly List<MeteredRegionStore> _stores = [];
     private readonly Dictionary<RegionName, StoreHealth> _health = [];
     private readonly Dictionary<RegionName, ICloudRegionStore> _clouds = [];
+    private readonly Dictionary<string, SqliteRegionStore> _folders = [];
     private readonly NodeOptions _options;
     private readonly ReplicaInstruments _instruments;
     private readonly IIdSource _ids;
@@ -61,6 +62,9 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     /// <summary>The stores that are at a storage provider, including the standby's.</summary>
     public IReadOnlyDictionary<RegionName, ICloudRegionStore> Clouds => _clouds;
 
+    /// <summary>The stores that are folders, by the region's name, including the standby's.</summary>
+    public IReadOnlyDictionary<string, SqliteRegionStore> Folders => _folders;
+
     /// <summary>How a region's store has failed, and how fast it answers.</summary>
     public StoreHealth HealthOf(RegionName region) => _health[region];
 
@@ -90,6 +94,8 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
         };
         if (inner is ICloudRegionStore cloud)
             _clouds[name] = cloud;
+        if (inner is SqliteRegionStore folder)
+            _folders[region.Name] = folder;
         if (isBreakable)
             inner = _breakable[name] = new FaultInjectionStore(inner, _time) { Forge = (key, stored) => RecordForgery.OfStored(key, stored, _seals.DataKeys) };
         var store = new MeteredRegionStore(inner, name, _instruments, _time);

@@ -70,7 +70,7 @@ internal static class RegionServiceCollectionExtensions
     /// <summary>Passes on the services that repair regions, in a process that holds ledgers.</summary>
     public static void ShareRegions(this SharedServices shared) => shared
         .Share<RegionSet>().Share<RegionSupervisor>().Share<RegionScrubber>().Share<RegionReplacer>().Share<RegionSealer>().Share<OlderSilos>()
-        .Share<RegionRecoverer>().Share<RecoveryReporter>().Share<ReplicaAudit>().Share<RegionResizer>();
+        .Share<RegionRecoverer>().Share<RecoveryReporter>().Share<ReplicaAudit>().Share<RegionResizer>().Share<FolderCompaction>();
 
     private static void AllowCreation(NodeOptions options)
     {

@@ -1,34 +1,37 @@
+using OrleansPim.Client.Administration;
+
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>Writes what a person should do, in the words of the runbooks.</summary>
+/// <summary>Writes the health findings on the status page.</summary>
 internal static class AdviceSection
 {
-    public static Markup Of(StatusView view, IReadOnlyList<Advice> advice)
+    public static Markup Of(StatusView view, IReadOnlyList<HealthFinding> findings)
     {
-        if (advice.Count > 0)
-            return Markup.Of($"""{advice.Select(Write)}""");
-        if (view is { IsStarted: true, Silos: not null })
-            return new Markup("<p>No action needed: this gateway is connected to silos.</p>");
-        return view.IsStarted
-            ? new Markup("<p>No action needed: all regions are available and voting, and no data is known to be missing.</p>")
-            : new Markup("<p>Wait: the node answers requests as soon as it has started. If it does not, check its log.</p>");
+        if (findings.Count > 0)
+            return Markup.Of($"""{findings.Select(Write)}""");
+        return view.Silos is not null
+            ? new Markup("<p>No action needed: this gateway is connected to silos.</p>")
+            : new Markup("<p>No action needed: all regions are available and voting, and no data is known to be missing.</p>");
     }
 
-    private static Markup Write(Advice advice)
-    {
-        var runbook = Runbook.All[advice.Runbook];
-        var (style, word) = advice.IsMending ? ("warn", "wait") : advice.Urgency == Urgency.Now ? ("bad", "act now") : ("warn", "check soon");
+    /// <summary>The CSS class of a finding.</summary>
+    public static string StyleOf(HealthFinding finding) =>
+        finding.Urgency is HealthFinding.Soon or HealthFinding.Wait or HealthFinding.Warning ? "warn" : "bad";
 
-        // The runbook lists what to do in every case; where the case is known, the others would only contradict it.
-        var step = advice.Step.Length > 0
-            ? Markup.Of($"<p><strong>Next step:</strong> {RunbookMarkup.Inline(advice.Step)}</p>")
-            : Markup.Of($"""<h4>Do</h4>{RunbookMarkup.Lines(runbook.Section("Do"))}""");
+    private static Markup Write(HealthFinding finding)
+    {
+        var command = finding.Command is { } next ? Markup.Of($"""<p class="command"><code>{next}</code></p>""") : Markup.None;
+
+        // A vault process of a later version may name a runbook that this one lacks.
+        var never = Runbook.All.GetValueOrDefault(finding.Runbook)?.Never(finding.Kind) is { Count: > 0 } lines
+            ? Markup.Of($"<h4>Never</h4>{RunbookMarkup.Lines(lines)}")
+            : Markup.None;
         return Markup.Of($"""
-            <article class="advice {style}">
-            <h3><span class="badge {style}">{word}</span> {advice.Finding}</h3>
-            {step}
-            <h4>Never</h4>{RunbookMarkup.Lines(runbook.Section("Never"))}
-            <p><a href="/runbooks/{advice.Runbook}">Full runbook: {advice.Runbook}</a></p>
+            <article class="advice {StyleOf(finding)}" data-kind="{finding.Kind}">
+            <h3><span class="badge {StyleOf(finding)}">{finding.Label}</span> {finding.Sentence}</h3>
+            <p><strong>Next step:</strong> {RunbookMarkup.Inline(finding.Step)}</p>
+            {command}{never}
+            <p><a href="/runbooks/{finding.Runbook}">Full runbook: {finding.Runbook}</a></p>
             </article>
             """);
     }

@@ -3,35 +3,68 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Vault;
+using static OrleansPim.Silo.StatusPage.FindingKind;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>Judges a node as the alerts do, from what one node knows.</summary>
-/// <remarks>Pure. The limits are those of the alerts, whose rules stand in <c>k8s/monitoring/alerts.yaml</c>.</remarks>
+/// <summary>Derives the list of health findings from a process's facts. The page, the commands and the metric only print that list.</summary>
+/// <remarks>Pure. The limits are those of the alerts in <c>k8s/monitoring/alerts.yaml</c>, which also wait for a fault to last.</remarks>
 internal static class Adviser
 {
-    /// <summary>The next step after a check has withheld a result.</summary>
-    public const string FailedCheckStep = "Roll the version back, and report the bug with pim debug bundle. Log events 3081 and 8010 name the check.";
-
     private const double ErrorBudget = 0.000_5;
     private const double FastBurn = 14.4;
-    private const double LateVault = 3;
+    private const double FewFailures = 10;
+    private const double MissedRuns = 3;
 
     private static readonly TimeSpan LongLag = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongStart = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan BurnWindow = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan StuckRepair = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan LongSilence = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan StoppedVault = TimeSpan.FromHours(3);
-    private static readonly TimeSpan ScrubDeadline = TimeSpan.FromDays(2);
+    private static readonly TimeSpan DailyDeadline = TimeSpan.FromDays(2);
     private static readonly TimeSpan RehearsalDeadline = TimeSpan.FromDays(30);
+    private static readonly TimeSpan PruningDeadline = TimeSpan.FromDays(35);
 
-    /// <summary>What a person should know and do, the most urgent first and what mends itself last; empty when all is well.</summary>
-    /// <remarks>With wrong settings all else that a process sees follows from them, and what is said to that would mislead.</remarks>
-    public static IReadOnlyList<Advice> Judge(StatusView view) => view.SettingsFault is { } fault
-        ? [Now("PimNotReady", "This process cannot use the regions because of its configuration.") with { Step = fault }]
-        :
+    private static readonly string[] Urgencies = [HealthFinding.Now, HealthFinding.Soon, HealthFinding.Wait, HealthFinding.Warning];
+
+    // The state of the deployment, which a silo knows sooner than the vault process.
+    private static readonly FindingKind[] Shared =
+    [
+        Recovering, Restoring, RestoreUnfinished, OrderUnapproved, SpareTokenUsed, RegionQuarantined, RegionRebuilding, RegionCatchingUp, RegionWithoutVote,
+    ];
+
+    /// <summary>The findings, the most urgent first; empty when all is well.</summary>
+    /// <remarks>With wrong settings, everything else that a process sees follows from them, and advice about it would mislead.</remarks>
+    public static IReadOnlyList<HealthFinding> Judge(StatusView view)
+    {
+        if (view.SettingsFault is { } fault)
+            return [NotReady.Report("This process cannot use the regions because of its configuration.", fault) with { IsAboutVault = view.Vault is not null }];
+        List<HealthFinding> own =
         [
-            .. JudgeSafety(view).Concat(JudgeVault(view)).Concat(JudgeRegions(view)).Concat(JudgeProcesses(view)).Concat(JudgeService(view)).Concat(JudgeRoom(view))
-                .OrderBy(advice => advice.IsMending).ThenByDescending(advice => advice.Urgency),
+            .. JudgeStart(view), .. JudgeRecovery(view), .. JudgeSafety(view), .. view.Vault is { } vault ? JudgeVault(vault) : [], .. JudgeRegions(view),
+            .. JudgeProcesses(view), .. JudgeCommits(view), .. JudgeUpkeep(view),
         ];
+        var relayed = view.VaultElsewhere is { } answer ? JudgeVaultProcess(answer) : [];
+        return
+        [
+            .. own.Concat(relayed.Where(finding => finding.IsAboutVault || !own.Exists(known => known.Kind == finding.Kind)))
+                .OrderBy(finding => Array.IndexOf(Urgencies, finding.Urgency)),
+        ];
+    }
+
+    /// <summary>The findings of a cluster's vault process, as a silo reports them. The last ones stay while the process is silent.</summary>
+    public static IEnumerable<HealthFinding> JudgeVaultProcess(VaultAnswer answer)
+    {
+        var report = answer.Report;
+        var found = (answer.Findings ?? JudgeOlderProcess(answer)).Where(finding => !Array.Exists(Shared, kind => kind.Matches(finding)));
+        if (report.Silence is null)
+            return found.Select(finding => Relay(finding, report.Url));
+        var late = JudgeDelay(TimeSpan.FromSeconds(report.SecondsBehind), TimeSpan.FromSeconds(report.SecondsOfInterval));
+        var silent = (answer.SilentFor > LongSilence ? VaultSilent : ProcessSilent).Report(report.Describe(), VaultSilent.Step) with { IsAboutVault = true };
+        return [silent, .. late.UnionBy(found, finding => finding.Kind).Select(finding => Relay(finding, report.Url))];
+    }
 
     /// <summary>The cluster's mass deletions in the last minutes, or 0 if their number is normal.</summary>
     public static long WaveOfDeletions(StatusView view) =>
@@ -39,149 +72,212 @@ internal static class Adviser
             ? wave.Recent
             : 0;
 
-    private static IEnumerable<Advice> JudgeSafety(StatusView view)
+    // A pruning opens the vault itself, so it has no --url.
+    private static HealthFinding Relay(HealthFinding finding, string url) => finding with
+    {
+        Sentence = finding.IsAboutVault && !NotReady.Matches(finding) ? finding.Sentence : $"The vault process reports: {finding.Sentence}",
+        Command = finding.Command == PruningOverdue.Command ? finding.Command : $"{finding.Command ?? "pim status"} --url {url}",
+    };
+
+    // Versions before 0.6.0 report only metrics.
+    private static IEnumerable<HealthFinding> JudgeOlderProcess(VaultAnswer answer) =>
+    [
+        .. answer.IsReady ? [] : (HealthFinding[])[NotReady.Report("It is starting, or cannot read the regions.") with { IsAboutVault = true }],
+        .. answer.Facts is { } facts ? JudgeVault(facts) : [],
+        .. answer.IsShort ? (HealthFinding[])[RoomShort.Report("Storage for the vault is running low.") with { IsAboutVault = true }] : [],
+    ];
+
+    private static IEnumerable<HealthFinding> JudgeStart(StatusView view)
+    {
+        if (!view.IsStarted)
+            yield return Starting.Report("The node is starting or stopping.");
+        if (view is { Vault: not null, HoldsLedgers: false } && view.Voting < view.Quorum && (view.IsStarted || view.Now - view.Began > LongStart))
+            yield return NotReady.Report("This process cannot read a quorum of regions, so backups have stopped.") with { IsAboutVault = true };
+    }
+
+    private static IEnumerable<HealthFinding> JudgeRecovery(StatusView view)
+    {
+        if (view.Restoring is { } restoring)
+        {
+            var kind = !restoring.IsStopped && restoring.Lacking == 0 ? Restoring : restoring.AreAllServed ? RestoreUnfinished : Recovering;
+            yield return kind.Report(
+                $"A full restore is {(restoring.AreAllServed ? "unfinished" : "in progress")}: {restoring.Describe()}", restoring.DescribeNextStep());
+        }
+
+        if (view is { RecoveringSince: { } since, Restoring: null or { IsOnHold: true } })
+            yield return Recovering.Report(
+                $"A recovery from data loss has been in progress for {Ages.Duration(view.Now - since)}; subscribers get 503 until their hold is lifted.");
+    }
+
+    private static IEnumerable<HealthFinding> JudgeSafety(StatusView view)
     {
         var safety = view.Safety;
-        if (view.Restoring is { } restoring)
-            yield return (restoring.AreAllServed
-                ? Soon("PimRestoreUnfinished", $"A full restore is unfinished: {restoring.Describe()}")
-                : Now("PimRecovering", $"A full restore is in progress: {restoring.Describe()}")) with
-            {
-                IsMending = !restoring.IsStopped,
-                Step = restoring.DescribeNextStep(),
-            };
-        if (view is { RecoveringSince: { } since, Restoring: null or { IsOnHold: true } })
-            yield return Now("PimRecovering",
-                $"A recovery from data loss has been in progress for {Ages.Duration(view.Now - since)}; subscribers get 503 until their hold is lifted.");
         if (safety.Held > 0 && view.Restoring is null or { AreAllServed: true })
-            yield return Now("PimSubscribersHeld",
+            yield return SubscribersHeld.Report(
                 $"{Count(safety.Held, "subscriber is", "subscribers are")} on hold; their phones get 503 so that no copy is wiped.");
+        if (safety.Incomplete > 0)
+            yield return LostEverywhere.Report($"{Count(safety.Incomplete, "subscriber has", "subscribers have")} data that is missing from all regions.");
         if (safety.BelowQuorum > 0)
-            yield return Now("PimBelowQuorum", $"{Count(safety.BelowQuorum, "ledger is", "ledgers are")} known to be in fewer regions than a quorum.");
+            yield return BelowQuorum.Report($"{Count(safety.BelowQuorum, "ledger is", "ledgers are")} known to be in fewer regions than a quorum.");
         if (safety.Violations > Earlier(view, sample => sample.Violations))
-            yield return Now("PimIntegrityViolation", "Stored data failed an integrity check in the last few minutes; none of it was served.");
+            yield return IntegrityViolation.Report("Stored data failed an integrity check in the last few minutes; none of it was served.");
         if (safety.GuardTrips > Earlier(view, sample => sample.GuardTrips))
-            yield return Now("PimAmnesiaGuardTripped", "In the last few minutes, a phone or a store has seen a newer state than the ledger has.");
+            yield return AmnesiaGuardTripped.Report("In the last few minutes, a phone or a store has seen a newer state than the ledger has.");
         if (WaveOfDeletions(view) is > 0 and var deletions)
-            yield return Now("PimMassDeletions", $"Devices deleted much of {Count(deletions, "collection", "collections")} in the last few minutes.");
+            yield return MassDeletions.Report($"Devices deleted much of {Count(deletions, "collection", "collections")} in the last few minutes.");
         if (view.People is { Waiting: > 0 } people)
-            yield return Soon("PimOrderUnapproved", $"{Count(people.Waiting, "admin action is", "admin actions are")} waiting for two-person approval.");
+            yield return OrderUnapproved.Report($"{Count(people.Waiting, "admin action is", "admin actions are")} waiting for two-person approval.");
         if (view.People is { OpenSpares: { Count: > 0 } spares })
-            yield return Now("PimSpareTokenUsed", $"The break-glass (spare) token {string.Join(", ", spares)} was used.");
+            yield return SpareTokenUsed.Report($"The break-glass (spare) token {string.Join(", ", spares)} was used.");
         if (safety.OldestRepair > StuckRepair)
-            yield return Soon("PimRepairStuck", $"Some data has lacked a replica for {Ages.Duration(safety.OldestRepair)}.");
+            yield return RepairStuck.Report($"Some data has lacked a replica for {Ages.Duration(safety.OldestRepair)}.");
         else if (safety.UnderReplicated > 0 && safety.OldestRepair > LongLag)
-            yield return Soon("PimUnderReplicated", $"{Count(safety.UnderReplicated, "ledger has", "ledgers have")} not been in every region for over a minute.");
+            yield return UnderReplicated.Report($"{Count(safety.UnderReplicated, "ledger has", "ledgers have")} not been in every region for over a minute.");
     }
 
-    private static IEnumerable<Advice> JudgeVault(StatusView view)
+    private static IEnumerable<HealthFinding> JudgeVault(BackupFacts vault)
     {
-        if (view.Vault is { Forked: > 0 } vault)
-            yield return Now("PimVaultForked",
+        if (vault.Forked > 0)
+            yield return VaultForked.Report(
                 $"{Count(vault.Forked, "ledger has", "ledgers have")} diverged from the backup vault: the regions were rolled back or rewritten.");
-        if (view.Vault is { Differing: > 0 } other)
-            yield return Now("PimVaultDiffers",
-                $"Restore tests of {Count(other.Differing, "subscriber", "subscribers")} do not match the data in the regions.");
-        if (view.Vault is { IsGone: true })
-            yield return Soon("PimVaultGone",
+        if (vault.Differing > 0)
+            yield return VaultDiffers.Report($"Restore tests of {Count(vault.Differing, "subscriber", "subscribers")} do not match the data in the regions.");
+        if (vault.Damaged > 0)
+            yield return VaultDamaged.Report($"{Count(vault.Damaged, "pack of the backup vault is", "packs of the backup vault are")} damaged or missing.");
+        if (vault.Unsealed > 0)
+            yield return VaultUnsealed.Report(
+                $"{Count(vault.Unsealed, "file in the backup vault has", "files in the backup vault have")} no valid MAC (seal).");
+        if (vault.IsAuditLogCut)
+            yield return AuditLogCut.Report("The audit log in the regions was truncated or altered: it differs from its backup.");
+        if (vault.HasPruningFailedCheck)
+            yield return PruningCheckFailed.Report("A check has stopped the last pruning.");
+        if (vault.IsGone)
+            yield return VaultGone.Report(
                 "The backup vault is missing; its disk may not be mounted. A new vault is created only when an operator requests it.");
-        if (view.Vault is { } untried && (untried.RehearsedWithin > RehearsalDeadline || untried.SinceRehearsal > TimeSpan.FromDays(1) + LateVault * untried.Interval))
-            yield return Soon("PimVaultNotRehearsed",
-                $"Restore tests are overdue: none has run for {Ages.Duration(untried.SinceRehearsal)}, and not all subscribers were tested within "
-                + $"{Ages.Duration(untried.RehearsedWithin)}.");
-        if (view.Vault is { } stopped && stopped.Behind > StoppedVault + (LateVault * stopped.Interval))
-            yield return Now("PimVaultBehind", $"No backup has completed for {Ages.Duration(stopped.Behind)}.");
-        else if (view.Vault is { } late && late.Behind > LateVault * late.Interval)
-            yield return Soon("PimVaultBehind", $"The backup is {Ages.Duration(late.Behind)} behind.");
-        else if (view.Vault is { IsGone: false, Error: { } error } && view.Voting >= view.Quorum)
-            yield return Soon("PimVaultFailing", $"The last backup run failed: {error}");
-        if (view.VaultElsewhere is { IsWell: false } elsewhere)
-        {
-            var urgency = elsewhere.Alert is "PimVaultForked" or "PimVaultDiffers" or "PimNotReady" ? Urgency.Now : Urgency.Soon;
-            yield return new Advice(elsewhere.Alert ?? "PimVaultBehind", urgency, elsewhere.Describe()) { Step = elsewhere.Step };
-        }
+        else if (vault.Error is { } error)
+            yield return VaultFailing.Report($"The last backup run failed: {error}");
+        else if (vault.Postponed > 0)
+            yield return VaultPostponed.Report($"The last backup run could not read {Count(vault.Postponed, "ledger", "ledgers")}.");
+        foreach (var late in JudgeDelay(vault.Behind, vault.Interval))
+            yield return late;
+        if (vault.RehearsedWithin > RehearsalDeadline || vault.SinceRehearsal > TimeSpan.FromDays(1) + (MissedRuns * vault.Interval))
+            yield return VaultNotRehearsed.Report(
+                $"Restore tests are overdue: none has run for {Ages.Duration(vault.SinceRehearsal)}, and not all subscribers were tested within "
+                + $"{Ages.Duration(vault.RehearsedWithin)}.");
+        if (vault.SinceVerification > (1.1 * vault.VerificationInterval) + (2 * vault.Interval))
+            yield return VaultNotVerified.Report($"Some backup files have not been verified for {Ages.Duration(vault.SinceVerification)}.");
+        if (vault.OverdueErasures > 0)
+            yield return VaultErasureOverdue.Report(
+                $"{Count(vault.OverdueErasures, "deleted account is", "deleted accounts are")} not erased: the backup vault still has the keys.");
+        if (vault.SincePruning > PruningDeadline)
+            yield return PruningOverdue.Report($"No pruning has succeeded for {Ages.Duration(vault.SincePruning)}, so the backup vault erases nothing.");
+        if (vault.RestoreEstimate > vault.RestoreObjective)
+            yield return RestoreTooSlow.Report(
+                $"A full restore would take {Ages.Duration(vault.RestoreEstimate)}; the objective is {Ages.Duration(vault.RestoreObjective)}.");
     }
 
-    private static IEnumerable<Advice> JudgeRegions(StatusView view)
+    private static IEnumerable<HealthFinding> JudgeDelay(TimeSpan behind, TimeSpan interval)
     {
-        if (view.IsStarted && view.Voting < view.Quorum)
-            yield return Now("PimNoQuorum",
+        if (behind > StoppedVault + (MissedRuns * interval))
+            yield return VaultStopped.Report($"No backup has completed for {Ages.Duration(behind)}.");
+        else if (behind > MissedRuns * interval)
+            yield return VaultBehind.Report($"The backup is {Ages.Duration(behind)} behind.");
+    }
+
+    private static IEnumerable<HealthFinding> JudgeRegions(StatusView view)
+    {
+        var hasQuorum = view.Voting >= view.Quorum;
+        if (view is { IsStarted: true } and ({ Vault: null } or { HoldsLedgers: true }) && !hasQuorum)
+            yield return NoQuorum.Report(
                 $"{view.Voting} of {view.Regions.Count} regions are available and voting; {view.Quorum} are needed, so all writes fail.");
         foreach (var region in view.Regions)
         {
-            if (JudgeRegion(region) is { } advice)
-                yield return advice with { Step = region.Step, IsMending = region.Condition == DiagnosisKind.Rebuilding && view.Voting >= view.Quorum };
-            if (view.HoldsLedgers && view.Now - (region.LastScrub ?? view.Began) > ScrubDeadline)
-                yield return Soon("PimScrubOverdue", $"Region {region.Name} has not been scrubbed for over two days.");
+            var (kind, sentence) = JudgeRegion(region, hasQuorum);
+            if (kind is not null)
+                yield return kind.Report(sentence, region.Step);
+
+            // The diagnosis follows within a second, and none is made while a region is compared with the others.
+            if (!region.IsWhole && kind is null or { Urgency: HealthFinding.Warning } && view.IsStarted)
+                yield return RegionCatchingUp.Report($"Region {region.Name} is not known to be complete yet.");
+            if (view.HoldsLedgers && view.Now - (region.LastScrub ?? view.Began) > DailyDeadline)
+                yield return ScrubOverdue.Report($"Region {region.Name} has not been scrubbed for over two days.");
         }
     }
 
-    private static Advice? JudgeRegion(RegionView region) => region.Condition switch
+    private static (FindingKind? Kind, string Sentence) JudgeRegion(RegionView region, bool hasQuorum) => region.Condition switch
     {
-        DiagnosisKind.Rebuilding when region.HasVote => Soon("PimUnderReplicated", $"Region {region.Name} votes, but its photos are still being copied."),
+        DiagnosisKind.Healthy => (null, ""),
+        DiagnosisKind.Rebuilding when region.HasVote => (RegionRebuilding, $"Region {region.Name} votes, but its photos are still being copied."),
+        DiagnosisKind.Rebuilding when hasQuorum => (RegionRebuilding, $"Region {region.Name} is quarantined and has no vote until it is rebuilt."),
         DiagnosisKind.Quarantined or DiagnosisKind.Rebuilding =>
-            Now("PimRegionQuarantined", $"Region {region.Name} is quarantined and has no vote until it is rebuilt."),
-        DiagnosisKind.Unreachable or DiagnosisKind.Missing => Soon("PimRegionUnavailable", $"Region {region.Name} does not answer."),
-        DiagnosisKind.Full => Soon("PimRegionFull", $"Region {region.Name} is out of space and rejects writes."),
-        DiagnosisKind.Denied => Soon("PimRegionDenied", $"Region {region.Name} rejects this node's credential."),
-        DiagnosisKind.Expiring => Soon("PimCredentialEnds", $"The credential for region {region.Name} expires soon, or its replacement is unusable."),
-        DiagnosisKind.FillingUp => Soon("PimRegionFillingUp", $"The disk of region {region.Name} is nearly full."),
-        DiagnosisKind.Archived => Soon("PimRegionSick", $"Region {region.Name} has archived blobs, which cannot be read."),
-        DiagnosisKind.Malformed or DiagnosisKind.ReadOnly or DiagnosisKind.Undecided or DiagnosisKind.Slow => Soon("PimRegionSick", $"Region {region.Name} is {region.Condition.Name()}."),
-
-        // What it lacks is told of the ledgers; without a vote it is one of another configuration, or was not judged yet.
-        _ => null,
+            (RegionQuarantined, $"Region {region.Name} is quarantined and has no vote until it is rebuilt."),
+        DiagnosisKind.Unreachable or DiagnosisKind.Missing => (RegionUnavailable, $"Region {region.Name} does not answer."),
+        DiagnosisKind.Full => (RegionFull, $"Region {region.Name} is out of space and rejects writes."),
+        DiagnosisKind.Denied => (RegionDenied, $"Region {region.Name} rejects this node's credential."),
+        DiagnosisKind.Expiring => (CredentialEnds, $"The credential for region {region.Name} expires soon, or its replacement is unusable."),
+        DiagnosisKind.FillingUp => (RegionFillingUp, $"The disk of region {region.Name} is nearly full."),
+        DiagnosisKind.Strays => (RegionStrays, $"Region {region.Name} contains unknown blobs."),
+        DiagnosisKind.Archived => (RegionSick, $"Region {region.Name} has archived blobs, which cannot be read."),
+        DiagnosisKind.WithoutVote => (RegionWithoutVote, $"Region {region.Name} has no vote."),
+        DiagnosisKind.Behind when region.Lag <= LongLag && region.Step.StartsWith("Wait", StringComparison.Ordinal) =>
+            (RegionCatchingUp, $"Region {region.Name} lacks some data that the others have."),
+        _ => (RegionSick, $"Region {region.Name} is {region.Condition.Name()}."),
     };
 
-    private static IEnumerable<Advice> JudgeProcesses(StatusView view)
+    private static IEnumerable<HealthFinding> JudgeProcesses(StatusView view)
     {
         if (view is { IsStarted: true, Silos: 0 })
-            yield return Now("PimNoGateway", "No silo is connected, so phones get 503.") with
-            {
-                Step = "Check that silos are running and that this gateway can reach them.",
-            };
+            yield return NoPhoneServed.Report("No silo is connected, so phones get 503.");
         if (view.Rollout is { State: RolloutState.Stopped } stopped)
-            yield return Now("PimRolloutStopped", stopped.Describe());
+            yield return RolloutStopped.Report(stopped.Describe());
         if (view.FailedChecks is { } failed)
-            yield return Now("PimIntegrityViolation", failed) with { Step = FailedCheckStep };
+            yield return FailedCheck.Report(failed);
         if (view.Rollout is { Problems: [var problem, ..] })
-            yield return Soon("PimRolloutUnprotected", problem);
+            yield return RolloutUnprotected.Report(problem);
         if (view.CrashLoop is { } loop)
-            yield return Soon("PimProcessRestarting", loop);
+            yield return ProcessRestarting.Report(loop);
         if (view.Cluster is { IsComplete: false } cluster)
-            yield return Soon("PimSiloDown", cluster.Describe()) with { Step = SilosReport.Step };
+            yield return ProcessSilent.Report(cluster.Describe());
         if (view.Gateways is { IsComplete: false } gateways)
-            yield return (gateways.Serving == 0 ? Now("PimNoGateway", gateways.Describe()) : Soon("PimProcessSilent", gateways.Describe())) with { Step = GatewaysReport.Step };
+            yield return (gateways.Serving == 0 ? NoGateway : ProcessSilent).Report(gateways.Describe(), GatewaysReport.Step);
     }
 
-    // Of a disk that is nearly full, or full, the region's diagnosis has told.
-    private static IEnumerable<Advice> JudgeRoom(StatusView view) =>
-        from place in view.Room?.Places ?? []
-        where place.IsShort
-            && !view.Regions.Any(region => region.Condition is DiagnosisKind.FillingUp or DiagnosisKind.Full && CapacityWatch.NameOf(region.Name) == place.Name)
-        select Soon("PimRoomShort", place.DescribeShortage()) with { Step = PlaceReport.Step };
-
-    private static IEnumerable<Advice> JudgeService(StatusView view)
+    private static IEnumerable<HealthFinding> JudgeCommits(StatusView view)
     {
-        foreach (var trouble in view.Certificates)
-            yield return Soon("PimCredentialEnds", trouble);
         if (NodeHistory.IsStandstill(view.History, view.Now))
-            yield return Now("PimNothingCommits", "Every commit in the last minute failed.");
-        var failures = view.History.Sum(sample => sample.FailuresPerSecond);
-        var share = failures / (failures + view.History.Sum(sample => sample.CommitsPerSecond));
-        if (share > FastBurn * ErrorBudget)
-            yield return Now("PimCommitBudgetFastBurn", string.Create(CultureInfo.InvariantCulture,
-                $"{share * 100:0.#} % of commits failed in the last few minutes."));
+            yield return NothingCommits.Report("Every commit in the last minute failed.");
+        var recent = view.History.Where(sample => view.Now - sample.At < BurnWindow).ToList();
+        var failures = recent.Sum(sample => sample.FailuresPerSecond);
+        var share = failures / (failures + recent.Sum(sample => sample.CommitsPerSecond));
+        if (share > FastBurn * ErrorBudget && failures * NodeHistory.Interval.TotalSeconds >= FewFailures)
+            yield return CommitsFail.Report(string.Create(CultureInfo.InvariantCulture, $"{share * 100:0.#} % of commits failed in the last few minutes."));
     }
 
-    private static Advice Now(string runbook, string finding) => new(runbook, Urgency.Now, finding);
+    private static IEnumerable<HealthFinding> JudgeUpkeep(StatusView view)
+    {
+        if (view.Collection is { FailedCheck: not null })
+            yield return GcCheckFailed.Report("A check has stopped the garbage collector.");
+        if (view.Collection?.IsErasureOverdue(view.Now) == true)
+            yield return ErasureOverdue.Report("A deleted account is not erased: the regions still have its data after 35 days.");
+        if (view.Collection is { } collection && view.Now - (collection.LastSuccess ?? view.Began) > DailyDeadline)
+            yield return GcOverdue.Report("No garbage collection has succeeded for two days, so the regions erase nothing.");
+        if (view.PlaintextRegions.Count > 0)
+            yield return PlaintextRemains.Report(
+                $"Plaintext from before the encryption may remain in the files of these regions: {string.Join(", ", view.PlaintextRegions)}.");
+        foreach (var trouble in view.Certificates)
+            yield return CredentialEnds.Report(trouble);
 
-    private static Advice Soon(string runbook, string finding) => new(runbook, Urgency.Soon, finding);
+        // A region's diagnosis already reports a disk that is full or nearly full.
+        var diagnosed = view.Regions.Where(region => region.Condition is DiagnosisKind.FillingUp or DiagnosisKind.Full)
+            .Select(region => CapacityWatch.NameOf(region.Name));
+        foreach (var place in (view.Room?.Places ?? []).Where(place => place.IsShort).ExceptBy(diagnosed, place => place.Name))
+            yield return RoomShort.Report(place.DescribeShortage()) with { IsAboutVault = place.Name == CapacityWatch.VaultName };
+    }
 
     private static string Count(long count, string one, string many) =>
         string.Create(CultureInfo.InvariantCulture, $"{count} {(count == 1 ? one : many)}");
 
-    // Before the first sample everything that was counted is from the last minutes.
+    // Before the history is full, everything that was counted is from the last minutes.
     private static long Earlier(StatusView view, Func<NodeSample, long> figure) =>
         view.History.Count < NodeHistory.MaximumSamples ? 0 : figure(view.History[0]);
 }

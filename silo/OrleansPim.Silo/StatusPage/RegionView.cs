@@ -28,4 +28,7 @@ internal sealed record RegionView(
 
     /// <summary>Whether it votes. During a rebuild, it does so before its photos have arrived.</summary>
     public bool HasVote { get; init; }
+
+    /// <summary>Whether it answers, votes, and is known to lack nothing.</summary>
+    public bool IsWhole { get; init; } = true;
 }

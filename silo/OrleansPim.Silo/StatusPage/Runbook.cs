@@ -1,17 +1,32 @@
+using System.Text.RegularExpressions;
+
 namespace OrleansPim.Silo.StatusPage;
 
 /// <summary>The page that an alert names: what it means, where to look, what to do and what never to do.</summary>
-/// <param name="Name">The name of its first alert.</param>
+/// <param name="Name">The name of its alert.</param>
 /// <param name="Text">The page, in the small part of Markdown that our runbooks use.</param>
-internal sealed record Runbook(string Name, string Text)
+/// <remarks>A line that applies only to some causes of the alert begins with them: <c>- `one`, `other`: text</c>.</remarks>
+internal sealed partial record Runbook(string Name, string Text)
 {
     private const string Prefix = "runbooks/";
 
-    /// <summary>All runbooks, by the name of each alert in their titles. Alerts with one cause share a runbook.</summary>
+    /// <summary>All runbooks, by the name of the alert.</summary>
     public static IReadOnlyDictionary<string, Runbook> All { get; } = Load();
 
-    /// <summary>The alerts that its title names.</summary>
-    public IReadOnlyList<string> Alerts => Text["# ".Length..Text.IndexOf('\n', StringComparison.Ordinal)].Split(", ");
+    /// <summary>The causes that it lists before its first section.</summary>
+    public IEnumerable<string> Causes => Text.Split('\n').TakeWhile(line => !line.StartsWith("## ", StringComparison.Ordinal)).SelectMany(CausesOf);
+
+    /// <summary>Finds the runbook of an alert.</summary>
+    /// <remarks>Before 0.6.0 each cause was an alert, so <c>PimRecovering</c> finds the runbook that lists <c>recovering</c>.</remarks>
+    public static Runbook? Find(string alert) => All.GetValueOrDefault(alert) ?? All.Values.FirstOrDefault(runbook =>
+        runbook.Causes.Any(cause => alert.Equals($"Pim{cause.Replace("-", "", StringComparison.Ordinal)}", StringComparison.OrdinalIgnoreCase)));
+
+    /// <summary>The lines under "Never" that apply to all causes or to this one, without their lists of causes.</summary>
+    public IReadOnlyList<string> Never(string cause) =>
+    [
+        .. Section("Never").Where(line => line.Length > 0 && (CausesOf(line) is not [_, ..] causes || causes.Contains(cause)))
+            .Select(line => CauseList().Replace(line, "- ")),
+    ];
 
     /// <summary>The lines under one of its headings.</summary>
     public IReadOnlyList<string> Section(string heading) =>
@@ -24,6 +39,11 @@ internal sealed record Runbook(string Name, string Text)
         {
             using var reader = new StreamReader(assembly.GetManifestResourceStream(resource)!);
             return new Runbook(resource[Prefix.Length..], reader.ReadToEnd().ReplaceLineEndings("\n"));
-        }).SelectMany(runbook => runbook.Alerts, (runbook, alert) => KeyValuePair.Create(alert, runbook)).ToDictionary(StringComparer.Ordinal);
+        }).ToDictionary(runbook => runbook.Name, StringComparer.Ordinal);
     }
+
+    private static string[] CausesOf(string line) => [.. CauseList().Match(line).Groups["cause"].Captures.Select(capture => capture.Value)];
+
+    [GeneratedRegex("^- (?:`(?<cause>[a-z-]+)`(?:, )?)+: ")]
+    private static partial Regex CauseList();
 }

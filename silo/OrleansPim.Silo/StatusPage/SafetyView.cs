@@ -13,6 +13,9 @@ namespace OrleansPim.Silo.StatusPage;
 internal sealed record SafetyView(
     long UnderReplicated, long BelowQuorum, long Held, long RepairQueue, TimeSpan OldestRepair, long Violations, long GuardTrips)
 {
+    /// <summary>Subscribers with data that is missing from all regions.</summary>
+    public long Incomplete { get; init; }
+
     /// <summary>Times that one device deleted much of a collection, since the node began.</summary>
     public long MassDeletions { get; init; }
 

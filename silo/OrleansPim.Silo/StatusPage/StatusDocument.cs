@@ -1,5 +1,7 @@
+using OrleansPim.Client.Administration;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Silo.Faults.Drills;
+using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.StatusPage;
 
@@ -18,7 +20,7 @@ internal static class StatusDocument
     public static Markup Of(StatusView view, bool hasDesk = false)
     {
         var advice = Adviser.Judge(view);
-        var (style, headline) = Headline(view, advice);
+        var (style, headline) = Headline(advice);
         return PageShell.Of($"{headline} - OrleansPim", Markup.Of($"""
             <a class="skip" href="#content">Skip to the content</a>
             <header>
@@ -43,14 +45,12 @@ internal static class StatusDocument
             """));
     }
 
-    // The first piece of advice decides, so that the headline never asks for anything else than the first step does.
-    private static (string Style, string Text) Headline(StatusView view, IReadOnlyList<Advice> advice) => advice switch
+    // The first finding decides, so that the headline never asks for anything else than the first step does.
+    private static (string Style, string Text) Headline(IReadOnlyList<HealthFinding> findings) => findings switch
     {
-        _ when !view.IsStarted && view.SettingsFault is null => ("warn", "The node is starting or stopping"),
         [] => ("good", "All is well"),
-        [{ IsMending: true }, ..] => ("warn", "The service is repairing itself"),
-        [{ Urgency: Urgency.Now }, ..] => ("bad", "An operator must act now"),
-        _ => ("warn", "The service is running, but needs attention"),
+        _ when findings.Any(FindingKind.Starting.Matches) => ("warn", "The node is starting or stopping"),
+        [var first, ..] => (AdviceSection.StyleOf(first), first.Verdict),
     };
 
     // Whoever is missing stands among the advice.
@@ -72,7 +72,9 @@ internal static class StatusDocument
 
     private static Markup Regions(StatusView view)
     {
-        var encryption = view.Encryption is { } state ? Markup.Of($"<p>{string.Join(' ', [state.Describe(), .. state.Warnings])}</p>") : new Markup("");
+        var encryption = view.Encryption is { } state
+            ? Markup.Of($"<p>{string.Join(' ', [state.Describe(), .. state.Warnings, state.OldData ?? ""])}</p>")
+            : Markup.None;
         var upgrade = view.Upgrade is { Finalized: false } pending ? Markup.Of($"<p>{pending.Describe()}</p>") : new Markup("");
         return Markup.Of($"{RegionSection.Of(view)}{encryption}{upgrade}");
     }
@@ -104,16 +106,14 @@ internal static class StatusDocument
         <p>{(safety.RepairQueue == 0 ? "No repair is waiting." : $"The oldest repair has waited for {Ages.Duration(safety.OldestRepair)}.")}</p>
         """);
 
-    private static Markup Vault(VaultView vault, DateTimeOffset now) => Markup.Of($"""
-        <p>The backup is at most {Ages.Duration(vault.Behind)} behind. {(vault.RehearsedAt is { } at ? Markup.Of($"The last restore test ran {Ages.Ago(at, now)}.") : new Markup("No restore test has run yet."))} {(vault.IsInFolder ? "A folder protects only against loss and mistakes: any user with write access can delete it." : "Protection against deletion depends on the retention policy of its container or bucket.")}{(vault.Error is null ? "" : $" The last run failed: {vault.Error}")}</p>
+    private static Markup Vault(BackupFacts vault, DateTimeOffset now) => Markup.Of($"""
+        <p>The backup is at most {Ages.Duration(vault.Behind)} behind. {(vault.RehearsedAt is { } at ? Markup.Of($"The last restore test ran {Ages.Ago(at, now)}.") : new Markup("No restore test has run yet."))} {(vault.IsInFolder ? "A folder protects only against loss and mistakes: any user with write access can delete it." : "Protection against deletion depends on the retention policy of its container or bucket.")}</p>
         {(vault.IsLocked ? new Markup("") : new Markup("<p>An attacker who can read the vault can also forge the data restored from it. Run <code>pim vault key</code> to prevent this.</p>"))}
-        {(vault.Damaged == 0 ? new Markup("") : Markup.Of($"<p>Damaged or missing packs in the vault: {vault.Damaged}. <code>pim vault status</code> lists them.</p>"))}
-        {(vault.Unsealed == 0 ? new Markup("") : Markup.Of($"<p>Files in the vault without a valid MAC (seal): {vault.Unsealed}. They are ignored; <code>pim vault status</code> lists them.</p>"))}
         """);
 
     private static Markup Elsewhere(StatusView view) => view switch
     {
-        { VaultElsewhere: { } vault } => Markup.Of($"<p>{vault.Describe()}</p>"),
+        { VaultElsewhere.Report: { } vault } => Markup.Of($"<p>{vault.Describe()}</p>"),
         { HoldsLedgers: true, Cluster: not null } => new Markup(
             "<p>This silo does not know whether there is a backup vault. Set <code>Pim:Vault:Url</code> to the vault process's URL.</p>"),
         _ => new Markup(""),

@@ -1,6 +1,7 @@
 using System.Net.Mime;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Net.Http.Headers;
+using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.StatusPage;
 
@@ -11,17 +12,18 @@ internal static class StatusEndpoints
 
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];
 
-    /// <summary>Maps the page and the runbooks that it leads to.</summary>
+    /// <summary>Maps the page, its findings as JSON, and the runbooks that it leads to.</summary>
     /// <param name="routes">Where to.</param>
     /// <param name="read">How the node is.</param>
     /// <param name="hasDesk">Whether the same server has the support desk.</param>
     public static void MapStatusPage(this IEndpointRouteBuilder routes, Func<StatusView> read, bool hasDesk)
     {
         routes.MapMethods("/", Methods, (HttpContext http) => Page(http, StatusDocument.Of(read(), hasDesk)));
+        routes.MapGet(VaultContact.FindingsRoute, () => TypedResults.Ok(Adviser.Judge(read())));
 
         // Alerts link to NAME.md, so that their base URL can be a node or a copy of the repository.
         routes.MapMethods("/runbooks/{name}", Methods, Results<ContentHttpResult, NotFound> (string name, HttpContext http) =>
-            Runbook.All.TryGetValue(name.EndsWith(".md", StringComparison.Ordinal) ? name[..^3] : name, out var runbook)
+            Runbook.Find(name.EndsWith(".md", StringComparison.Ordinal) ? name[..^3] : name) is { } runbook
                 ? Page(http, Whole(runbook))
                 : TypedResults.NotFound());
     }

@@ -11,6 +11,7 @@ using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Settings;
@@ -46,8 +47,13 @@ internal sealed class StatusReader(
     SchedulingSwitch? scheduling = null,
     RolloutWatch? rollouts = null,
     MassDeletionWatch? deletions = null,
-    RestartHistory? restarts = null)
+    RestartHistory? restarts = null,
+    GarbageWatch? garbage = null,
+    FolderCompaction? folders = null)
 {
+    /// <summary>Replaces facts, so that tests can inject faults that take days or need other machines.</summary>
+    internal Func<StatusView, StatusView>? Injection { get; set; }
+
     /// <summary>How the node is now.</summary>
     public StatusView Read() => Read(reporter.Report());
 
@@ -56,13 +62,14 @@ internal sealed class StatusReader(
     {
         var report = reporter.Report();
         var view = Read(report);
+        var findings = Adviser.Judge(view);
         return report with
         {
-            Vault = vault is null ? null : VaultReporter.Describe(vault, vault.State),
+            Vault = vault is null ? null : Describe(vault.State, findings),
             Silos = view.Cluster,
             Gateways = view.Gateways,
             SilosConnected = view.Silos,
-            VaultElsewhere = view.VaultElsewhere,
+            VaultElsewhere = view.VaultElsewhere is { } answer ? Describe(answer) : null,
             OrdersUnapproved = view.People?.Waiting ?? 0,
             Room = view.Room,
             Upgrade = view.Upgrade,
@@ -71,20 +78,34 @@ internal sealed class StatusReader(
             Rollout = view.Rollout is { } rollout ? string.Join(' ', [rollout.Describe(), .. rollout.Problems]) : null,
             FailedChecks = view.FailedChecks,
             MassDeletions = Adviser.WaveOfDeletions(view),
-            Advice = Adviser.Judge(view) is [var first, ..] ? new AdviceReport(first.Runbook, first.Finding, first.FirstStep) : null,
+            Findings = findings,
+            Advice = findings is [var first, ..] ? new AdviceReport(first.Runbook, first.Sentence, first.Step) : null,
         };
     }
 
+    /// <summary>The report of a backup run, in a process that keeps the vault.</summary>
+    public VaultReport Describe(VaultState state) => Describe(state, Adviser.Judge(Read()));
+
+    // Earlier versions of pim read these two fields.
+    private static VaultContactReport Describe(VaultAnswer answer) =>
+        answer.Report.Silence is null && Adviser.JudgeVaultProcess(answer).FirstOrDefault(one => one is { IsAboutVault: true, IsUnhealthy: true }) is { } first
+            ? answer.Report with { Trouble = first.Sentence, Alert = first.Runbook }
+            : answer.Report;
+
+    private VaultReport Describe(VaultState state, IEnumerable<HealthFinding> findings) =>
+        VaultReporter.Describe(vault!, state) with { Findings = [.. findings.Where(finding => finding.IsAboutVault)] };
+
     private StatusView Read(RegionsReport report)
     {
-        return new StatusView(
+        var plaintext = folders?.PlaintextRegions ?? [];
+        var view = new StatusView(
             time.GetUtcNow(),
             history.Began,
             readiness.IsStarted,
             report.Quorum,
             report.Voting,
             [.. report.Regions.Select(Read)],
-            ReadSafety(),
+            ReadSafety() with { Incomplete = report.Incomplete },
             history.Samples,
             drills.Results,
             options.Value.Role.HoldsLedgers())
@@ -102,28 +123,20 @@ internal sealed class StatusReader(
             SettingsFault = report.SettingsFault,
             Room = room?.Report,
             Upgrade = upgrade?.Report,
-            Encryption = EncryptionReporter.WithVault(report.Encryption, vault is null ? elsewhere?.Report.Locked : vault.RecoveryKey is not null),
+            Encryption = EncryptionReporter.WithVault(
+                EncryptionReporter.WithOldData(report.Encryption, options.Value, plaintext),
+                vault is null ? elsewhere?.Answer.Report.Locked : vault.RecoveryKey is not null),
+            PlaintextRegions = plaintext,
+            Collection = garbage?.Cursor,
             Rollout = rollouts?.Report() is { } rollout and ({ State: RolloutState.Running or RolloutState.Stopped } or { Problems.Count: > 0 })
                 ? rollout
                 : null,
-            VaultElsewhere = elsewhere?.Report,
-            Vault = vault is null ? null : Read(vault),
+            VaultElsewhere = elsewhere?.Answer,
+            Vault = vault is null ? null : BackupFacts.Of(vault, time.GetUtcNow()),
             People = approvals?.Notice is { } notice ? new PeopleView(notice.NeedsTwo, notice.Waiting.Count) { OpenSpares = notice.OpenSpares } : null,
         };
+        return Injection?.Invoke(view) ?? view;
     }
-
-    private static VaultView Read(VaultKeeper vault) => new(vault.Behind, vault.Interval, vault.State.Forked.Count, vault.State.Error)
-    {
-        IsGone = vault.State.IsGone,
-        IsInFolder = vault.IsInFolder,
-        IsLocked = vault.RecoveryKey is not null,
-        Damaged = vault.State.Damaged.Count,
-        Unsealed = vault.State.Unsealed.Count,
-        RehearsedAt = vault.State.Rehearsals?.LastAt,
-        SinceRehearsal = vault.SinceRehearsal,
-        RehearsedWithin = vault.RehearsedWithin,
-        Differing = vault.State.Rehearsals?.Differing.Count ?? 0,
-    };
 
     private SafetyView ReadSafety() => new(
         regions.Figures.UnderReplicated,
@@ -155,6 +168,7 @@ internal sealed class StatusReader(
         {
             Step = diagnosis.Step,
             HasVote = report.HasVote,
+            IsWhole = report is { Available: true, HasVote: true, Complete: true, Rebuild: null },
         };
     }
 

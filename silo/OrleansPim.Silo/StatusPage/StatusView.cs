@@ -1,10 +1,12 @@
 using OrleansPim.Client.Administration;
+using OrleansPim.Grains.Verification;
 using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>Everything that the page shows, as it was at one moment. It holds nothing about any one subscriber.</summary>
+/// <summary>The facts behind the findings and the page, as they were at one moment. Neither may print anything about one subscriber.</summary>
 /// <param name="Now">The moment.</param>
 /// <param name="Began">When the node began.</param>
 /// <param name="IsStarted">Whether the silo and the gateway run.</param>
@@ -64,16 +66,22 @@ internal sealed record StatusView(
     public RestoreProgress? Restoring { get; init; }
 
     /// <summary>The vault; <see langword="null"/> if the process keeps none.</summary>
-    public VaultView? Vault { get; init; }
+    public BackupFacts? Vault { get; init; }
 
     /// <summary>What a silo knows of the vault that another process keeps; <see langword="null"/> if it was not told where that process is.</summary>
-    public VaultContactReport? VaultElsewhere { get; init; }
+    public VaultAnswer? VaultElsewhere { get; init; }
 
     /// <summary>Whether the upgrade is finalized, or can be; <see langword="null"/> in all but silos.</summary>
     public UpgradeReport? Upgrade { get; init; }
 
     /// <summary>How far the regions are encrypted; <see langword="null"/> in all but silos.</summary>
     public EncryptionReport? Encryption { get; init; }
+
+    /// <summary>The folder regions whose files may still have plaintext from before the encryption.</summary>
+    public IReadOnlyList<string> PlaintextRegions { get; init; } = [];
+
+    /// <summary>The progress of the garbage collection; <see langword="null"/> in all but silos, and until it has been read.</summary>
+    public GarbageCursor? Collection { get; init; }
 
     /// <summary>The cluster's rollout, if it is running, was stopped, or has a problem.</summary>
     public RolloutReport? Rollout { get; init; }

@@ -6,6 +6,7 @@ using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Subscribers.Garbage;

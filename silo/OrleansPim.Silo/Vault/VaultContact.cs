@@ -1,35 +1,30 @@
-using System.Globalization;
+using System.Text.Json;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Asks the vault's process of a cluster, again and again, how far the vault is behind, so that its silence is seen where people look.</summary>
+/// <summary>Polls a cluster's vault process for its health findings, so that the silos report them, and also its silence.</summary>
 /// <remarks>
-/// It reads what the process shows to everybody who measures it: a silo needs no credential for it, and gets none of the vault's. Thread-safe.
+/// It reads only routes without a token, so a silo needs none of the vault's credentials. Thread-safe.
 /// </remarks>
 internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger<VaultContact> logger) : IPeriodicJob, IDisposable
 {
     /// <summary>How long an answer may take.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    private const int MaximumAnswer = 4 << 20;
-    private const string Behind = "pim_vault_behind_seconds";
-    private const string RunInterval = "pim_vault_interval_seconds";
-    private const string Locked = "pim_vault_locked";
-    private const string Ready = "pim_ready";
-    private const string BlobFormat = "pim_blob_format";
+    /// <summary>The route of every process that returns its health findings, without a token.</summary>
+    public const string FindingsRoute = "/health/findings";
 
-    // The gravest first.
-    private static readonly (string Figure, string Alert, string Trouble)[] Troubles =
-    [
-        ("pim_vault_forks", "PimVaultForked", "Some ledgers have diverged from the backup."),
-        ("pim_vault_differing", "PimVaultDiffers", "For some subscribers, a restore would not match the regions."),
-        ("pim_vault_gone", "PimVaultGone", "Its storage location is empty or missing: its disk may not be mounted."),
-        ("pim_vault_failing", "PimVaultFailing", "Its last backup run failed."),
-        ("pim_room_short", "PimRoomShort", "It is running out of space."),
-    ];
+    private const int MaximumAnswer = 4 << 20;
+    private const int MaximumFindings = 100;
+
+    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Web)
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
     {
@@ -38,20 +33,18 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     };
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
-    private volatile Answer _last = new(CompleteAt: null, Interval: new VaultOptions().Interval, Silence: null);
+    private volatile VaultAnswer _last = new(new VaultContactReport(vault.ToString(), null, 0, new VaultOptions().Interval.TotalSeconds, null));
 
-    /// <summary>How the vault is, as far as this process knows.</summary>
-    public VaultContactReport Report
+    /// <summary>The last answer, with its ages as of now.</summary>
+    public VaultAnswer Answer
     {
         get
         {
-            var last = _last;
-            return new VaultContactReport(
-                vault.ToString(), last.CompleteAt, (time.GetUtcNow() - (last.CompleteAt ?? _startedAt)).TotalSeconds, last.Interval.TotalSeconds, last.Silence)
+            var (last, now) = (_last, time.GetUtcNow());
+            return last with
             {
-                Trouble = last.Trouble,
-                Alert = last.Alert,
-                Locked = last.IsLocked,
+                Report = last.Report with { SecondsBehind = (now - (last.Report.CompleteAt ?? _startedAt)).TotalSeconds },
+                SilentFor = now - (last.At ?? _startedAt),
             };
         }
     }
@@ -63,26 +56,26 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var before = _last.Silence;
+        var before = _last.Report.Silence;
         try
         {
-            _last = Read(await _http.GetStringAsync(new Uri(vault, "/metrics"), cancellationToken));
+            _last = await AskAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
             // A response that cannot be read counts as no response.
             var silence = exception is OperationCanceledException ? $"No response within {Patience.TotalSeconds:0} s." : exception.Message;
-            _last = new Answer(_last.CompleteAt, _last.Interval, silence);
+            _last = _last with { Report = _last.Report with { Silence = silence } };
         }
 
-        if (_last.Silence is { } reason && reason != before)
+        if (_last.Report.Silence is { } reason && reason != before)
             LogSilent(vault, reason);
     }
 
     /// <summary>Asks which blob format the process reads.</summary>
     /// <returns>0 from releases before 0.3.0; <see langword="null"/> if it does not answer.</returns>
     public async Task<int?> AskBlobFormatAsync(CancellationToken cancellationToken) =>
-        await TryGetAsync("/metrics", cancellationToken) is { } figures ? (int)(Find(figures, BlobFormat) ?? 0) : null;
+        await TryGetAsync("/metrics", cancellationToken) is { } figures ? (int)(BackupFacts.Find(figures, "pim_blob_format") ?? 0) : null;
 
     /// <summary>Reads a route that needs no token.</summary>
     /// <returns><see langword="null"/> if the process does not answer, or lacks the route.</returns>
@@ -102,42 +95,52 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
 
-    private Answer Read(string figures)
+    private async Task<VaultAnswer> AskAsync(CancellationToken cancellationToken)
     {
-        var known = Find(figures, Behind) is { } behind && Find(figures, RunInterval) is { } interval
-            ? new Answer(time.GetUtcNow() - TimeSpan.FromSeconds(behind), TimeSpan.FromSeconds(interval), Silence: null)
-            : null;
-        if (Find(figures, Ready) == 0)
-            return (known ?? _last) with { Silence = null, Alert = "PimNotReady", Trouble = "Its process is up but cannot read the regions or is starting." };
-        if (known is null)
-            return _last with
-            {
-                Silence = "It responds but reports no vault status: it is waiting for its regions or has no vault.",
-                Alert = null,
-                Trouble = null,
-            };
-        var (_, alert, trouble) = Array.Find(Troubles, one => Find(figures, one.Figure) > 0);
-        return known with { Alert = alert, Trouble = trouble, IsLocked = Find(figures, Locked) is { } locked ? locked > 0 : null };
-    }
-
-    // One sample stands on a line: its name, labels if it has any, its value, and perhaps a time.
-    private static double? Find(string figures, string name)
-    {
-        foreach (var line in figures.AsSpan().EnumerateLines())
+        var metrics = await _http.GetStringAsync(new Uri(vault, "/metrics"), cancellationToken);
+        var (facts, isReady, now) = (BackupFacts.Parse(metrics), BackupFacts.Find(metrics, "pim_ready") != 0, time.GetUtcNow());
+        if (facts is null && isReady)
+            throw new InvalidDataException("It responds but reports no vault status: it is waiting for its regions or has no vault.");
+        var findings = BackupFacts.Find(metrics, "pim_health_findings") is null
+            ? null
+            : await _http.GetFromJsonAsync<List<HealthFinding>>(new Uri(vault, FindingsRoute), Strict, cancellationToken)
+                ?? throw new InvalidDataException("Its list of findings is missing.");
+        if (findings?.Exists(finding => finding is null) == true)
+            throw new InvalidDataException("Its list of findings is malformed.");
+        var report = _last.Report with { Silence = null, Locked = BackupFacts.Find(metrics, "pim_vault_locked") is { } locked ? locked > 0 : null };
+        return new VaultAnswer(facts is null ? report : report with { CompleteAt = now - facts.Behind, SecondsOfInterval = facts.Interval.TotalSeconds })
         {
-            if (!line.StartsWith(name, StringComparison.Ordinal) || line.Length == name.Length || line[name.Length] is not (' ' or '{'))
-                continue;
-            var value = line[(line.LastIndexOf('}') is var end and >= 0 ? end + 1 : name.Length)..].Trim();
-            value = value.IndexOf(' ') is var space and >= 0 ? value[..space] : value;
-            return double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && number is >= 0 and < int.MaxValue ? number : null;
-        }
-
-        return null;
+            At = now,
+            Findings = findings?.Take(MaximumFindings).ToList(),
+            Facts = facts,
+            IsReady = isReady,
+            IsShort = BackupFacts.Find(metrics, "pim_room_short") > 0,
+        };
     }
 
     [LoggerMessage(5321, LogLevel.Warning, "The vault process at {Vault} does not report the vault's status. {Reason}")]
     private partial void LogSilent(Uri vault, string reason);
+}
 
-    private sealed record Answer(
-        DateTimeOffset? CompleteAt, TimeSpan Interval, string? Silence, string? Alert = null, string? Trouble = null, bool? IsLocked = null);
+/// <summary>What a silo last heard from its cluster's vault process.</summary>
+/// <param name="Report">The state of the contact, without <see cref="VaultContactReport.Trouble"/>.</param>
+internal sealed record VaultAnswer(VaultContactReport Report)
+{
+    /// <summary>When the process last answered; <see langword="null"/> if it never has.</summary>
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>The time since then, or else since the silo started.</summary>
+    public TimeSpan SilentFor { get; init; }
+
+    /// <summary>The process's findings; <see langword="null"/> from versions before 0.6.0, for which the properties below stand in.</summary>
+    public IReadOnlyList<HealthFinding>? Findings { get; init; }
+
+    /// <summary>The vault's facts in its metrics.</summary>
+    public BackupFacts? Facts { get; init; }
+
+    /// <summary>Whether it has started and can read the regions.</summary>
+    public bool IsReady { get; init; } = true;
+
+    /// <summary>Whether its storage is running low.</summary>
+    public bool IsShort { get; init; }
 }

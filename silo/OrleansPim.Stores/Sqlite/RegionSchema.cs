@@ -27,6 +27,7 @@ internal static class RegionSchema
                 session INTEGER NOT NULL,
                 number INTEGER NOT NULL,
                 content BLOB NOT NULL) STRICT;
+            {MarkRequest.Set};
             PRAGMA user_version={LayoutVersion};
             PRAGMA application_id={ApplicationId};
             COMMIT;

@@ -26,6 +26,7 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     private readonly RegionFileGate _gate;
     private readonly CheckpointLoop _checkpoints;
     private readonly List<StoreThread> _threads = [];
+    private readonly SqliteRegionStoreOptions _options;
     private bool _isDisposed;
 
     /// <summary>Creates a store in a folder, with default options. Background failures are not logged.</summary>
@@ -41,6 +42,7 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     /// <param name="logger">The logger for background failures.</param>
     public SqliteRegionStore(SqliteRegionStoreOptions options, IIdSource ids, ILogger<SqliteRegionStore> logger)
     {
+        _options = options;
         _gate = new RegionFileGate(options, SqliteLimits.ReaderThreads + 1, ids, logger);
         _checkpoints = new CheckpointLoop(_gate, logger, options.Folder);
 
@@ -90,6 +92,16 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask CreateAsync(CancellationToken cancellationToken) =>
         await new CreateRequest().SendAsync(_listings, cancellationToken);
+
+    /// <summary>Runs a <see cref="FileCompaction"/>. Listings wait meanwhile.</summary>
+    /// <returns>The file's new size in bytes.</returns>
+    internal ValueTask<long> CompactAsync(bool marks, CancellationToken cancellationToken) =>
+        new FileCompaction(_options, marks).SendAsync(_listings, cancellationToken);
+
+    /// <summary>Runs a <see cref="MarkRequest"/>.</summary>
+    /// <returns>Whether the file has the mark afterwards.</returns>
+    internal ValueTask<bool> CheckMarkAsync(bool removes, CancellationToken cancellationToken) =>
+        new MarkRequest(removes).SendAsync(_listings, cancellationToken);
 
     /// <summary>Lets the disk fail to store what is written, or ends that, for a drill.</summary>
     internal void FailDisk(bool isFailing) => _gate.FailDisk(isFailing);

@@ -18,4 +18,7 @@ public sealed class SqliteRegionStoreOptions
 
     /// <summary>The network file system that the folder lies on; <see langword="null"/> if it lies on none.</summary>
     internal Func<string, string?> NetworkOf { get; init; } = NetworkFolder.SystemOf;
+
+    /// <summary>The free bytes on the disk of a folder.</summary>
+    internal Func<string, long> FreeBytesOf { get; init; } = static folder => new DriveInfo(folder).AvailableFreeSpace;
 }

@@ -34,8 +34,8 @@ public sealed class MassDeletionsTests
         var restored = await CommandLine.PipeAsync(node, list.Output, "subscriber", "restore", "--from", "-", "--to", before, "--only-missing");
         var left = await CommandLine.RunAsync(node, "subscriber", "mass-deletions");
 
-        Assert.DoesNotContain("MASS DELETIONS", calm.Output, StringComparison.Ordinal);
-        Assert.Contains("MASS DELETIONS: devices deleted much of 11 collections", status.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("(mass-deletions)", calm.Output, StringComparison.Ordinal);
+        Assert.Contains("(mass-deletions): Devices deleted much of 11 collections", status.Output, StringComparison.Ordinal);
         Assert.Equal((1, 0, 0), (status.ExitCode, list.ExitCode, restored.ExitCode));
         Assert.Equal(ids, list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#'));
         Assert.Contains("phone deleted 21 items from addressBook contacts", list.Output, StringComparison.Ordinal);

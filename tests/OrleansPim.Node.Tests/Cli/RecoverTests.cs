@@ -97,7 +97,7 @@ public sealed class RecoverTests
 
         Assert.All(held, answer => Assert.Equal(503, answer.Code));
         Assert.Equal(1, regions.ExitCode);
-        Assert.Contains("RECOVERING since", regions.Output, StringComparison.Ordinal);
+        Assert.Contains("ACT NOW (recovering)", regions.Output, StringComparison.Ordinal);
         Assert.Contains("Subscribers checked: 3 in", status.Output, StringComparison.Ordinal);
         Assert.Contains("0 served (hold just lifted for 0), 3 waiting", status.Output, StringComparison.Ordinal);
         Assert.Contains("0 served (hold just lifted for 0), 3 waiting", dryRun.Output, StringComparison.Ordinal);

@@ -1,3 +1,4 @@
+using OrleansPim.Cli;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 
@@ -7,11 +8,11 @@ public sealed class StatusTableTests
 {
     /// <summary>Found with regions that were read-only, and with a full disk: every change got 503, and all was said to be well.</summary>
     [Theory]
-    [InlineData(true, true, false, "Everything is healthy")]
-    [InlineData(true, false, false, "not all regions are complete")]
-    [InlineData(true, true, true, "NOTHING IS COMMITTED")]
-    [InlineData(true, false, true, "NOTHING IS COMMITTED")]
-    [InlineData(false, false, true, "NO QUORUM")]
+    [InlineData(true, true, false, "older than 0.6.0, and does not report every problem")]
+    [InlineData(true, false, false, "Not all regions are complete")]
+    [InlineData(true, true, true, "Every commit in the last minute failed")]
+    [InlineData(true, false, true, "Every commit in the last minute failed")]
+    [InlineData(false, false, true, "There is no quorum")]
     public void Regions_that_answer_and_take_nothing_are_not_well(bool hasQuorum, bool isHealthy, bool commitsNothing, string verdict)
     {
         using var output = new StringWriter();
@@ -19,6 +20,25 @@ public sealed class StatusTableTests
         StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, hasQuorum, isHealthy, []) { CommitsNothing = commitsNothing });
 
         Assert.Contains(verdict, output.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("Everything is healthy", output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Older_version_without_findings_is_unhealthy_if_any_of_its_fields_says_so()
+    {
+        var vault = new VaultReport("vault", DateTimeOffset.UnixEpoch, 3, 0, 0, 0, Error: null, [], [], new Dictionary<string, string>());
+        var well = new RegionsReport(3, 2, 3, true, true, []) { Vault = vault, Advice = new("PimRoomShort", "Nearly full.", "Enlarge it.") };
+        RegionsReport[] unwell =
+        [
+            well with { Vault = vault with { Damaged = ["pack"] } }, well with { Vault = vault with { Unsealed = ["file"] } },
+            well with { Vault = vault with { Error = "Full." } }, well with { Healthy = false }, well with { CommitsNothing = true },
+            well with { RecoveringSince = DateTimeOffset.UnixEpoch }, well with { Restoring = new(1, 2) }, well with { MassDeletions = 11 },
+            well with { SilosConnected = 0 }, well with { Silos = new(1, 2, []) }, well with { SettingsFault = "Wrong key." },
+            well with { VaultElsewhere = new("http://vault/", null, 901, 300, null) }, well with { Advice = new("PimRolloutStopped", "Stopped.", "Revert.") },
+        ];
+
+        Assert.Equal(ExitCode.Ok, FindingText.Judge(OlderReports.FindingsOf(well)));
+        Assert.All(unwell, report => Assert.Equal(ExitCode.Failed, FindingText.Judge(OlderReports.FindingsOf(report))));
     }
 
     [Theory]
@@ -45,7 +65,7 @@ public sealed class StatusTableTests
         StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { OrdersUnapproved = 2, Processes = [process] });
 
         Assert.Contains("SILENT for 40 s", output.ToString(), StringComparison.Ordinal);
-        Assert.Contains("2 admin actions are waiting for a second owner", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("Admin actions are waiting for two-person approval", output.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>Found with one of two silos killed: all was said to be well, and the dead one to answer.</summary>
@@ -59,8 +79,8 @@ public sealed class StatusTableTests
         StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { Silos = silos, Processes = [process] });
 
         Assert.Contains(
-            "1 of 2 silos are serving. pod-2 (10.0.0.2:11111) has been missing since 1970-01-01 00:00:00 UTC. Restart the silo.",
-            output.ToString(),
+            "1 of 2 silos are serving. pod-2 (10.0.0.2:11111) has been missing since 1970-01-01 00:00:00 UTC. Next step: Restart the silo.",
+            output.ToString().ReplaceLineEndings(" "),
             StringComparison.Ordinal);
         Assert.Contains("EXITED", output.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("Everything is healthy", output.ToString(), StringComparison.Ordinal);
@@ -72,11 +92,11 @@ public sealed class StatusTableTests
     {
         var report = new RegionsReport(3, 2, 0, false, false, []) { SettingsFault = "Bring that key back.", Seals = new SealReport(SealReport.Unsealed, false, 0) };
 
-        Assert.EndsWith($"CANNOT USE THE REGIONS. Bring that key back.{Environment.NewLine}", Print(report), StringComparison.Ordinal);
+        Assert.EndsWith($"Next step: Bring that key back.{Environment.NewLine}", Print(report), StringComparison.Ordinal);
         Assert.DoesNotContain("pim re", Print(report), StringComparison.Ordinal);
     }
 
-    [Theory, InlineData(false, "The restore from the vault is not finished"), InlineData(true, "RECOVERING since")]
+    [Theory, InlineData(false, "needs attention"), InlineData(true, "must act now")]
     public void Restore_is_the_first_line_and_the_last_does_not_call_it_healthy(bool isOnHold, string verdict)
     {
         var restoring = new RestoreProgress(1, 2) { IsOnHold = isOnHold };
@@ -92,9 +112,9 @@ public sealed class StatusTableTests
     {
         var well = new RegionsReport(3, 2, 3, true, true, []);
 
-        Assert.Contains("2 are held. Next step: Run pim impact.", Print(well with { Advice = new("PimSubscribersHeld", "2 are held.", "Run pim impact.") }), StringComparison.Ordinal);
-        Assert.Contains("but a gateway is missing", Print(well with { Gateways = new(1, [new("pod", "http://pod", DateTimeOffset.UnixEpoch)]) }), StringComparison.Ordinal);
-        Assert.Contains("NO SILO IS CONNECTED", Print(well with { SilosConnected = 0 }), StringComparison.Ordinal);
+        Assert.Contains("Next step: Run pim impact.", Print(well with { Advice = new("PimX", "2 are held.", "Run pim impact.") }), StringComparison.Ordinal);
+        Assert.Contains("1 of 2 gateways", Print(well with { Gateways = new(1, [new("pod", "http://pod", default)]) }), StringComparison.Ordinal);
+        Assert.Contains("No silo is connected", Print(well with { SilosConnected = 0 }), StringComparison.Ordinal);
     }
 
     /// <summary>Found when a phone wiped twice: "deleted 125 of 70".</summary>

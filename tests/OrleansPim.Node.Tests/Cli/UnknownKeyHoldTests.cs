@@ -69,7 +69,7 @@ public sealed class UnknownKeyHoldTests : IAsyncLifetime
         var quarantined = await CommandLine.RunAsync(_restored, "region", "quarantine", "gamma");
 
         Assert.True(quarantined.ExitCode == 0, quarantined.Output + quarantined.Error);
-        Assert.DoesNotContain("MISCONFIGURED", quarantined.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("(not-ready)", quarantined.Output, StringComparison.Ordinal);
         Assert.Equal(["a.vcf"], await AwaitContactsAsync(_restored));
         Assert.Equal(0, (await CommandLine.RunAsync(_restored, "region", "rebuild", "gamma")).ExitCode);
         await _restored.AwaitHealthyAsync();

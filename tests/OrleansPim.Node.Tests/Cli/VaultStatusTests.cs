@@ -16,15 +16,15 @@ public sealed class VaultStatusTests
 
         VaultCommands.Print(new Printer(output, TextWriter.Null), report);
 
-        Assert.Equal(ExitCode.Failed, VaultCommands.Judge(report));
-        Assert.Equal(ExitCode.Ok, VaultCommands.Judge(report with { CompleteAt = DateTimeOffset.UnixEpoch, Error = null }));
+        Assert.Equal(ExitCode.Failed, VaultCommands.JudgeStatus(report));
+        Assert.Equal(ExitCode.Ok, VaultCommands.JudgeStatus(report with { CompleteAt = DateTimeOffset.UnixEpoch, Error = null }));
         Assert.Contains("no backup run has completed since the process started 3 s ago", output.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("0 subscribers", output.ToString(), StringComparison.Ordinal);
         Assert.Contains(cause, output.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Status_fails_while_it_lists_a_damaged_or_unsealed_file()
+    public void Status_of_an_older_version_fails_while_it_lists_a_damaged_or_unsealed_file()
     {
         var report = new VaultReport("vault", DateTimeOffset.UnixEpoch, SecondsBehind: 3, 0, 0, 0, Error: null, [], [], new Dictionary<string, string>());
 

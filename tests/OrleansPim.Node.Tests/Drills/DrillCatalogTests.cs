@@ -1,5 +1,7 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using OrleansPim.Drills.Catalog;
+using OrleansPim.Drills.Running.Alerts;
 using OrleansPim.Tests.Tidy;
 
 namespace OrleansPim.Tests.Drills;
@@ -26,7 +28,7 @@ public sealed class DrillCatalogTests
     [Fact]
     public void Every_drill_is_complete()
     {
-        var alerts = Repository.Read("k8s/monitoring/alerts.yaml");
+        var alerts = Causes("page").Concat(Causes("ticket")).ToList();
 
         Assert.All(DrillCatalog.All, drill =>
         {
@@ -37,15 +39,14 @@ public sealed class DrillCatalogTests
             Assert.InRange(drill.Injection.Regions, 1, 2);
             Assert.True(drill.Criteria.EqualWithinSeconds > 0 && drill.Criteria.RecoveredWithinSeconds > 0);
             Assert.Equal(drill.Injection.Fault == "clock" ? drill.Injection.Pulses : 0, drill.Injection.OffsetsSeconds?.Count ?? 0);
-            Assert.All(drill.Alerts.Concat(drill.PendingAlerts ?? []), alert => Assert.Contains($"alert: {alert}\n", alerts, StringComparison.Ordinal));
+            Assert.Empty(drill.Alerts.Concat(drill.PendingAlerts ?? []).Concat(drill.SilentAlerts ?? []).Except(alerts));
         });
     }
 
     [Fact]
     public void Every_drill_documents_whether_it_pages_and_names_only_alerts_that_do()
     {
-        var rules = Repository.Read("k8s/monitoring/alerts.yaml").Split("- alert: ").Skip(1);
-        var pages = rules.Where(rule => rule.Contains("  severity: page\n", StringComparison.Ordinal)).Select(rule => rule.Split('\n')[0]).ToList();
+        var pages = Causes("page").ToList();
 
         Assert.All(DrillCatalog.All, drill =>
         {
@@ -69,4 +70,10 @@ public sealed class DrillCatalogTests
     [InlineData("\"seconds\": 75", "\"seconds\": \"long\"")]
     public void What_is_not_understood_is_refused(string right, string wrong) =>
         Assert.Throws<JsonException>(() => DrillCatalog.Parse(DrillCatalog.Text("disk-full").Replace(right, wrong, StringComparison.Ordinal)));
+
+    private static IEnumerable<string> Causes(string severity) =>
+        from rule in Repository.Read("k8s/monitoring/alerts.yaml").Split("- alert: ").Skip(1)
+        where rule.Contains($"  severity: {severity}\n", StringComparison.Ordinal)
+        from cause in Regex.Matches(rule, "(?:  cause: |labels.cause \")([a-z-]+)")
+        select AlertNames.Of(rule.Split('\n')[0], cause.Groups[1].Value);
 }

@@ -12,10 +12,17 @@ public sealed class MonitoringJudgeTests
 
     private static readonly DrillDefinition Ticket = DrillCatalog.Find("silo-kill")!;
 
+    [Theory]
+    [InlineData("PimSubscribersHeld", "recovering", "PimRecovering", true), InlineData("PimRecovering", null, "PimSubscribersHeld/recovering", true)]
+    [InlineData("PimSubscribersHeld", "subscribers-held", "PimSubscribersHeld", true)]
+    [InlineData("PimSubscribersHeld", "amnesia-guard-tripped", "PimSubscribersHeld", false)]
+    public void Drill_tells_the_causes_of_an_alert_apart_under_current_and_former_names(string alert, string? cause, string defined, bool isSame) =>
+        Assert.Equal(isSame, AlertNames.Comparer.Equals(AlertNames.Of(alert, cause), defined));
+
     [Fact]
     public void Fault_that_reaches_phones_with_only_a_ticket_fails()
     {
-        var (outcome, reason) = Judge(Ticket, outage: 26, (40, Firing("PimSiloDown", "ticket"))).Conclude([]);
+        var (outcome, reason) = Judge(Ticket, outage: 26, (40, Firing("PimProcessDown/silo-down", "ticket"))).Conclude([]);
 
         Assert.Equal((DrillOutcome.Failed, "Not met: a fault that reaches phones pages (outage of 26 s; no page)."), (outcome, reason));
     }
@@ -23,10 +30,10 @@ public sealed class MonitoringJudgeTests
     [Fact]
     public void Fault_that_reaches_phones_and_pages_passes_and_reports_both_delays()
     {
-        var verdict = Judge(Ticket, outage: 60, (55, Firing("PimNoPhoneServed")), (40, Firing("PimSiloDown", "ticket")));
+        var verdict = Judge(Ticket, outage: 60, (55, Firing("PimNoPhoneServed")), (40, Firing("PimProcessDown/silo-down", "ticket")));
 
         Assert.Equal(DrillOutcome.Passed, verdict.Conclude([]).Outcome);
-        Assert.Equal(new FiredAlert("PimSiloDown", "ticket", 30), verdict.Figures!.FirstAlert);
+        Assert.Equal(new FiredAlert("PimProcessDown/silo-down", "ticket", 30), verdict.Figures!.FirstAlert);
         Assert.Equal(new FiredAlert("PimNoPhoneServed", "page", 45), verdict.Figures.FirstPage);
     }
 
@@ -42,7 +49,7 @@ public sealed class MonitoringJudgeTests
     [Fact]
     public void Absorbed_fault_passes_with_a_ticket_or_no_alert()
     {
-        Assert.Equal(DrillOutcome.Passed, Judge(Ticket, outage: 2, (40, Firing("PimSiloDown", "ticket"))).Conclude([]).Outcome);
+        Assert.Equal(DrillOutcome.Passed, Judge(Ticket, outage: 2, (40, Firing("PimProcessDown/silo-down", "ticket"))).Conclude([]).Outcome);
         Assert.Equal(DrillOutcome.Passed, Judge(Ticket, outage: 2).Conclude([]).Outcome);
     }
 

@@ -25,6 +25,9 @@ public sealed record EncryptionReport(string Stage, double ConvertedShare)
     /// <summary>Gets what weakens the protection, with the next step, in one or two sentences each.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>Gets where the storage may keep replaced and deleted data, or <see langword="null"/> from versions before 0.6.0.</summary>
+    public string? OldData { get; init; }
+
     /// <summary>Returns a human-readable description of the state and the next step, without the warnings.</summary>
     public string Describe() => Stage switch
     {

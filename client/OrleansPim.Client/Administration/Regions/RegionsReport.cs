@@ -83,7 +83,10 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// <summary>Gets a sentence that names the processes whose checks withheld a result in the last ten minutes, or <see langword="null"/>.</summary>
     public string? FailedChecks { get; init; }
 
-    /// <summary>Gets the first piece of advice on the status page, or <see langword="null"/> if the page reports no problem.</summary>
+    /// <summary>Gets the health findings, the most urgent first, or <see langword="null"/> from versions before 0.6.0, which does not mean healthy.</summary>
+    public IReadOnlyList<HealthFinding>? Findings { get; init; }
+
+    /// <summary>Gets the first of the <see cref="Findings"/> in the form that all versions send, or <see langword="null"/> if there is none.</summary>
     public AdviceReport? Advice { get; init; }
 
     /// <summary>Gets the cluster's silos and gateways, if the caller fetched and added them. The admin API omits this value.</summary>

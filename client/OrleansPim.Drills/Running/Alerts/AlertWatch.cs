@@ -111,7 +111,10 @@ internal sealed class AlertWatch : IDisposable
         {
             var labels = alert.GetProperty("labels");
             if (Text(labels, "alertname") is { } name && IsOurs(name) && (Text(labels, "namespace") ?? _namespace) == _namespace)
-                alerts.Add(new ActiveAlert(name, Text(labels, "severity") ?? "none", Text(alert, "state") == "firing", $"{labels} {Text(alert, "activeAt")}"));
+            {
+                var (severity, isFiring) = (Text(labels, "severity") ?? "none", Text(alert, "state") == "firing");
+                alerts.Add(new ActiveAlert(AlertNames.Of(name, Text(labels, "cause")), severity, isFiring, $"{labels} {Text(alert, "activeAt")}"));
+            }
         }
 
         return alerts;

@@ -8,10 +8,12 @@ internal static class Checklist
 {
     public static IReadOnlyList<ChecklistLine> Lines { get; } =
     [
+        new ChecklistLine<ClusterFacts>("health", "The list of health findings has nothing but warnings.",
+            "Follow the findings below, which pim status prints too.", facts => facts.CheckHealth()),
         new ChecklistLine<ClusterFacts>("processes", "All processes respond, and all silos and gateways run one version.",
             "Run pim status. Restart the missing processes, or finish the upgrade.", facts => facts.CheckProcesses()),
         new ChecklistLine<ClusterFacts>("self-checks", "No check of a silo or gateway has withheld a result in the last 10 minutes.",
-            Adviser.FailedCheckStep, facts => facts.CheckResults()),
+            FindingKind.FailedCheck.Step, facts => facts.CheckResults()),
         new ChecklistLine<ClusterFacts>("upgrade", "The upgrade is finalized.",
             "Run pim upgrade finalize, once you are sure that you will not roll back.", facts => facts.CheckUpgrade()),
         new ChecklistLine<ClusterFacts>("regions-vote", "All regions are available and vote.",

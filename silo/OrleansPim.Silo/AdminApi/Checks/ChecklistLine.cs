@@ -57,6 +57,11 @@ internal sealed record CheckFinding(string Result, string Detail)
 
     public static CheckFinding NotApplicable(string detail) => new(CheckLineReport.NotApplicable, detail);
 
+    /// <summary>Fails with these health findings and the first one's step; <see langword="null"/> if there are none.</summary>
+    public static CheckFinding? FailWith(IEnumerable<HealthFinding> findings) => findings.ToList() is [var first, ..] all
+        ? Fail(string.Join(' ', all.Select(finding => finding.Sentence))) with { Step = $"{first.Step} See the runbook {first.Runbook}." }
+        : null;
+
     /// <summary>Fails with the problems, or passes if there are none.</summary>
     public static CheckFinding FailOn(IEnumerable<string?> problems, string otherwise) =>
         string.Join(' ', problems.OfType<string>()) is { Length: > 0 } detail ? Fail(detail) : Pass(otherwise);

@@ -20,11 +20,20 @@ internal sealed record ClusterFacts(
     private static readonly TimeSpan CollectionDeadline = TimeSpan.FromDays(2);
     private static readonly CheckFinding Unreadable = Unverified("The regions cannot be read now.");
 
+    private IReadOnlyList<HealthFinding> Findings => Status.Findings!;
+
+    public CheckFinding CheckHealth() => Findings switch
+    {
+        [] => Pass("Everything is healthy."),
+        [var first, ..] => first.IsUnhealthy ? Fail($"{first.Verdict}.") : Pass($"{first.Verdict}."),
+    };
+
     public CheckFinding CheckProcesses() => Processes;
 
-    public CheckFinding CheckResults() => Status is { FailedChecks: null, Silos: not null, Gateways: null }
-        ? Unverified("The list of processes is unavailable.")
-        : FailOn([Status.FailedChecks], "No running process reports a failed check.");
+    public CheckFinding CheckResults() => FailWith(Findings.Where(FindingKind.FailedCheck.Matches))
+        ?? (Status is { Silos: not null, Gateways: null }
+            ? Unverified("The list of processes is unavailable.")
+            : Pass("No running process reports a failed check."));
 
     public CheckFinding CheckUpgrade() => Status.Upgrade is not { } upgrade ? Unreadable
         : upgrade.Finalized ? Pass(upgrade.Describe())
@@ -59,14 +68,14 @@ internal sealed record ClusterFacts(
     public CheckFinding CheckEncryption() => Status.Encryption switch
     {
         null => Unreadable,
-        { Stage: EncryptionReport.Encrypted, Warnings.Count: 0 } encrypted => Pass(encrypted.Describe()),
+        { Stage: EncryptionReport.Encrypted, Warnings.Count: 0 } encrypted => Pass($"{encrypted.Describe()} {encrypted.OldData}"),
         var other => Fail(string.Join(' ', [other.Describe(), .. other.Warnings])),
     };
 
     public CheckFinding CheckGarbage() => Collection switch
     {
         null => Unreadable,
-        { FailedCheck: not null } => Fail("A check has stopped the garbage collector.") with { Step = "See the runbook PimIntegrityViolation." },
+        _ when FailWith(Findings.Where(one => FindingKind.GcCheckFailed.Matches(one) || FindingKind.ErasureOverdue.Matches(one))) is { } failed => failed,
         { Since: null, After: not null } when IsRecent(Collection.Started) => Unverified("A run that examines all subscribers has not finished."),
         { Since: null } => Fail("No complete run is recorded, so garbage and deleted accounts stay in the regions."),
         { Since: { } last } when !IsRecent(last) => Fail($"The last complete run began at {last.UtcDateTime:u}."),

@@ -2,7 +2,7 @@ using System.Text.Json;
 using OrleansPim.Client.Administration;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Errors;
-using OrleansPim.Replication.Ledger;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Settings;
@@ -81,12 +81,14 @@ internal sealed class ProductionCheck(IServiceProvider node)
 
     private async Task<CheckReport> RunAsync(CancellationToken cancellationToken)
     {
+        var (operators, collection) = await ReadRegistersAsync(cancellationToken);
+        if (node.GetService<VaultContact>() is { } contact)
+            await contact.RunAsync(cancellationToken);
         var status = node.GetRequiredService<StatusReader>().Report();
         var (processes, findings) = _settings.Node.Role == NodeRole.All ? CheckSingleNode() : await CheckClusterAsync(status, cancellationToken);
-        var (operators, collection) = await ReadRegistersAsync(cancellationToken);
         var facts = new ClusterFacts(_settings.Node, status, _time.GetUtcNow(), processes, operators, collection);
         findings.Add(ProcessFindings.For<ClusterFacts>(null, Checklist.Evaluate(facts)));
-        return new CheckReport([.. Checklist.Lines.Select(line => line.Combine(findings))]);
+        return new CheckReport([.. Checklist.Lines.Select(line => line.Combine(findings))]) { Findings = status.Findings };
     }
 
     private (CheckFinding, List<ProcessFindings>) CheckSingleNode() => (Pass("This is a single node."),
@@ -129,8 +131,9 @@ internal sealed class ProductionCheck(IServiceProvider node)
     {
         try
         {
-            var (cursor, _) = await new GarbageCursorStore(node.GetRequiredService<LedgerSettings>()).ReadAsync(cancellationToken);
-            return (await node.GetRequiredService<OperatorStore>().GetAsync(cancellationToken), cursor);
+            var garbage = node.GetRequiredService<GarbageWatch>();
+            await garbage.RunAsync(cancellationToken);
+            return (await node.GetRequiredService<OperatorStore>().GetAsync(cancellationToken), garbage.Cursor);
         }
         catch (ReplicationException)
         {

@@ -11,13 +11,14 @@ namespace OrleansPim.Silo.AdminApi.Checks;
 
 /// <summary>What the process that keeps the vault knows. Reading it sends no request.</summary>
 /// <param name="Settings">The process's settings.</param>
-/// <param name="Vault">The vault's status.</param>
-/// <param name="Advice">The status page's findings.</param>
+/// <param name="Vault">The vault's status, with its health findings.</param>
 /// <param name="OldestPackAge">The age of the oldest pack; <see langword="null"/> if none is known.</param>
-internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IReadOnlyList<Advice> Advice, TimeSpan? OldestPackAge)
+internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, TimeSpan? OldestPackAge)
 {
     /// <summary>How long after a pack becomes due a monthly job has certainly run.</summary>
     private static readonly TimeSpan PruningDelay = TimeSpan.FromDays(35);
+
+    private static readonly FindingKind[] PruningKinds = [FindingKind.PruningCheckFailed, FindingKind.PruningOverdue, FindingKind.VaultErasureOverdue];
 
     public CollectorSettings Collector { get; init; } = CollectorSettings.Current;
 
@@ -27,39 +28,23 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
     /// <summary>The time since the last successful pruning; <see langword="null"/> if none is recorded.</summary>
     public TimeSpan? SincePruning { get; init; }
 
-    /// <inheritdoc cref="PruningStatus.HasFailedCheck"/>
-    public bool HasPruningFailedCheck { get; init; }
-
-    // The limit of the alert PimVaultNotVerified, in seconds.
-    private double VerificationDeadline => (1.1 * Vault.SecondsOfVerificationInterval) + (2 * Settings.Vault.Interval.TotalSeconds);
+    private IReadOnlyList<HealthFinding> Findings => Vault.Findings!;
 
     public static VaultFacts Read(IServiceProvider node)
     {
-        var (keeper, view) = (node.GetRequiredService<VaultKeeper>(), node.GetRequiredService<StatusReader>().Read());
+        var (keeper, now) = (node.GetRequiredService<VaultKeeper>(), node.GetRequiredService<TimeProvider>().GetUtcNow());
         var state = keeper.State;
-        return new VaultFacts(node.GetRequiredService<NodeSettings>(), VaultReporter.Describe(keeper, state), Adviser.Judge(view), view.Now - state.OldestPack)
+        return new VaultFacts(node.GetRequiredService<NodeSettings>(), node.GetRequiredService<StatusReader>().Describe(state), now - state.OldestPack)
         {
             HasUnlockedSecrets = keeper.HasUnlockedSecrets,
-            SincePruning = state.Pruning is { IsRecorded: true } pruning ? view.Now - pruning.Since : null,
-            HasPruningFailedCheck = state.Pruning is { HasFailedCheck: true },
+            SincePruning = state.Pruning is { IsRecorded: true } pruning ? now - pruning.Since : null,
         };
     }
 
-    public CheckFinding CheckBackup()
-    {
-        List<string?> problems =
-        [
-            .. Advice.Where(advice => advice.Runbook.StartsWith("PimVault", StringComparison.Ordinal)).Select(advice => advice.Finding),
-            Vault.Damaged.Count > 0 ? "Packs are damaged or missing." : null,
-            Vault.Unsealed.Count > 0 ? "The vault has files that its process did not write." : null,
-            Vault.SecondsSinceVerification > VerificationDeadline ? "The verification of packs is overdue." : null,
-        ];
-        if (problems.Exists(problem => problem is not null))
-            return FailOn(problems, "");
-        return !Vault.Healthy ? Fail("The last backup run reported a problem.")
-            : Vault.CompleteAt is null ? Unverified("No backup run has completed since the process started.")
-            : Pass($"The backup is {Seconds(Vault.SecondsBehind)} behind.");
-    }
+    public CheckFinding CheckBackup() => FailWith(Findings.Where(finding => finding.IsUnhealthy && !IsAboutPruning(finding)))
+        ?? (Vault.CompleteAt is null
+            ? Unverified("No backup run has completed since the process started.")
+            : Pass($"The backup is {Seconds(Vault.SecondsBehind)} behind."));
 
     public CheckFinding CheckSeparation()
     {
@@ -85,7 +70,7 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
         if (Vault.SecondsToRestore is not { } estimate)
             return Unverified("No restore test has run since the process started, so there is no estimate.");
         var detail = $"The estimate is {Seconds(estimate)} on {Vault.RestoreCores} cores, and the objective is {Seconds(Vault.SecondsOfRestoreObjective)}.";
-        return estimate > Vault.SecondsOfRestoreObjective ? Fail(detail)
+        return Findings.Any(FindingKind.RestoreTooSlow.Matches) ? Fail(detail)
             : Vault.Rehearsed is null ? Unverified("No subscriber has passed a restore test yet, so the estimate rests on no measurement.") with
             {
                 Step = "Run pim check again after subscribers have been added and backed up.",
@@ -93,11 +78,10 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
             : Pass(detail);
     }
 
-    public CheckFinding CheckPruning() => HasPruningFailedCheck
-        ? Fail("A check has stopped the last pruning.") with { Step = "See the runbook PimIntegrityViolation." }
+    public CheckFinding CheckPruning() => FailWith(Findings.Where(IsAboutPruning)) is { } failed
+        ? failed
         : OldestPackAge is { } age && age > Settings.Vault.Retention + VaultPruner.Batch + PruningDelay
         ? Fail($"The oldest pack is {Ages.Duration(age)} old. No pruning ran, or a fork or damage keeps the pack.")
-        : SincePruning > PruningDelay ? Fail($"The last successful pruning began {Ages.Duration(SincePruning.Value)} ago.")
         : Settings.Vault.IsFolder && SincePruning is { } since ? Pass($"The last successful pruning began {Ages.Duration(since)} ago.")
         : Settings.Vault.IsFolder ? Unverified("No pack is known to be overdue, but no pruning is recorded.")
         : Unverified("No pack is known to be overdue, but the service does not see the storage's lifecycle rules.") with
@@ -118,6 +102,8 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
             Step = Settings.Node.Role == NodeRole.All ? $"Set {Collector.DescribeCorrections()}, and restart the node." : null,
         },
     };
+
+    private static bool IsAboutPruning(HealthFinding finding) => Array.Exists(PruningKinds, kind => kind.Matches(finding));
 
     private static string Seconds(double seconds) => Ages.Duration(TimeSpan.FromSeconds(seconds));
 }

@@ -29,7 +29,7 @@ internal sealed class BundleFiles(IServiceProvider node, NodeSettings settings, 
     private const int OtherLimit = 50_000;
 
     /// <summary>The string members of the status that come from the program, a host name or a region's marker.</summary>
-    private static readonly HashSet<string> SafeMembers = ["kind", "stage", "incarnation", "host", "runbook", "alert"];
+    private static readonly HashSet<string> SafeMembers = ["kind", "stage", "incarnation", "host", "runbook", "alert", "urgency"];
 
     /// <summary>The files by name. A file that cannot be produced has the failure as its content.</summary>
     public async Task<IReadOnlyDictionary<string, string>> ReadAsync(CancellationToken cancellationToken)

@@ -4,6 +4,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Subscribers.Garbage;

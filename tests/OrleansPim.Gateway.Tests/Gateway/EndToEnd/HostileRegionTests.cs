@@ -11,7 +11,7 @@ using OrleansPim.Tests.Grains.State;
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
 /// <summary>
-/// Goal: a credential that leaks costs one region (runbook PimRegionDenied). Method: whoever may write one of three stores writes one well-formed record there,
+/// Goal: a credential that leaks costs one region (runbook PimRegionSick). Method: whoever may write one of three stores writes one well-formed record there,
 /// and phones go on as always. Stores r1 and r2 are never touched by anything but the product.
 /// </summary>
 public sealed class HostileRegionTests

@@ -116,7 +116,7 @@ public sealed class PimNodeTests : IAsyncLifetime
 
         Assert.Equal(HttpStatusCode.OK, live.StatusCode);
         Assert.Equal(1, status.ExitCode);
-        Assert.Contains("NO QUORUM", status.Output, StringComparison.Ordinal);
+        Assert.Contains("ACT NOW (no-quorum)", status.Output, StringComparison.Ordinal);
         Assert.Equal(4, added.ExitCode);
     }
 

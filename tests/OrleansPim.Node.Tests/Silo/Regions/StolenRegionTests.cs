@@ -42,11 +42,12 @@ public sealed class StolenRegionTests
         Assert.Equal(Marks, StolenRegion.Find([.. helped.Blobs, .. helped.Inflated], Marks));
         Assert.Equal([Compressed], StolenRegion.Find(helped.Inflated, [Compressed]));
         Assert.Contains("The regions are encrypted", status, StringComparison.Ordinal);
+        Assert.DoesNotContain("plaintext", status, StringComparison.Ordinal);
         Assert.Contains("The vault is less protected", status, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Finalizing_converts_every_blob_while_phones_keep_their_tokens_and_a_rebuild_removes_the_old_bytes()
+    public async Task Finalizing_converts_every_blob_while_phones_keep_their_tokens_and_status_warns_until_a_compaction_removes_the_old_bytes()
     {
         await using var node = new RunningNode { MoreArguments = ["--Pim:Replication:FormsEncrypted=false"] };
         await node.InitializeAsync();
@@ -69,11 +70,20 @@ public sealed class StolenRegionTests
         await node.StopAsync();
         var converted = await StolenRegion.ReadAsync(node.RegionPath("alpha"), accomplice: null, Stop);
         Assert.Empty(StolenRegion.Find([.. converted.Blobs, .. converted.Inflated], Marks));
-        Directory.Delete(node.RegionPath("alpha"), recursive: true);
+        Assert.NotEmpty(StolenRegion.Find(converted.Files, Marks));
+
         await node.InitializeAsync();
+        var warned = "";
+        await Eventually.HoldsAsync("status warns", async () =>
+            (warned = (await CommandLine.RunAsync(node, "status")).Output).Contains("WARNING (plaintext-remains)", StringComparison.Ordinal));
+        Assert.Matches("FAIL +regions-encrypted", (await CommandLine.RunAsync(node, "check")).Output);
+        var command = warned[warned.IndexOf("(plaintext-remains)", StringComparison.Ordinal)..].Split('\n', StringSplitOptions.TrimEntries)[2];
+        (await CommandLine.RunAsync(node, command.Split(' ')[1..])).Succeeded();
+        Assert.DoesNotContain("plaintext", (await CommandLine.RunAsync(node, "status")).Output, StringComparison.Ordinal);
         Assert.Equal(synced, (await phone.At(node.Gateway).SyncAsync(phone.Contacts, string.Empty)).Text);
         await node.StopAsync();
-        Assert.Empty(StolenRegion.Find((await StolenRegion.ReadAsync(node.RegionPath("alpha"), accomplice: null, Stop)).Files, Marks));
+        foreach (var region in (string[])["alpha", "beta", "gamma"])
+            Assert.Empty(StolenRegion.Find((await StolenRegion.ReadAsync(node.RegionPath(region), accomplice: null, Stop)).Files, Marks));
     }
 
     private static async Task<Phone> PlantAsync(RunningNode node)

@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Subscribers.Garbage;
 using OrleansPim.Silo.Vault;

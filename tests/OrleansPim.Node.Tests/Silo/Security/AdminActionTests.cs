@@ -51,6 +51,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("POST /revert", "undo what release 9.9 changed", "?release=9.9", List),
         new("POST /resync", "make all devices download contacts, calendars and photos again", "?photos=true", List),
         new("PUT /vault/recovery-key", "lock the keys and secrets in the vault with another recovery key", Body: """{"id":"x","text":"x"}"""),
+        new("POST /compaction", "rewrite the files of the folder regions"),
         new("POST /vault/runs", "bring the vault up to date"),
         new("POST /vault/forks", "let the vault go on from what the regions have: checked", "?reason=checked", List),
         new("POST /vault/restores/{id}", "make everything as the vault had it at 2020-01-02", "?to=2020-01-02"),

@@ -64,6 +64,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "GET /admin/replicas: operator",
         "GET /admin/subscribers/{id}/garbage: operator",
         "POST /admin/accept-loss: operator",
+        "POST /admin/compaction: operator",
         "POST /admin/drills: operator",
         "POST /admin/faults/deactivation/{id}: operator",
         "POST /admin/faults/release/{id}: operator",

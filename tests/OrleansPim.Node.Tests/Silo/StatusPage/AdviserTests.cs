@@ -1,6 +1,9 @@
 using System.Text.RegularExpressions;
+using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Vault;
 using OrleansPim.Tests.Tidy;
 
 namespace OrleansPim.Tests.Silo.StatusPage;
@@ -10,33 +13,33 @@ public sealed class AdviserTests
 {
     [Theory]
     [InlineData("healthy")]
-    [InlineData("region-lost", "PimUnderReplicated", "PimRegionUnavailable")]
-    [InlineData("quarantined", "PimRegionQuarantined")]
-    [InlineData("malformed", "PimRegionFillingUp", "PimRegionSick")]
-    [InlineData("held", "PimSubscribersHeld", "PimAmnesiaGuardTripped")]
-    [InlineData("mass-deletions", "PimMassDeletions")]
-    [InlineData("silo-missing", "PimSiloDown")]
-    [InlineData("crash-loop", "PimProcessRestarting")]
-    [InlineData("rollout-stopped", "PimRolloutStopped", "PimRolloutUnprotected")]
-    [InlineData("vault-silent", "PimVaultBehind")]
-    [InlineData("vault-blind", "PimNotReady")]
-    [InlineData("vault-failing", "PimVaultFailing")]
-    [InlineData("gateway-missing", "PimProcessSilent")]
-    [InlineData("gateways-missing", "PimNoGateway")]
-    [InlineData("gateway-lost", "PimNoGateway")]
-    [InlineData("wrong-key", "PimNotReady")]
-    [InlineData("room-short", "PimRoomShort")]
+    [InlineData("region-lost", "under-replicated", "region-unavailable")]
+    [InlineData("quarantined", "region-rebuilding")]
+    [InlineData("malformed", "region-sick", "region-filling-up")]
+    [InlineData("held", "subscribers-held", "amnesia-guard-tripped")]
+    [InlineData("mass-deletions", "mass-deletions")]
+    [InlineData("silo-missing", "process-silent")]
+    [InlineData("crash-loop", "process-restarting")]
+    [InlineData("rollout-stopped", "rollout-stopped", "rollout-unprotected")]
+    [InlineData("vault-silent", "process-silent")]
+    [InlineData("vault-blind", "not-ready")]
+    [InlineData("vault-failing", "vault-failing")]
+    [InlineData("gateway-missing", "process-silent")]
+    [InlineData("gateways-missing", "no-gateway")]
+    [InlineData("gateway-lost", "no-phone-served")]
+    [InlineData("wrong-key", "not-ready")]
+    [InlineData("room-short", "room-short")]
     [InlineData("one-owner")]
-    [InlineData("order-waits", "PimOrderUnapproved")]
-    [InlineData("spare-used", "PimSpareTokenUsed")]
-    [InlineData("vault-behind", "PimVaultForked", "PimVaultBehind")]
-    [InlineData("vault-gone", "PimVaultGone")]
-    [InlineData("vault-differs", "PimVaultDiffers", "PimVaultNotRehearsed")]
+    [InlineData("order-waits", "order-unapproved")]
+    [InlineData("spare-used", "spare-token-used")]
+    [InlineData("vault-behind", "vault-forked", "vault-failing", "vault-behind")]
+    [InlineData("vault-gone", "vault-gone")]
+    [InlineData("vault-differs", "vault-differs", "vault-not-rehearsed")]
     [InlineData(
         "below-quorum",
-        "PimBelowQuorum", "PimIntegrityViolation", "PimNoQuorum", "PimRegionQuarantined", "PimNothingCommits", "PimCommitBudgetFastBurn", "PimRegionUnavailable")]
-    public void State_calls_for_these_pages_the_most_urgent_first(string state, params string[] pages) =>
-        Assert.Equal(pages, Adviser.Judge(StatusViews.All[state]).Select(advice => advice.Runbook));
+        "below-quorum", "integrity-violation", "no-quorum", "region-quarantined", "nothing-commits", "commit-budget-fast-burn", "region-unavailable")]
+    public void State_has_these_findings_the_most_urgent_first(string state, params string[] kinds) =>
+        Assert.Equal(kinds, Adviser.Judge(StatusViews.All[state]).Select(advice => advice.Kind));
 
     [Fact]
     public void Region_that_votes_before_its_photos_have_arrived_is_not_called_quarantined()
@@ -45,7 +48,7 @@ public sealed class AdviserTests
 
         var advice = Adviser.Judge(rebuilding with { Voting = 3, Regions = [.. rebuilding.Regions.Select(region => region with { HasVote = true })] });
 
-        Assert.Equal("Region gamma votes, but its photos are still being copied.", Assert.Single(advice).Finding);
+        Assert.Equal("Region gamma votes, but its photos are still being copied.", Assert.Single(advice).Sentence);
     }
 
     [Fact]
@@ -56,8 +59,8 @@ public sealed class AdviserTests
 
         Assert.Empty(Adviser.Judge(view));
         Assert.Equal(
-            ["PimIntegrityViolation", "PimAmnesiaGuardTripped"],
-            Adviser.Judge(view with { Safety = StatusViews.Clean with { Violations = 3, GuardTrips = 2 } }).Select(advice => advice.Runbook));
+            ["integrity-violation", "amnesia-guard-tripped"],
+            Adviser.Judge(view with { Safety = StatusViews.Clean with { Violations = 3, GuardTrips = 2 } }).Select(advice => advice.Kind));
         Assert.Equal(2, Adviser.Judge(view with { History = old[..7] }).Count);
     }
 
@@ -76,7 +79,7 @@ public sealed class AdviserTests
             Safety = StatusViews.Clean with { MassDeletions = before + lately },
         };
 
-        Assert.Equal(isTold, Adviser.Judge(view).Any(advice => advice.Runbook == "PimMassDeletions"));
+        Assert.Equal(isTold, Adviser.Judge(view).Any(advice => advice.Kind == "mass-deletions"));
     }
 
     [Theory, InlineData(6, 0), InlineData(7, 11)]
@@ -90,17 +93,21 @@ public sealed class AdviserTests
         var never = StatusViews.Healthy.Regions.Select(region => region with { LastScrub = null }).ToList();
         var late = StatusViews.Healthy.Regions.Select(region => region with { LastScrub = StatusViews.Now.AddDays(-2.1) }).ToList();
 
-        Assert.Equal(3, Adviser.Judge(StatusViews.Healthy with { Regions = never }).Count(advice => advice.Runbook == "PimScrubOverdue"));
+        Assert.Equal(3, Adviser.Judge(StatusViews.Healthy with { Regions = never }).Count(advice => advice.Kind == "scrub-overdue"));
         Assert.Empty(Adviser.Judge(StatusViews.Healthy with { Regions = never, Began = StatusViews.Now.AddDays(-1) }));
-        Assert.Equal(3, Adviser.Judge(StatusViews.Healthy with { Regions = late }).Count(advice => advice.Runbook == "PimScrubOverdue"));
+        Assert.Equal(3, Adviser.Judge(StatusViews.Healthy with { Regions = late }).Count(advice => advice.Kind == "scrub-overdue"));
     }
 
     [Theory, InlineData(195, false), InlineData(196, true)]
     public void Backup_that_has_stopped_for_hours_needs_an_operator_now(int minutes, bool isUrgent)
     {
-        var view = StatusViews.Healthy with { Vault = new VaultView(TimeSpan.FromMinutes(minutes), TimeSpan.FromMinutes(5), Forked: 0, "No space.") };
+        var view = StatusViews.Healthy with { Vault = new BackupFacts(TimeSpan.FromMinutes(minutes), TimeSpan.FromMinutes(5), Forked: 0, Error: null) };
+        var older = new VaultAnswer(new VaultContactReport("http://vault/", null, minutes * 60, 300, Silence: null)) { Facts = view.Vault };
+        var silent = new VaultAnswer(older.Report with { Silence = "Refused" });
 
-        Assert.Equal(isUrgent ? Urgency.Now : Urgency.Soon, Assert.Single(Adviser.Judge(view)).Urgency);
+        Assert.Equal(isUrgent ? "now" : "soon", Assert.Single(Adviser.Judge(view)).Urgency);
+        Assert.All([older, silent], answer => Assert.Equal(
+            isUrgent ? "now" : "soon", Adviser.Judge(StatusViews.Healthy with { VaultElsewhere = answer })[0].Urgency));
     }
 
     [Fact]
@@ -110,12 +117,12 @@ public sealed class AdviserTests
 
         Assert.Empty(Adviser.Judge(StatusViews.Healthy with { Safety = safety with { OldestRepair = TimeSpan.FromSeconds(30) } }));
         Assert.Equal(
-            ["PimRepairStuck"],
-            Adviser.Judge(StatusViews.Healthy with { Safety = safety with { OldestRepair = TimeSpan.FromMinutes(16) } }).Select(advice => advice.Runbook));
+            ["repair-stuck"],
+            Adviser.Judge(StatusViews.Healthy with { Safety = safety with { OldestRepair = TimeSpan.FromMinutes(16) } }).Select(advice => advice.Kind));
     }
 
     [Fact]
-    public void Nothing_committed_in_the_last_minute_calls_for_its_page_whatever_was_before()
+    public void Nothing_committed_in_the_last_minute_is_a_finding_whatever_was_before()
     {
         var view = StatusViews.Healthy;
         var refused = view.History
@@ -124,22 +131,54 @@ public sealed class AdviserTests
         var silent = refused.Select(sample => sample with { FailuresPerSecond = 0 }).ToList();
         var slow = refused.Select(sample => sample with { CommitsPerSecond = 0.2 }).ToList();
 
-        Assert.Contains("PimNothingCommits", Pages(refused));
-        Assert.DoesNotContain("PimNothingCommits", Pages(silent));
-        Assert.DoesNotContain("PimNothingCommits", Pages(slow));
+        Assert.Contains("nothing-commits", Kinds(refused));
+        Assert.DoesNotContain("nothing-commits", Kinds(silent));
+        Assert.DoesNotContain("nothing-commits", Kinds(slow));
 
-        IEnumerable<string> Pages(List<NodeSample> history) => Adviser.Judge(view with { History = history }).Select(advice => advice.Runbook);
+        IEnumerable<string> Kinds(List<NodeSample> history) => Adviser.Judge(view with { History = history }).Select(advice => advice.Kind);
     }
 
     [Fact]
-    public void Urgency_is_that_of_the_alert_of_the_same_name()
+    public void Every_kind_of_finding_has_a_case_that_causes_only_it()
     {
-        var rules = Repository.Read("k8s/monitoring/alerts.yaml");
+        Assert.Equal(FindingKind.All.Select(kind => kind.Name).Order(), InjectedFindings.All.Select(injected => injected.Kind).Order());
+        Assert.All(InjectedFindings.All, injected => Assert.Equal(
+            [(injected.Kind, injected.Urgency)], Adviser.Judge(injected.Apply(StatusViews.Healthy)).Select(finding => (finding.Kind, finding.Urgency))));
+    }
 
-        Assert.All(StatusViews.All.Values.SelectMany(Adviser.Judge), advice =>
+    [Fact]
+    public void Every_diagnosis_of_an_unhealthy_region_is_a_finding() => Assert.All(
+        Enum.GetValues<DiagnosisKind>().Where(kind => kind != DiagnosisKind.Healthy),
+        kind => Assert.Single(Adviser.Judge(StatusViews.Healthy with { Regions = [StatusViews.Healthy.Regions[0] with { Condition = kind }] })));
+
+    [Fact]
+    public void Findings_of_a_vault_process_stay_while_it_is_silent_and_their_commands_name_it()
+    {
+        var answer = new VaultAnswer(new VaultContactReport("http://vault/", null, 0, 300, "Refused")) { Findings = [FindingKind.VaultDamaged.Report("")] };
+
+        var findings = Adviser.Judge(StatusViews.Healthy with { VaultElsewhere = answer });
+
+        Assert.Equal([("vault-damaged", "pim vault status --url http://vault/"), ("process-silent", null)], findings.Select(one => (one.Kind, one.Command)));
+    }
+
+    [Fact]
+    public void Urgency_and_runbook_are_those_of_the_alert()
+    {
+        var rules = Repository.Read("k8s/monitoring/alerts.yaml").Split("- alert: ").Skip(1).ToDictionary(rule => rule.Split('\n')[0]);
+
+        Assert.All(FindingKind.All, kind =>
         {
-            var severity = Regex.Match(rules, $@"alert: {advice.Runbook}\n(?:.*\n)*?\s+severity: (\w+)").Groups[1].Value;
-            Assert.Equal(advice.Urgency == Urgency.Now ? "page" : "ticket", severity);
+            var same = rules.Where(rule => Regex.IsMatch(rule.Value, $"cause(: | \"){kind.Name}[\"\n]")).Select(rule => rule.Key);
+            Assert.Equal(kind.Runbook, same.SingleOrDefault() ?? kind.Runbook);
+            Assert.Contains(kind.Runbook, Runbook.All);
+            if (kind.Urgency != "wait")
+                Assert.Equal(kind.Urgency == "now", rules[kind.Runbook].Contains("severity: page", StringComparison.Ordinal));
         });
     }
+
+    [Fact]
+    public void Reference_page_lists_every_kind() => Assert.Equal(
+        FindingKind.All.Select(kind => $"`{kind.Name}` {kind.Urgency} {kind.Runbook}").Order(),
+        Repository.Read("docs/reference/findings.md").Split('\n').Select(line => line.Split('|', StringSplitOptions.TrimEntries))
+            .Where(cells => cells.Length == 6 && cells[1].StartsWith('`')).Select(cells => $"{cells[1]} {cells[2]} {cells[4].Trim('`')}").Order());
 }

@@ -88,6 +88,15 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         }
     }
 
+    [Fact]
+    public async Task Page_with_findings_of_every_urgency_passes_the_accessibility_checks()
+    {
+        View = StatusViews.All["bad-day"];
+        await Page.GotoAsync(Address);
+
+        Assert.Empty(await Page.InspectAsync("status-findings"));
+    }
+
     [Theory]
     [InlineData("healthy", "gamma healthy", "Lag none", "Last full scrub 7 h ago", "Ledgers not in every region 0", "Subscribers on hold 0",
         "passed region-blackhole, 2 h ago", "inconclusive silo-hang", "No action needed: all regions are available")]

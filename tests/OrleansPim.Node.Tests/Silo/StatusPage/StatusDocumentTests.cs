@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Tests.Silo.StatusPage;
 
@@ -31,7 +32,7 @@ public sealed partial class StatusDocumentTests
     [InlineData("returning", "The service is repairing itself", "A full restore is in progress: 1,200 of 30,000 subscribers are served")]
     [InlineData("healthy", "10,400 subscribers. The largest uses 97 % of the quota of 10 GiB, and 3 are above 90 %.",
         "Used 210 GiB Free 60 GiB Growth per day 1.5 GiB Full in 40 days")]
-    [InlineData("room-short", "but needs attention", "Storage for the vault will be full in 12 days: 12 GiB free. Next step: Add disk space")]
+    [InlineData("room-short", "with warnings", "Storage for the vault will be full in 12 days: 12 GiB free. Next step: Add disk space")]
     [InlineData("gateway-missing", "but needs attention", "1 of 2 gateways are serving. pod-4 (http://10.0.0.4:8080) has been missing since",
         "Next step: Restart the gateway")]
     [InlineData("wrong-key", "An operator must act now", "Next step: It is sealed with record key 01. Bring that key back")]
@@ -52,7 +53,7 @@ public sealed partial class StatusDocumentTests
     public void Headline_and_first_step_never_contradict_each_other(string state)
     {
         var text = TextOf(StatusDocument.Of(StatusViews.All[state]));
-        var step = Adviser.Judge(StatusViews.All[state]) is [var first, ..] ? first.FirstStep : "";
+        var step = Adviser.Judge(StatusViews.All[state]) is [{ Kind: not "starting" } first, ..] ? first.Step : "";
 
         Assert.Equal(step.StartsWith("Wait", StringComparison.Ordinal), text.Contains("The service is repairing itself", StringComparison.Ordinal));
         Assert.False(text.Contains("An operator must act now", StringComparison.Ordinal)
@@ -71,24 +72,24 @@ public sealed partial class StatusDocumentTests
     [Fact]
     public void Who_can_forge_what_is_in_the_vault_is_told_with_the_way_out()
     {
-        var vault = new VaultView(TimeSpan.Zero, TimeSpan.FromMinutes(5), Forked: 0, Error: null);
+        var vault = new BackupFacts(TimeSpan.Zero, TimeSpan.FromMinutes(5), Forked: 0, Error: null);
 
         var open = TextOf(StatusDocument.Of(StatusViews.Healthy with { Vault = vault with { IsLocked = false, Unsealed = 2 } }));
 
         Assert.Contains(
             "An attacker who can read the vault can also forge the data restored from it. Run pim vault key to prevent this.", open, StringComparison.Ordinal);
-        Assert.Contains("Files in the vault without a valid MAC (seal): 2.", open, StringComparison.Ordinal);
+        Assert.Contains("2 files in the backup vault have no valid MAC (seal).", open, StringComparison.Ordinal);
         Assert.DoesNotContain("forge", TextOf(StatusDocument.Of(StatusViews.Healthy with { Vault = vault })), StringComparison.Ordinal);
     }
 
     [Theory, InlineData(0), InlineData(3)]
     public void Damaged_packs_are_told(int packs)
     {
-        var vault = new VaultView(TimeSpan.Zero, TimeSpan.FromMinutes(5), Forked: 0, Error: null) { Damaged = packs };
+        var vault = new BackupFacts(TimeSpan.Zero, TimeSpan.FromMinutes(5), Forked: 0, Error: null) { Damaged = packs };
 
         var text = TextOf(StatusDocument.Of(StatusViews.Healthy with { Vault = vault }));
 
-        Assert.Equal(packs > 0, text.Contains($"Damaged or missing packs in the vault: {packs}.", StringComparison.Ordinal));
+        Assert.Equal(packs > 0, text.Contains($"{packs} packs of the backup vault are damaged or missing.", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Tests.Silo.StatusPage;
 
@@ -21,11 +22,11 @@ internal static class StatusViews
         ["held"] = Healthy with { Safety = Clean with { Held = 2, GuardTrips = 2 } },
         ["mass-deletions"] = Healthy with { Safety = Clean with { MassDeletions = 11 } },
         ["below-quorum"] = BelowQuorum,
-        ["vault-behind"] = Healthy with { Vault = new VaultView(TimeSpan.FromMinutes(16), TimeSpan.FromMinutes(5), Forked: 1, "No space left on device.") },
-        ["vault-gone"] = Healthy with { Vault = new VaultView(TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(5), Forked: 0, "The vault /srv/vault is gone.") { IsGone = true } },
+        ["vault-behind"] = Healthy with { Vault = new BackupFacts(TimeSpan.FromMinutes(16), TimeSpan.FromMinutes(5), Forked: 1, "No space left on device.") },
+        ["vault-gone"] = Healthy with { Vault = new BackupFacts(TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(5), Forked: 0, "The vault /srv/vault is gone.") { IsGone = true } },
         ["vault-differs"] = Healthy with
         {
-            Vault = new VaultView(TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(5), Forked: 0, Error: null)
+            Vault = new BackupFacts(TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(5), Forked: 0, Error: null)
             {
                 RehearsedAt = Now.AddDays(-2),
                 SinceRehearsal = TimeSpan.FromDays(2),
@@ -36,7 +37,7 @@ internal static class StatusViews
         ["vault"] = Healthy with
         {
             HoldsLedgers = false,
-            Vault = new VaultView(TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(5), Forked: 0, Error: null) { IsInFolder = false },
+            Vault = new BackupFacts(TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(5), Forked: 0, Error: null) { IsInFolder = false },
             History = [],
             Drills = [],
         },
@@ -51,12 +52,12 @@ internal static class StatusViews
                 Reason = "A ledger entry deletes an item, which its request did not ask for.",
             },
         },
-        ["vault-silent"] = Healthy with { VaultElsewhere = new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, "Connection refused") },
+        ["vault-silent"] = Healthy with { VaultElsewhere = new(new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, "Refused")) },
         ["vault-blind"] = Healthy with
         {
-            VaultElsewhere = new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, Silence: null) { Alert = "PimNotReady", Trouble = "Its process cannot read the regions." },
+            VaultElsewhere = new(new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, Silence: null)) { IsReady = false },
         },
-        ["vault-failing"] = Healthy with { Vault = new VaultView(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(5), Forked: 0, "No space left on device.") },
+        ["vault-failing"] = Healthy with { Vault = new BackupFacts(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(5), Forked: 0, "No space left on device.") },
         ["gateway-missing"] = Healthy with { Gateways = new GatewaysReport(1, [new MissingGateway("pod-4", "http://10.0.0.4:8080", Now.AddMinutes(-3))]) },
         ["gateways-missing"] = Healthy with { Gateways = new GatewaysReport(0, [new MissingGateway("pod-4", "http://10.0.0.4:8080", Now.AddMinutes(-3))]) },
         ["wrong-key"] = Healthy with { IsStarted = false, Voting = 0, History = [], SettingsFault = "It is sealed with record key 01. Bring that key back, and restart." },
@@ -67,6 +68,11 @@ internal static class StatusViews
         ["gateway"] = Healthy with { HoldsLedgers = false, Room = null, History = [], Drills = [] },
         ["gateway-alone"] = Healthy with { HoldsLedgers = false, Room = null, Quorum = 0, Voting = 0, Regions = [], History = [], Drills = [], Silos = 2 },
         ["gateway-lost"] = Healthy with { HoldsLedgers = false, Room = null, Quorum = 0, Voting = 0, Regions = [], History = [], Drills = [], Silos = 0 },
+        ["bad-day"] = Quarantined with
+        {
+            Vault = new BackupFacts(TimeSpan.FromMinutes(25), TimeSpan.FromMinutes(5), Forked: 0, Error: null) { Damaged = 3, OverdueErasures = 1 },
+            PlaintextRegions = ["alpha", "beta"],
+        },
         ["starting"] = Healthy with { IsStarted = false, Voting = 0, History = [], Drills = [] },
     };
 

@@ -53,7 +53,7 @@ public sealed class UnfinishedRestoreTests : IAsyncLifetime
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await SendAsync(HttpMethod.Get, "/dav/photos/ann/later.jpg"));
         var status = (await CommandLine.RunAsync(_node, "status")).Output;
-        Assert.All((string[])["RECOVERING", "RESTORING"], word => Assert.Contains(word, status, StringComparison.Ordinal));
+        Assert.All((string[])["(recovering)", "RESTORING"], word => Assert.Contains(word, status, StringComparison.Ordinal));
         Assert.Equal(0, (await CommandLine.RunAsync(_node, "recover", "--all")).ExitCode);
         Assert.Contains("which only the packs have", await RestoreAsync(8, "--Pim:Restore:Repair=true"), StringComparison.Ordinal);
         await AssertFinishedAsync();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Hosting;
+using OrleansPim.Silo.StatusPage;
 using OrleansPim.Silo.Vault;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Stores.Azure;
@@ -12,6 +13,8 @@ namespace OrleansPim.Tests.Silo.Vault;
 [Collection(LoneNodeCollection.Name)]
 public sealed class VaultContactTests(RunningNode node)
 {
+    private const string Punctual = "pim_vault_behind_seconds 1\npim_vault_interval_seconds 300\n";
+
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -21,9 +24,10 @@ public sealed class VaultContactTests(RunningNode node)
         using var contact = new VaultContact(node.Administration, clock, NullLogger<VaultContact>.Instance);
         await contact.RunAsync(Stop);
 
-        Assert.True(contact.Report is { CompleteAt: not null, Silence: null, IsWell: true, SecondsOfInterval: 300 }, $"{contact.Report}");
+        Assert.True(contact.Answer.Report is { CompleteAt: not null, Silence: null, IsWell: true, SecondsOfInterval: 300 }, $"{contact.Answer.Report}");
+        Assert.NotNull(contact.Answer.Findings);
         clock.Advance(TimeSpan.FromMinutes(16));
-        Assert.False(contact.Report.IsWell);
+        Assert.False(contact.Answer.Report.IsWell);
     }
 
     /// <summary>Found after the vault's process was killed: all was said to be well.</summary>
@@ -34,7 +38,8 @@ public sealed class VaultContactTests(RunningNode node)
         await contact.RunAsync(Stop);
         using var output = new StringWriter();
 
-        StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { VaultElsewhere = contact.Report });
+        StatusTable.Print(
+            new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { Findings = [.. Adviser.JudgeVaultProcess(contact.Answer)] });
 
         Assert.Contains("does not respond: ", output.ToString(), StringComparison.Ordinal);
         Assert.Contains("Check that the vault's process is running", output.ToString(), StringComparison.Ordinal);
@@ -42,19 +47,34 @@ public sealed class VaultContactTests(RunningNode node)
     }
 
     [Theory]
-    [InlineData("pim_ready 0", "PimNotReady")]
-    [InlineData("pim_ready 1\npim_vault_failing 1", "PimVaultFailing")]
-    [InlineData("pim_vault_failing 1\npim_vault_gone 1", "PimVaultGone")]
-    [InlineData("pim_room_short{place=\"vault\"} 1", "PimRoomShort")]
+    [InlineData("pim_ready 0", "not-ready")]
+    [InlineData("pim_ready 1\npim_vault_failing 1", "vault-failing")]
+    [InlineData("pim_vault_failing 1\npim_vault_gone 1", "vault-gone")]
+    [InlineData("pim_vault_damaged{} 2", "vault-damaged")]
+    [InlineData("pim_vault_unsealed 1", "vault-unsealed")]
+    [InlineData("pim_vault_erasures_overdue 1", "vault-erasure-overdue")]
+    [InlineData("pim_room_short{place=\"vault\"} 1", "room-short")]
     [InlineData("pim_ready 1\npim_vault_failing 0\npim_vault_forks 0", null)]
-    public async Task Vault_that_is_blind_or_full_is_seen_before_it_is_late(string figures, string? alert)
+    public async Task Vault_process_without_a_list_of_findings_is_judged_by_its_metrics(string figures, string? kind)
     {
-        await using var vault = new ScriptedServer(ScriptedServer.Answer("200 OK", "", $"pim_vault_behind_seconds 1\npim_vault_interval_seconds 300\n{figures}"));
+        await using var vault = new ScriptedServer(ScriptedServer.Answer("200 OK", "", $"{Punctual}{figures}"));
         using var contact = new VaultContact(vault.Address, new TestClock(), NullLogger<VaultContact>.Instance);
 
         await contact.RunAsync(Stop);
 
-        Assert.Equal((alert, alert is null), (contact.Report.Alert, contact.Report.IsWell));
+        Assert.Equal(kind, Adviser.JudgeVaultProcess(contact.Answer).SingleOrDefault()?.Kind);
+    }
+
+    [Theory, InlineData("null"), InlineData("[null]"), InlineData("[{}]"), InlineData("[")]
+    public async Task Malformed_list_of_findings_is_a_silence(string list)
+    {
+        await using var vault = new ScriptedServer(
+            ScriptedServer.Answer("200 OK", "", $"{Punctual}pim_health_findings 0"), ScriptedServer.Answer("200 OK", "", list));
+        using var contact = new VaultContact(vault.Address, new TestClock(), NullLogger<VaultContact>.Instance);
+
+        await contact.RunAsync(Stop);
+
+        Assert.Equal("process-silent", Assert.Single(Adviser.JudgeVaultProcess(contact.Answer)).Kind);
     }
 
     [Fact]
@@ -81,6 +101,6 @@ public sealed class VaultContactTests(RunningNode node)
 
         await contact.RunAsync(Stop);
 
-        Assert.NotNull(contact.Report.Silence);
+        Assert.NotNull(contact.Answer.Report.Silence);
     }
 }

@@ -111,19 +111,21 @@ public sealed class ChecklistTests(RunningNode node)
     public void Vault_lines_fail_beyond_their_limits()
     {
         var read = VaultFacts.Read(node.Node.Services);
-        var well = new VaultReport("", Now, 0, 1, 1, 1, null, [], [], new Dictionary<string, string>()) { SecondsOfRestoreObjective = 3600 };
-        var facts = read with { Vault = well, Advice = [] };
+        var well = new VaultReport("", Now, 0, 1, 1, 1, null, [], [], new Dictionary<string, string>()) { Findings = [] };
+        var facts = read with { Vault = well };
+        VaultFacts With(FindingKind kind) => facts with { Vault = well with { SecondsToRestore = 3601, Findings = [kind.Report("Found.")] } };
 
         Assert.Equal("pass", facts.CheckBackup().Result);
         Assert.Equal("unverified", (facts with { Vault = well with { CompleteAt = null } }).CheckBackup().Result);
-        Assert.Equal("fail", (facts with { Advice = [new Advice("PimVaultBehind", Urgency.Soon, "Late.")] }).CheckBackup().Result);
-        Assert.Equal("fail", (facts with { Vault = well with { Damaged = ["pack"] } }).CheckBackup().Result);
+        Assert.Equal("fail", With(FindingKind.VaultBehind).CheckBackup().Result);
+        Assert.Equal("fail", With(FindingKind.VaultDamaged).CheckBackup().Result);
         Assert.Equal("unverified", facts.CheckRestoreTime().Result);
-        Assert.Equal("fail", (facts with { Vault = well with { SecondsToRestore = 3601 } }).CheckRestoreTime().Result);
+        Assert.Equal("fail", With(FindingKind.RestoreTooSlow).CheckRestoreTime().Result);
         Assert.Equal("unverified", (facts with { OldestPackAge = TimeSpan.FromDays(431) }).CheckPruning().Result);
         Assert.Equal("fail", (facts with { OldestPackAge = TimeSpan.FromDays(432) }).CheckPruning().Result);
         Assert.Equal("pass", (facts with { SincePruning = TimeSpan.FromDays(35) }).CheckPruning().Result);
-        Assert.Equal("fail", (facts with { SincePruning = TimeSpan.FromDays(36) }).CheckPruning().Result);
+        Assert.Equal("fail", With(FindingKind.PruningOverdue).CheckPruning().Result);
+        Assert.Equal("fail", With(FindingKind.VaultErasureOverdue).CheckPruning().Result);
     }
 
     [Theory]

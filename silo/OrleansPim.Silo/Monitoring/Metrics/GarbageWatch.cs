@@ -4,7 +4,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Runtime;
 
-namespace OrleansPim.Silo.Subscribers.Garbage;
+namespace OrleansPim.Silo.Monitoring.Metrics;
 
 /// <summary>Reports the last successful garbage collection, an overdue erasure and a failed check, from the cursor that every run stores.</summary>
 /// <remarks>Every silo does this, because the collector of a cluster ends with its job. The gauges are absent before the first read. Thread-safe.</remarks>

@@ -1,0 +1,69 @@
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Regions;
+
+/// <summary>Knows which folder regions may have plaintext in the unused parts of their files, and rewrites a file without those parts.</summary>
+/// <remarks>
+/// Thread-safe. Each file has a mark that says that it has no such plaintext. A new file has the mark, loses it when a silo sees the deployment unencrypted,
+/// and gets it back from a compaction after the conversion. The mark is inside the file, so an older copy that is put back brings its own.
+/// </remarks>
+internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSupervisor supervisor, NodeSettings settings) : IPeriodicJob
+{
+    private volatile string[] _unmarked = [];
+
+    /// <summary>The regions that may have old plaintext, although the deployment is encrypted.</summary>
+    public IReadOnlyList<string> PlaintextRegions => supervisor.Configuration is { KeyRing.IsConverted: true } ? _unmarked : [];
+
+    /// <summary>The names of the folder regions.</summary>
+    public IReadOnlyList<string> Regions => [.. stores.Set.Regions.Select(region => region.Name.Value).Where(stores.Folders.ContainsKey)];
+
+    public TimeSpan Period => TimeSpan.FromSeconds(10);
+
+    public bool RunsAtStart => true;
+
+    /// <inheritdoc/>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (supervisor.Configuration is not { } configuration)
+            return;
+
+        // Version 0.5.0 sets no marks, but a single node that it created has had a key from the start.
+        if (configuration is { IsCreatedWithKeyRing: true, KeyRing.Active: not null } && settings.Node.Role == NodeRole.All)
+            return;
+        var unmarked = new List<string>();
+        foreach (var name in Regions)
+        {
+            if (await LacksMarkAsync(name, isEncrypted: configuration.KeyRing?.Active is not null, cancellationToken))
+                unmarked.Add(name);
+        }
+
+        _unmarked = [.. unmarked];
+    }
+
+    /// <summary>Rewrites the file of one of <see cref="Regions"/>. That region takes no writes meanwhile.</summary>
+    /// <returns>The file's new size in bytes.</returns>
+    /// <exception cref="RegionUnavailableException">It failed; the region's data is unchanged.</exception>
+    public async Task<long> CompactAsync(string region, CancellationToken cancellationToken)
+    {
+        var isConverted = supervisor.Configuration is { KeyRing: { Active: not null, IsConverted: true } };
+        var bytes = await stores.Folders[region].CompactAsync(marks: isConverted, cancellationToken);
+        await RunAsync(cancellationToken);
+        return bytes;
+    }
+
+    private async Task<bool> LacksMarkAsync(string region, bool isEncrypted, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return !await stores.Folders[region].CheckMarkAsync(removes: !isEncrypted, cancellationToken);
+        }
+        catch (RegionUnavailableException)
+        {
+            // The region's diagnosis reports the failure.
+            return !isEncrypted || _unmarked.Contains(region);
+        }
+    }
+}

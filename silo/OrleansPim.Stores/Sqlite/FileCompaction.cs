@@ -1,0 +1,94 @@
+using System.Globalization;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Sqlite.Native;
+
+namespace OrleansPim.Stores.Sqlite;
+
+/// <summary>Rewrites the file from its current rows, so that neither it nor its write-ahead log keeps bytes of replaced or deleted blobs.</summary>
+/// <param name="options">The store's settings. Its folder also takes the temporary copy.</param>
+/// <param name="marks">Whether to set the file's mark afterwards; see <see cref="MarkRequest"/>.</param>
+/// <remarks>
+/// SQLite's VACUUM is one transaction, so a crash or a failure leaves the old content, and every blob keeps its version. Reads continue; writes fail as locked.
+/// <c>secure_delete</c> would not do: it misses the bytes that earlier versions left, and those that moved within a page.
+/// </remarks>
+internal sealed class FileCompaction(SqliteRegionStoreOptions options, bool marks) : StoreRequest<long>
+{
+    private const int TruncateAttempts = 50;
+    private const int TruncatePauseMilliseconds = 100;
+    private const long SpareBytes = 64L << 20;
+
+    // SQLite has one temporary directory for the whole process.
+    private static readonly Lock Turn = new();
+
+    /// <inheritdoc/>
+    /// <returns>The file's new size in bytes.</returns>
+    protected override long Execute(BlobTable table)
+    {
+        var (connection, folder) = (table.Connection, Path.GetFullPath(options.Folder));
+        lock (Turn)
+        {
+            RequireSpace(connection, folder);
+
+            // By default the copy would be in memory, or on the small disk of the system's temporary files.
+            connection.Execute($"PRAGMA temp_store=FILE; PRAGMA temp_store_directory='{folder.Replace("'", "''", StringComparison.Ordinal)}'");
+            try
+            {
+                connection.Execute("VACUUM");
+            }
+            finally
+            {
+                connection.Execute("PRAGMA temp_store_directory=''; PRAGMA temp_store=MEMORY");
+            }
+        }
+
+        EmptyLog(connection);
+        if (marks)
+            connection.Execute(MarkRequest.Set);
+        return Number(connection, "page_count") * RegionSchema.PageBytesOf(connection);
+    }
+
+    // The old pages stay in the file until the log is copied over them, and in the log until it is truncated.
+    private static void EmptyLog(SqliteConnection connection)
+    {
+        using var pause = new ManualResetEventSlim();
+        for (var attempt = 0; connection.Checkpoint(CheckpointMode.Truncate) != 0; attempt++)
+        {
+            if (attempt == TruncateAttempts)
+                throw new RegionUnavailableException(RegionFailure.Locked, "Another process keeps reading the old content of the file.");
+            pause.Wait(TruncatePauseMilliseconds);
+        }
+    }
+
+    private static long Number(SqliteConnection connection, string pragma) => long.Parse(connection.Query($"PRAGMA {pragma}"), CultureInfo.InvariantCulture);
+
+    // A full disk would also stop the other regions on it. The copy and the log each take the size of the data.
+    private void RequireSpace(SqliteConnection connection, string folder)
+    {
+        var data = (Number(connection, "page_count") - Number(connection, "freelist_count")) * RegionSchema.PageBytesOf(connection);
+        var (needed, free) = ((long)(2.1 * data) + SpareBytes, options.FreeBytesOf(folder));
+        if (free < needed)
+        {
+            throw new RegionUnavailableException(RegionFailure.Full, string.Create(
+                CultureInfo.InvariantCulture, $"The disk of {folder} needs {needed >> 20:N0} MiB of free space, but has {free >> 20:N0} MiB. Enlarge it."));
+        }
+    }
+}
+
+/// <summary>Reads or removes the file's mark, which says that its unused parts hold no plaintext. A new file has the mark.</summary>
+/// <param name="removes">Whether to remove it.</param>
+/// <remarks>The mark is a view, so it takes no page, and earlier versions ignore it.</remarks>
+internal sealed class MarkRequest(bool removes) : StoreRequest<bool>
+{
+    /// <summary>The statement that sets the mark.</summary>
+    public const string Set = "CREATE VIEW IF NOT EXISTS no_plaintext AS SELECT 1";
+
+    /// <inheritdoc/>
+    /// <returns>Whether the file has the mark afterwards.</returns>
+    protected override bool Execute(BlobTable table)
+    {
+        var isMarked = table.Connection.Query("SELECT count(*) FROM sqlite_schema WHERE name = 'no_plaintext'") != "0";
+        if (isMarked && removes)
+            table.Connection.Execute("DROP VIEW IF EXISTS no_plaintext");
+        return isMarked && !removes;
+    }
+}
