@@ -42,7 +42,7 @@ internal sealed class KeyHolders(OlderSilos silos, ILocalSiloDetails self, IGrai
         }
 
         if (vault is not null)
-            holders.Add(($"the vault process at {vault.Report.Url}", await vault.TryGetAsync(VaultRoute, cancellationToken)));
+            holders.Add(($"the vault process at {vault.Answer.Report.Url}", await vault.TryGetAsync(VaultRoute, cancellationToken)));
         var others = holders.Where(holder => holder.FirstKey != key.ToString()).Select(holder => $"{holder.Name} {Describe(holder.FirstKey)}").ToList();
         return others.Count == 0
             ? null

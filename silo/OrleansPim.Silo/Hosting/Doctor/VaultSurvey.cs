@@ -78,7 +78,7 @@ internal sealed class VaultSurvey(NodeSettings settings, TimeProvider time)
         };
     }
 
-    private async Task<DateTimeOffset?> FindNewestAsync(IVaultStore vault, CancellationToken cancellationToken)
+    private async Task<DateTimeOffset?> FindNewestAsync(LockedVault vault, CancellationToken cancellationToken)
     {
         if (!await PackFiles.AnyAsync(vault, cancellationToken))
             return null;
