@@ -84,6 +84,9 @@ internal static class KeyKinds
     /// <summary>The integrity keys of a process, in its order.</summary>
     public const string Integrity = "record.key";
 
+    /// <summary>The file with a single node's further integrity keys. The history has them under <see cref="Integrity"/>.</summary>
+    public const string FormerIntegrity = "former.keys";
+
     public const string SyncToken = "sync-token.key";
 
     public const string NodeToken = "admin.token";

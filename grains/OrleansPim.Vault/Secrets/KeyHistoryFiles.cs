@@ -48,8 +48,12 @@ internal sealed record KeyHistoryFiles(IReadOnlyList<KeyHistoryVersion> Versions
         {
             foreach (var (kind, content) in secrets.Files.Where(file => file.Key is KeyKinds.Integrity or KeyKinds.SyncToken or KeyKinds.NodeToken))
             {
-                if (Encoding.UTF8.GetString(content).Trim() is { Length: > 0 } value && !history.All(kind).Contains(value))
-                    history = history.With(new KeyHistoryEntry(kind, [value], secrets.WrittenAt) { CurrentSince = age == 0 ? secrets.WrittenAt : null });
+                // Until a rotation has finished, the regions need the former key too.
+                var former = kind == KeyKinds.Integrity ? secrets.Files.GetValueOrDefault(KeyKinds.FormerIntegrity, []) : [];
+                string[] values = [.. Encoding.UTF8.GetString(former).Split('\n').Prepend(Encoding.UTF8.GetString(content))
+                    .Select(value => value.Trim()).Where(value => value.Length > 0).Distinct(StringComparer.Ordinal)];
+                if (values.Except(history.All(kind), StringComparer.Ordinal).Any())
+                    history = history.With(new KeyHistoryEntry(kind, values, secrets.WrittenAt) { CurrentSince = age == 0 ? secrets.WrittenAt : null });
             }
         }
 

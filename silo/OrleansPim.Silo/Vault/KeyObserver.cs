@@ -33,6 +33,7 @@ internal sealed class KeyObserver(NodeSettings settings)
     {
         var (node, isAlone) = (settings.Node, settings.Node.Role == NodeRole.All);
         List<string> keys = [.. ReadIntegrityKeys(settings)];
+        used = [.. FindNextKey(configuration, used).Union(used)];
         var syncTokenKey = Find(settings.Gateway.SyncTokenKey, NodeFiles.SyncTokenKey(node));
         var isInSettings = settings.Replication.RecordKeys.Count > 0 || !string.IsNullOrEmpty(settings.Gateway.SyncTokenKey);
         var current = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
@@ -61,6 +62,16 @@ internal sealed class KeyObserver(NodeSettings settings)
     }
 
     private static string[] Find(string? setting, string path) => string.IsNullOrEmpty(setting) ? [.. SecretFile.ReadLines(path).Take(1)] : [setting.Trim()];
+
+    // A rotation backs up its key before the process uses it, and a restore may find no later backup.
+    private IEnumerable<RecordKeyId> FindNextKey(ClusterConfiguration configuration, IReadOnlyList<RecordKeyId> used)
+    {
+        var hasMovedFirstKey = settings.Replication.RecordKeys.Count == 0 && used is [var first, ..]
+            && VaultKeys.IdsOf(SecretFile.ReadLines(NodeFiles.FormerKeys(settings.Node))).Contains(first);
+        return hasMovedFirstKey
+            ? VaultKeys.IdsOf(Find(setting: null, NodeFiles.RecordKey(settings.Node))).Except((configuration.KeyRing?.Retired ?? []).Select(key => key.Id))
+            : [];
+    }
 
     private List<string> ListRegions(List<string> names)
     {

@@ -105,12 +105,15 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         return claims;
     }
 
-    // The newest store says which regions belong together, and the vault where the others were.
+    // The newest store says which regions belong together, and the vault where the others were. A list that nothing confirms may be forged.
     private List<ListedRegion> ChooseRegions(VaultKeys keys, List<RegionClaim> claims)
     {
         List<ListedRegion> configured = [.. settings.Node.Regions.Select(ListedRegion.Of)];
         var lists = keys.RegionLists.Select(list => list.Regions).ToList();
-        HashSet<string> names = [.. claims.Find(claim => claim.Names.Count is 3 or 5)?.Names ?? (lists.FirstOrDefault() ?? configured).Select(one => one.Name)];
+        var claimed = claims.Where(claim => claim.Names.Count is 3 or 5).Select(claim => claim.Names.ToHashSet()).ToList();
+        var sources = lists.Append(configured).Select(list => list.Select(region => region.Name)).Concat(claimed);
+        var names = claimed.Find(list => sources.Count(list.SetEquals) > 1) ?? claimed.FirstOrDefault()
+            ?? [.. (lists.FirstOrDefault() ?? configured).Select(region => region.Name)];
         var recorded = lists.Find(list => names.SetEquals(list.Select(region => region.Name))) ?? [];
         var places = claims.Select(claim => ListedRegion.Of(claim.Region)).Concat(configured.Where(region => region.ToFolder() is not { Path: null }))
             .Concat(recorded).Concat(configured).ToList();

@@ -229,6 +229,46 @@ public sealed class RotationTests
         Assert.Equal((Newer, Text), (world.Read(next), world.Read(next, "heads/ben")));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void Store_of_a_rotation_that_a_recovery_gave_up_retires_nothing_and_is_rebuilt(bool isRestarted)
+    {
+        var world = new EncryptedWorld();
+        var copy = world.Stores[0].TakeSnapshot();
+        world.Rotate(world.Start(Both));
+        world.KillAll();
+        var rotated = world.Stores[2].TakeSnapshot();
+        world.Stores[0].Restore(copy);
+        Array.ForEach([1, 2], region => world.Stores[region].Restore(new Dictionary<BlobKey, Blob>()));
+        var silo = world.Start(Both);
+        Assert.Null(world.Recover(silo));
+        world.Await(() => silo.Regions.AllVote);
+        world.Write(silo, Head, Newer);
+        world.Pass(5);
+        if (isRestarted)
+            world.KillAll();
+        else
+            world.Fail(1);
+
+        world.Stores[2].Restore(rotated);
+        silo = isRestarted ? world.Start(Both) : silo;
+        world.Pass(10);
+        world.Fail();
+        world.Pass(10);
+
+        Assert.Empty(silo.Regions.Seals.Keys.Retired);
+        world.Await(() => silo.Regions.AllVote);
+        Assert.Equal(Newer, world.Read(silo));
+    }
+
+    [Fact]
+    public void Store_of_another_deployment_with_the_same_keys_retires_nothing()
+    {
+        var (world, other) = (new EncryptedWorld(), new EncryptedWorld(seed: 57, keys: [Second, First]));
+        world.Stores[2].Restore(other.Stores[2].TakeSnapshot());
+
+        world.AssertServes(world.StartIdle(Both));
+    }
+
     [Fact]
     public void Copy_under_an_earlier_key_is_refilled_even_if_it_has_no_counter()
     {

@@ -5,42 +5,56 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Witness;
 
-/// <summary>Learns from one store's copy of the configuration which keys are retired (rule K6).</summary>
+/// <summary>Learns from the stores' copies of the configuration which keys are retired (rule K6).</summary>
 /// <remarks>
 /// A quorum read would come too late: the holder of a retired key could forge its result, or counters that take the votes of the other stores. One copy
-/// suffices even if it was never chosen, because a rotation proposes a retirement only when no record needs the key any more.
+/// suffices even if it was never chosen, because a rotation proposes a retirement only when no record needs the key any more. But a copy says nothing once it
+/// is outdated: a forced recovery may have continued from before that rotation, with the former key. One forged region outdates no copy.
 /// </remarks>
 internal static class RetiredKeyReader
 {
+    /// <summary>Retires the keys of each copy, unless the known configuration or a quorum of copies is later, or of another deployment.</summary>
+    public static void Learn(RegionSet regions, IReadOnlyList<ClusterConfiguration> copies, ClusterConfiguration? known)
+    {
+        foreach (var copy in copies)
+        {
+            if (!(known is not null && Outdates(known, copy)) && copies.Count(other => Outdates(other, copy)) < regions.Quorum.Size)
+                regions.Seals.Keys.Retire(copy.KeyRing?.Retired ?? [], isChosen: false);
+        }
+    }
+
     /// <summary>Reads within the replica timeout. A process with only one key that is not retired has nothing to learn, and sends no request.</summary>
-    /// <returns><see langword="false"/> if the store did not respond.</returns>
+    /// <returns>Whether the store responded, and its copy if that is authentic.</returns>
     /// <exception cref="OperationCanceledException">The caller stopped the wait.</exception>
-    public static async Task<bool> TryReadAsync(Region region, ReplicaClock clock, CancellationToken cancellationToken)
+    public static async Task<(bool HasResponded, ClusterConfiguration? Copy)> TryReadAsync(
+        Region region, ReplicaClock clock, CancellationToken cancellationToken)
     {
         if (region.Seals.KeyIds.Count < 2)
-            return true;
+            return (true, null);
         using var deadline = clock.StartDeadline(cancellationToken);
         var name = new RegisterName(StoreBlobs.Configuration);
         try
         {
             if (await Patience.AskBrieflyAsync(() => region.Store.ReadAsync(name.Key, deadline.Token), clock.Time, deadline.Token) is { } blob
                 && RegisterRecordCodec.TryRead(blob.Content, name, region.Seals, out var record) == RecordDamage.None && !record!.IsBlank)
-                region.Seals.Keys.Retire(ClusterConfiguration.Read(record.Payload).KeyRing?.Retired ?? [], isChosen: false);
-            return true;
+                return (true, ClusterConfiguration.Read(record.Payload) with { Version = record.Accepted.Version });
+            return (true, null);
         }
         catch (CorruptReplicasException)
         {
             // The read of the register reports it.
-            return true;
+            return (true, null);
         }
         catch (RegionUnavailableException exception)
         {
             // A copy that stays unreadable is repaired only while its store votes.
-            return exception.MayConcernOneBlob;
+            return (exception.MayConcernOneBlob, null);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return false;
+            return (false, null);
         }
     }
+
+    private static bool Outdates(ClusterConfiguration other, ClusterConfiguration copy) => other.Deployment != copy.Deployment || other.Version > copy.Version;
 }

@@ -112,15 +112,16 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         while (true)
         {
             var (stage, retired) = (regions.Seals.Stage, regions.Seals.Keys.Retired.Count);
-            var findings = await Task.WhenAll(regions.Regions.Select(region => InspectAsync(region, cancellationToken)));
+            var stores = await Task.WhenAll(regions.Regions.Select(region => InspectAsync(region, cancellationToken)));
+            RetiredKeyReader.Learn(regions, [.. stores.Select(store => store.Copy).OfType<ClusterConfiguration>()], known);
             if (regions.Seals.Keys.Retired.Count != retired && known is null)
                 Book.Clear();
             if (regions.Seals.Stage == stage && regions.Seals.Keys.Retired.Count == retired)
-                return findings;
+                return Array.ConvertAll(stores, store => store.Finding);
         }
     }
 
-    private async Task<MarkerFinding> InspectAsync(Region region, CancellationToken cancellationToken)
+    private async Task<(MarkerFinding Finding, ClusterConfiguration? Copy)> InspectAsync(Region region, CancellationToken cancellationToken)
     {
         var marker = MarkerReader.ReadAsync(region, clock, cancellationToken);
         var witness = WitnessReader.ReadAsync(region, clock, cancellationToken);
@@ -128,9 +129,10 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         var keys = RetiredKeyReader.TryReadAsync(region, clock, cancellationToken);
         await Task.WhenAll(marker, witness, pulse, keys);
         var finding = WithWitness(region, await marker, await witness, await pulse);
-        return await keys || finding.State != MarkerState.Found
-            ? finding
-            : new MarkerFinding(MarkerState.Unavailable, null, "The store did not return its copy of the configuration.");
+        var (hasResponded, copy) = await keys;
+        return hasResponded || finding.State != MarkerState.Found
+            ? (finding, copy)
+            : (new MarkerFinding(MarkerState.Unavailable, null, "The store did not return its copy of the configuration."), null);
     }
 
     // Point 7. A store of another deployment or region is left alone, whatever its key.

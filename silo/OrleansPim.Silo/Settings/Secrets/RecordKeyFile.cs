@@ -38,32 +38,43 @@ internal sealed class RecordKeyFile(NodeOptions options)
     /// <summary>Reads all keys that are on the disk now, the first key first.</summary>
     public IReadOnlyList<RecordKey> ReadAll()
     {
-        // A key that was written by hand may be wrapped over several lines, of which the last is short.
-        var lines = LinesOf(Path);
-        var wrapped = lines.Length > 1 && lines[^1].Length < RecordKey.MinimumLength ? [File.ReadAllText(Path).Trim()] : Array.Empty<string>();
-        return [.. lines.Concat(wrapped).Concat(LinesOf(_formerPath)).Where(IsKey).Select(text => new RecordKey(text))];
+        // A key that was written by hand may be wrapped over several lines.
+        var lines = SecretFile.ReadLines(Path);
+        var wrapped = lines.Length > 1 ? [File.ReadAllText(Path).Trim()] : Array.Empty<string>();
+        return [.. lines.Concat(wrapped).Concat(SecretFile.ReadLines(_formerPath)).Where(IsKey).Select(text => new RecordKey(text))];
     }
 
     /// <summary>Returns the text of a key; <see langword="null"/> if no line of the files has it.</summary>
-    public string? Find(RecordKeyId id) => LinesOf(Path).Concat(LinesOf(_formerPath)).FirstOrDefault(text => IsKey(text) && new RecordKey(text).Id == id);
+    public string? Find(RecordKeyId id) =>
+        SecretFile.ReadLines(Path).Concat(SecretFile.ReadLines(_formerPath)).FirstOrDefault(text => IsKey(text) && new RecordKey(text).Id == id);
 
     /// <summary>Makes a key the first, and keeps all others. Wherever it is interrupted, the files have every key that they had.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="confirmAsync">Runs once the key is on the disk. If it returns a refusal, the files are put back.</param>
+    /// <param name="confirmAsync">Runs once the key is on the disk. If it returns a refusal or throws, the files are put back.</param>
     /// <returns>That refusal.</returns>
     /// <exception cref="IOException">A file could not be written.</exception>
     public async Task<string?> PutFirstAsync(string key, Func<Task<string?>> confirmAsync)
     {
-        var (first, former) = (LinesOf(Path), LinesOf(_formerPath));
+        var (first, former) = (SecretFile.ReadLines(Path), SecretFile.ReadLines(_formerPath));
         if (first is [var only] && only == key)
             return await confirmAsync();
         Write(_formerPath, first.Union(former, StringComparer.Ordinal));
         Write(Path, [key]);
-        if (await confirmAsync() is not { } refusal)
-            return null;
-        Write(Path, first);
-        Write(_formerPath, former);
-        return refusal;
+        var isConfirmed = false;
+        try
+        {
+            var refusal = await confirmAsync();
+            isConfirmed = refusal is null;
+            return refusal;
+        }
+        finally
+        {
+            if (!isConfirmed)
+            {
+                Write(Path, first);
+                Write(_formerPath, former);
+            }
+        }
     }
 
     /// <summary>Writes a new key down: nothing lies in the regions that needs another one.</summary>
@@ -79,9 +90,6 @@ internal sealed class RecordKeyFile(NodeOptions options)
     }
 
     private static bool IsKey(string text) => text.Length >= RecordKey.MinimumLength;
-
-    private static string[] LinesOf(string path) =>
-        File.Exists(path) ? File.ReadAllText(path).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) : [];
 
     private static void Write(string path, IEnumerable<string> lines)
     {

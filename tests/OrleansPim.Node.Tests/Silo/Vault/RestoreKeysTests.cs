@@ -2,9 +2,11 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Cli;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair.Witness;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Silo.Vault;
 using OrleansPim.Stores.Sqlite;
 using OrleansPim.TestKit;
@@ -100,12 +102,14 @@ public sealed class RestoreKeysTests : IAsyncDisposable
     {
         await ServeAsync(isLocked: true);
         var (former, olderRegions, olderVault) = (Read("record.key"), Copy(In("regions")), Copy(VaultFolder));
-        await RotateAsync(former);
+        var key = await RotateAsync();
+        await File.WriteAllTextAsync(In("record.key"), former, Stop);
+        File.Delete(In("former.keys"));
 
-        await AssertRefusedAsync($"integrity key {new RecordKey(NewKey).Id}, which the vault {olderVault} lacks", [$"--Pim:Vault:Path={olderVault}"]);
+        await AssertRefusedAsync($"integrity key {new RecordKey(key).Id}, which the vault {olderVault} lacks", [$"--Pim:Vault:Path={olderVault}"]);
         Assert.Contains("--keys", CommandIn((await Assert.ThrowsAsync<StartRefusedException>(_node.StartAsync)).Message));
         await RestoreAsync();
-        Assert.Equal(NewKey, Read("record.key"));
+        Assert.Equal(key, Read("record.key"));
         Assert.Equal(former, Read(Assert.Single(Directory.GetFiles(_node.DataPath, "replaced-*-record.key"))));
         await _node.InitializeAsync();
         await AssertPhoneSyncsAsync();
@@ -116,10 +120,60 @@ public sealed class RestoreKeysTests : IAsyncDisposable
         Assert.Contains("copies from before", await RestoreAsync(), StringComparison.Ordinal);
         await _node.StartAsync();
 
-        Assert.Equal(former, Read("record.key"));
+        Assert.Equal((former, key), (Read("record.key"), Read("former.keys")));
+        Assert.Empty(Directory.GetFiles(_node.DataPath, "replaced-*"));
         Assert.Equal(503, (await _phone.At(_node.Gateway).PropfindAsync(_phone.Contacts, 1, "<getetag/>")).Code);
         (await CommandLine.RunAsync(_node, "recover", "--all")).Succeeded();
         await AssertHasContactAsync();
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Backup_that_precedes_a_rotation_restores_both_keys_and_a_full_restore_uses_the_new_one(bool isLocked)
+    {
+        await ServeAsync(isLocked);
+        var former = Read("record.key");
+        await _node.InitializeAsync();
+        var services = _node.Node.Services;
+        Assert.Null(await services.GetRequiredService<RecordKeyFile>()
+            .PutFirstAsync(NewKey, async () => (await services.GetRequiredService<VaultKeeper>().RunAsync()).Error));
+        await _node.StopAsync();
+        LoseDataFolder();
+
+        if (isLocked)
+            await RestoreAsync();
+        else
+            Assert.Contains("Start again", (await Assert.ThrowsAsync<StartRefusedException>(_node.StartAsync)).Message, StringComparison.Ordinal);
+
+        Assert.Equal((NewKey, former), (Read("record.key"), Read("former.keys")));
+        await _node.InitializeAsync();
+        await AssertPhoneSyncsAsync();
+        await _node.StopAsync();
+        Directory.Delete(_node.DataPath, recursive: true);
+        string[] recoveryKeys = isLocked ? [KeyArgument(_recovery.Text)] : [];
+        var (exitCode, output) = await RunAsync(["--Pim:Role=restore", "--Logging:LogLevel:Default=None", .. recoveryKeys]);
+        Assert.True(exitCode == 0, output);
+        Assert.Equal(NewKey, Read("record.key"));
+    }
+
+    [Fact]
+    public async Task One_forged_region_does_not_choose_the_region_list()
+    {
+        await ServeAsync(isLocked: true);
+        var key = Read("record.key");
+        await using (var store = new SqliteRegionStore(_node.RegionPath("gamma")))
+        {
+            var blob = (await store.ReadAsync(WitnessRecord.Key, Stop))!.Value;
+            var witness = WitnessRecord.TryRead(blob.Content.Span, out _)!;
+            var others = witness.Sightings.ToDictionary(line => new RegionName($"not-{line.Key}"), line => line.Value);
+            var sealer = new RecordSealer(new RecordKey(NewKey), isDemanded: true);
+            var forged = (witness with { Version = witness.Version + 1, Sightings = others }).ToBytes(sealer);
+            Assert.NotNull(await store.TryWriteAsync(WitnessRecord.Key, forged, blob.Version, Stop));
+        }
+
+        LoseDataFolder();
+
+        Assert.Matches("Regions: alpha .*; beta .*; gamma", await RestoreAsync());
+        Assert.Equal(key, Read("record.key"));
     }
 
     [Fact]
@@ -228,18 +282,14 @@ public sealed class RestoreKeysTests : IAsyncDisposable
         await _node.StopAsync();
     }
 
-    // The file record.key keeps the former key.
-    private async Task RotateAsync(string former)
+    // Returns the new key.
+    private async Task<string> RotateAsync()
     {
-        _node.MoreArguments = [$"--Pim:Replication:RecordKeys:0={NewKey}", $"--Pim:Replication:RecordKeys:1={former}"];
         await _node.InitializeAsync();
-        (await CommandLine.RunAsync(_node, "region", "seal", "--yes")).Succeeded();
-        await _node.StopAsync();
-        _node.MoreArguments = _node.MoreArguments[..1];
-        await _node.InitializeAsync();
+        (await CommandLine.RunAsync(_node, "region", "rotate-key")).Succeeded();
         (await CommandLine.RunAsync(_node, "vault", "run")).Succeeded();
         await _node.StopAsync();
-        _node.MoreArguments = [];
+        return Read("record.key");
     }
 
     // Returns the settings that it reports as missing.

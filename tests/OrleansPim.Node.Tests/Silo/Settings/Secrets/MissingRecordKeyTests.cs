@@ -54,6 +54,29 @@ public sealed class MissingRecordKeyTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Rotation_that_is_canceled_during_its_backup_puts_the_files_back()
+    {
+        using var folder = new TemporaryFolder();
+        var file = new RecordKeyFile(new NodeOptions { DataPath = folder.Path });
+        var key = file.Read();
+        file.Keep();
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => file.PutFirstAsync(SecretFile.NewSecret(), () => throw new OperationCanceledException()));
+
+        Assert.Equal(key.Id, Assert.Single(file.ReadAll()).Id);
+    }
+
+    [Theory, InlineData(24), InlineData(64)]
+    public void Key_that_is_wrapped_over_two_lines_is_still_one_key(int rest)
+    {
+        using var folder = new TemporaryFolder();
+        var (file, text) = (new RecordKeyFile(new NodeOptions { DataPath = folder.Path }), $"{SecretFile.NewSecret()}\n{SecretFile.NewSecret()[..rest]}\n");
+        System.IO.File.WriteAllText(file.Path, text);
+
+        Assert.Contains(new RecordKey(text).Id, file.ReadAll().Select(key => key.Id));
+    }
+
+    [Fact]
     public void New_key_is_in_no_file_before_it_is_kept()
     {
         using var folder = new TemporaryFolder();
