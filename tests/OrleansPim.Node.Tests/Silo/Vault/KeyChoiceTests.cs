@@ -5,7 +5,7 @@ using OrleansPim.Vault.Secrets;
 
 namespace OrleansPim.Tests.Silo.Vault;
 
-/// <summary>Goal: a former key is restored exactly when the regions may need it. Method: the history of a cluster's rotation, and the regions' claims.</summary>
+/// <summary>Goal: a former key is restored exactly when the regions may need it. Method: the history of a rotation, and claims of regions.</summary>
 public sealed class KeyChoiceTests
 {
     private const string Former = "the former integrity key of this deployment";
