@@ -26,7 +26,7 @@ public sealed class AdministrationTests(RunningNode node) : IDisposable
         var listed = await _client.GetFromJsonAsync<JsonElement>(Path("/admin/subscribers?limit=1000"), Stop);
 
         Assert.Equal(HttpStatusCode.Created, added.StatusCode);
-        Assert.Equal(["id", "device", "password"], body.EnumerateObject().Select(property => property.Name));
+        Assert.Equal(["id", "device", "password", "isOnHold"], body.EnumerateObject().Select(property => property.Name));
         Assert.Equal("added@example.org", body.GetProperty("id").GetString());
         Assert.Equal("tablet", body.GetProperty("device").GetString());
         Assert.True(body.GetProperty("password").GetString()!.Length >= 20);

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Settings;
+using OrleansPim.TestKit.Network;
 using OrleansPim.Tests.Tidy;
 using OrleansPim.Vault.Recovery;
 
@@ -25,8 +26,12 @@ public sealed partial class EssentialSettingsTests
     [Theory, InlineData("init"), InlineData("silo"), InlineData("gateway"), InlineData("vault")]
     public void Each_role_of_a_production_cluster_accepts_only_the_essential_settings(string role)
     {
+        using var authority = new TestAuthority();
+        var certificate = authority.Issue("tls");
+        File.AppendAllText(certificate, File.ReadAllText(Path.ChangeExtension(certificate, "key")));
         var arguments = Row().Matches(FirstSection).Where(row => row.Groups["roles"].Value.Split(", ").Contains(role))
-            .SelectMany(row => ArgumentsOf(row.Groups["name"].Value, row.Groups["example"].Value, role));
+            .SelectMany(row => ArgumentsOf(row.Groups["name"].Value, row.Groups["example"].Value, role))
+            .Select(argument => argument.Replace("/certificates", authority.Folder, StringComparison.Ordinal));
 
         var settings = NodeSettings.Read(NodeBuilder.Create([.. arguments]).Configuration);
 
