@@ -1,4 +1,7 @@
-# Merge this into your Alertmanager's configuration. Route by `severity`. Group by `alertname` and `namespace`, so that an alert's causes notify together.
+# Merge this into your Alertmanager's configuration. Route by `severity`.
+route:
+  # Without `cause`, a second fault would join the first one's group: it would wait for `group_interval`, and a pager would add it to the open incident.
+  group_by: [namespace, alertname, cause]
 # With these rules, one fault notifies under its gravest alert and cause. The others still fire, so dashboards and silences see them.
 inhibit_rules:
   - source_matchers: ['alertname="PimErrorBudgetFastBurn"', 'cause="error-budget-fast-burn"']

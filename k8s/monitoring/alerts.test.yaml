@@ -7,6 +7,7 @@ evaluation_interval: 15s
 # Without this list, promtool evaluates the groups in a random order, and an alert may see the previous value of a recording rule.
 group_eval_order:
   - orleanspim-recording
+  - orleanspim-causes
   - orleanspim-outage
   - orleanspim-slo
   - orleanspim-safety

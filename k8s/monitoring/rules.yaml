@@ -45,8 +45,11 @@ spec:
         - record: pim:processes:count
           expr: count by (namespace, job) (up{job=~".*orleanspim.*"})
 
-        # Causes that must last longer than the `for` of their alert. The alert first waits for the difference, counted from pim:cause:since.
-
+    # Causes that must last longer than the `for` of their alert. The alert first waits for the difference, counted from pim:cause:since.
+    # Groups run at different moments, so an alert of another group sees a cause up to one interval late. A page that reads these rules therefore belongs
+    # in this group, or in one with a short interval of its own.
+    - name: orleanspim-causes
+      rules:
         # Applies only where gateways run as separate processes with their own scrape job.
         - record: pim:cause
           expr: |
@@ -144,6 +147,52 @@ spec:
         # When each of these causes began. The rule reads its own previous result, so it needs an evaluation interval of less than five minutes.
         - record: pim:cause:since
           expr: (pim:cause:since and pim:cause) or timestamp(pim:cause)
+
+        # vault-unsealed: Fires only on an increase: unsealed files of an older version may have to stay.
+        # vault-damaged: Fires only on an increase: a pack may be permanently lost.
+        - alert: PimVaultUnrestorable
+          expr: |
+            label_replace(max by (namespace) (pim_vault_forks) > 0, "cause", "vault-forked", "", "")
+            or label_replace(
+              max by (namespace) (pim_vault_unsealed) > 0
+              unless max by (namespace) (pim_vault_unsealed) <= max by (namespace) (pim_vault_unsealed offset 1d),
+              "cause", "vault-unsealed", "", "")
+            or label_replace(
+              max by (namespace) (pim_vault_damaged) > 0
+              unless max by (namespace) (pim_vault_damaged) <= max by (namespace) (pim_vault_damaged offset 1d),
+              "cause", "vault-damaged", "", "")
+            or (pim:cause{cause="vault-differs"} and time() - pim:cause:since >= 15 * 60)
+          labels:
+            severity: page
+          annotations:
+            summary: >-
+              {{ with $labels.namespace }}{{ . }}: {{ end }}
+              {{- if eq $labels.cause "vault-forked" }}{{ $value }} ledgers have diverged from their history in the backup vault.
+              {{- else if eq $labels.cause "vault-unsealed" }}{{ $value }} files in the backup vault have no valid MAC (seal).
+              {{- else if eq $labels.cause "vault-damaged" }}{{ $value }} packs in the backup vault are damaged or missing.
+              {{- else if eq $labels.cause "vault-differs" }}Restore tests of {{ $value }} subscribers do not match their data in the regions.{{ end }}
+            runbook: runbooks/PimVaultUnrestorable.md
+            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultUnrestorable.md'
+
+        # vault-stopped: Three hours after PimVaultBehind. A restart resets the first gauge, so the second condition follows the failures across restarts.
+        - alert: PimVaultStopped
+          expr: |
+            label_replace(
+              max by (namespace) (pim_vault_behind_seconds - 3 * pim_vault_interval_seconds) > 3 * 3600
+              or (max by (namespace) (pim_vault_failing) > 0
+                and sum_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) >= 36 and avg_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) > 0.9
+                and max by (namespace) (pim_vault_interval_seconds) <= 3600),
+              "cause", "vault-stopped", "", "")
+            or (pim:cause{cause="vault-silent"} and time() - pim:cause:since >= 15 * 60)
+          labels:
+            severity: page
+          annotations:
+            summary: >-
+              {{ with $labels.namespace }}{{ . }}: {{ end }}
+              {{- if eq $labels.cause "vault-stopped" }}No backup has completed for hours; newer changes are only in the regions.
+              {{- else if eq $labels.cause "vault-silent" }}No backup metrics are reported; the vault process is down or was never deployed.{{ end }}
+            runbook: runbooks/PimVaultStopped.md
+            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultStopped.md'
 
     # The short interval keeps the page within a minute of the outage, with a scrape every 15 s.
     - name: orleanspim-outage
@@ -415,52 +464,6 @@ spec:
               {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} ledgers need blobs that are missing from all regions; find out what deletes them.
             runbook: runbooks/PimLostEverywhere.md
             runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimLostEverywhere.md'
-
-        # vault-unsealed: Fires only on an increase: unsealed files of an older version may have to stay.
-        # vault-damaged: Fires only on an increase: a pack may be permanently lost.
-        - alert: PimVaultUnrestorable
-          expr: |
-            label_replace(max by (namespace) (pim_vault_forks) > 0, "cause", "vault-forked", "", "")
-            or label_replace(
-              max by (namespace) (pim_vault_unsealed) > 0
-              unless max by (namespace) (pim_vault_unsealed) <= max by (namespace) (pim_vault_unsealed offset 1d),
-              "cause", "vault-unsealed", "", "")
-            or label_replace(
-              max by (namespace) (pim_vault_damaged) > 0
-              unless max by (namespace) (pim_vault_damaged) <= max by (namespace) (pim_vault_damaged offset 1d),
-              "cause", "vault-damaged", "", "")
-            or (pim:cause{cause="vault-differs"} and time() - pim:cause:since >= 15 * 60)
-          labels:
-            severity: page
-          annotations:
-            summary: >-
-              {{ with $labels.namespace }}{{ . }}: {{ end }}
-              {{- if eq $labels.cause "vault-forked" }}{{ $value }} ledgers have diverged from their history in the backup vault.
-              {{- else if eq $labels.cause "vault-unsealed" }}{{ $value }} files in the backup vault have no valid MAC (seal).
-              {{- else if eq $labels.cause "vault-damaged" }}{{ $value }} packs in the backup vault are damaged or missing.
-              {{- else if eq $labels.cause "vault-differs" }}Restore tests of {{ $value }} subscribers do not match their data in the regions.{{ end }}
-            runbook: runbooks/PimVaultUnrestorable.md
-            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultUnrestorable.md'
-
-        # vault-stopped: Three hours after PimVaultBehind. A restart resets the first gauge, so the second condition follows the failures across restarts.
-        - alert: PimVaultStopped
-          expr: |
-            label_replace(
-              max by (namespace) (pim_vault_behind_seconds - 3 * pim_vault_interval_seconds) > 3 * 3600
-              or (max by (namespace) (pim_vault_failing) > 0
-                and sum_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) >= 36 and avg_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) > 0.9
-                and max by (namespace) (pim_vault_interval_seconds) <= 3600),
-              "cause", "vault-stopped", "", "")
-            or (pim:cause{cause="vault-silent"} and time() - pim:cause:since >= 15 * 60)
-          labels:
-            severity: page
-          annotations:
-            summary: >-
-              {{ with $labels.namespace }}{{ . }}: {{ end }}
-              {{- if eq $labels.cause "vault-stopped" }}No backup has completed for hours; newer changes are only in the regions.
-              {{- else if eq $labels.cause "vault-silent" }}No backup metrics are reported; the vault process is down or was never deployed.{{ end }}
-            runbook: runbooks/PimVaultStopped.md
-            runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultStopped.md'
 
         - alert: PimVaultBehind
           expr: |

@@ -82,6 +82,17 @@ public sealed partial class AlertRules
     }
 
     [Fact]
+    public void Each_cause_notifies_by_itself() =>
+        Assert.Contains("\n  group_by: [namespace, alertname, cause]\n", Repository.Read($"{Folder}/alertmanager.yaml"), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_page_reads_recorded_causes_in_their_own_group_or_in_a_faster_one() => Assert.All(
+        Rules.Split("\n  - name: ").Where(group => !group.Contains("record: pim:cause:since\n", StringComparison.Ordinal)
+            && !group.Contains("\n    interval: 5s\n", StringComparison.Ordinal)).SelectMany(group => group.Split("- alert: ")[1..]),
+        rule => Assert.False(
+            rule.Contains("severity: page", StringComparison.Ordinal) && rule.Contains("pim:cause", StringComparison.Ordinal), NameOf(rule)));
+
+    [Fact]
     public void No_rule_adds_up_clusters() => Assert.Empty(AcrossClusters().Matches(Rules).Select(match => match.Value));
 
     [Fact]
