@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Runtime;
@@ -10,12 +11,16 @@ namespace OrleansPim.Silo.Regions;
 /// Thread-safe. Each file has a mark that says that it has no such plaintext. A new file has the mark, loses it when a silo sees the deployment unencrypted,
 /// and gets it back from a compaction after the conversion. The mark is inside the file, so an older copy that is put back brings its own.
 /// </remarks>
-internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSupervisor supervisor, NodeSettings settings) : IPeriodicJob
+internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSupervisor supervisor, NodeSettings settings, TimeProvider time) : IPeriodicJob
 {
-    private volatile string[] _unmarked = [];
+    private static readonly TimeSpan ConfigurationPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The regions that may have old plaintext, although the deployment is encrypted.</summary>
-    public IReadOnlyList<string> PlaintextRegions => supervisor.Configuration is { KeyRing.IsConverted: true } ? _unmarked : [];
+    private volatile string[]? _unmarked;
+    private bool _isRunning;
+
+    /// <summary>The regions that may have old plaintext, although the deployment is encrypted. That is all of them until their marks were read.</summary>
+    public IReadOnlyList<string> PlaintextRegions =>
+        supervisor.Configuration is { KeyRing.IsConverted: true } configuration && !WasAlwaysEncrypted(configuration) ? _unmarked ?? Regions : [];
 
     /// <summary>The names of the folder regions.</summary>
     public IReadOnlyList<string> Regions => [.. stores.Set.Regions.Select(region => region.Name.Value).Where(stores.Folders.ContainsKey)];
@@ -27,11 +32,11 @@ internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSuperviso
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (supervisor.Configuration is not { } configuration)
-            return;
-
-        // Version 0.5.0 sets no marks, but a single node that it created has had a key from the start.
-        if (configuration is { IsCreatedWithKeyRing: true, KeyRing.Active: not null } && settings.Node.Role == NodeRole.All)
+        // The first run must not be skipped: a whole period later, a new file could have got plaintext and kept its mark.
+        ClusterConfiguration? configuration;
+        while ((configuration = supervisor.Configuration) is null)
+            await Task.Delay(ConfigurationPause, time, cancellationToken);
+        if (WasAlwaysEncrypted(configuration))
             return;
         var unmarked = new List<string>();
         foreach (var name in Regions)
@@ -43,16 +48,27 @@ internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSuperviso
         _unmarked = [.. unmarked];
     }
 
+    /// <summary>Claims the right to compact, which <see cref="End"/> returns. Two compactions could keep two regions from writing.</summary>
+    public bool TryBegin() => !Interlocked.Exchange(ref _isRunning, true);
+
+    /// <summary>Allows the next compaction.</summary>
+    public void End() => Volatile.Write(ref _isRunning, false);
+
     /// <summary>Rewrites the file of one of <see cref="Regions"/>. That region takes no writes meanwhile.</summary>
     /// <returns>The file's new size in bytes.</returns>
-    /// <exception cref="RegionUnavailableException">It failed; the region's data is unchanged.</exception>
+    /// <exception cref="RegionUnavailableException">It failed or was canceled; the region's data is unchanged.</exception>
     public async Task<long> CompactAsync(string region, CancellationToken cancellationToken)
     {
         var isConverted = supervisor.Configuration is { KeyRing: { Active: not null, IsConverted: true } };
         var bytes = await stores.Folders[region].CompactAsync(marks: isConverted, cancellationToken);
-        await RunAsync(cancellationToken);
+        if (isConverted)
+            _unmarked = [.. (_unmarked ?? Regions).Where(name => name != region)];
         return bytes;
     }
+
+    // Version 0.5.0 sets no marks, but a single node that it created has had a key from the start.
+    private bool WasAlwaysEncrypted(ClusterConfiguration configuration) =>
+        configuration is { IsCreatedWithKeyRing: true, KeyRing.Active: not null } && settings.Node.Role == NodeRole.All;
 
     private async Task<bool> LacksMarkAsync(string region, bool isEncrypted, CancellationToken cancellationToken)
     {
@@ -63,7 +79,7 @@ internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSuperviso
         catch (RegionUnavailableException)
         {
             // The region's diagnosis reports the failure.
-            return !isEncrypted || _unmarked.Contains(region);
+            return !isEncrypted || _unmarked?.Contains(region) == true;
         }
     }
 }

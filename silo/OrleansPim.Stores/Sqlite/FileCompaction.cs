@@ -7,11 +7,12 @@ namespace OrleansPim.Stores.Sqlite;
 /// <summary>Rewrites the file from its current rows, so that neither it nor its write-ahead log keeps bytes of replaced or deleted blobs.</summary>
 /// <param name="options">The store's settings. Its folder also takes the temporary copy.</param>
 /// <param name="marks">Whether to set the file's mark afterwards; see <see cref="MarkRequest"/>.</param>
+/// <param name="stops">Whether to give up. SQLite does not ask while it writes the finished copy back.</param>
 /// <remarks>
 /// SQLite's VACUUM is one transaction, so a crash or a failure leaves the old content, and every blob keeps its version. Reads continue; writes fail as locked.
 /// <c>secure_delete</c> would not do: it misses the bytes that earlier versions left, and those that moved within a page.
 /// </remarks>
-internal sealed class FileCompaction(SqliteRegionStoreOptions options, bool marks) : StoreRequest<long>
+internal sealed class FileCompaction(SqliteRegionStoreOptions options, bool marks, Func<bool> stops) : StoreRequest<long>
 {
     private const int TruncateAttempts = 50;
     private const int TruncatePauseMilliseconds = 100;
@@ -33,7 +34,8 @@ internal sealed class FileCompaction(SqliteRegionStoreOptions options, bool mark
             connection.Execute($"PRAGMA temp_store=FILE; PRAGMA temp_store_directory='{folder.Replace("'", "''", StringComparison.Ordinal)}'");
             try
             {
-                connection.Execute("VACUUM");
+                if (!connection.TryExecute("VACUUM", stops))
+                    throw Stopped();
             }
             finally
             {
@@ -47,16 +49,23 @@ internal sealed class FileCompaction(SqliteRegionStoreOptions options, bool mark
         return Number(connection, "page_count") * RegionSchema.PageBytesOf(connection);
     }
 
-    // The old pages stay in the file until the log is copied over them, and in the log until it is truncated.
-    private static void EmptyLog(SqliteConnection connection)
+    private static RegionUnavailableException Stopped() => new(RegionFailure.Locked, "The compaction was stopped.");
+
+    // The old pages stay in the file until the log is copied over them, and in the log until it is truncated. Only the truncation blocks writes, so a
+    // passive checkpoint does the long copy. If the background checkpoint has begun that copy, waiting for it is no failed attempt.
+    private void EmptyLog(SqliteConnection connection)
     {
         using var pause = new ManualResetEventSlim();
-        for (var attempt = 0; connection.Checkpoint(CheckpointMode.Truncate) != 0; attempt++)
+        for (var attempts = 0; !stops(); pause.Wait(TruncatePauseMilliseconds))
         {
-            if (attempt == TruncateAttempts)
+            var logged = connection.Checkpoint(CheckpointMode.Passive) < 0 ? -1 : connection.Checkpoint(CheckpointMode.Truncate);
+            if (logged == 0)
+                return;
+            if (logged > 0 && ++attempts == TruncateAttempts)
                 throw new RegionUnavailableException(RegionFailure.Locked, "Another process keeps reading the old content of the file.");
-            pause.Wait(TruncatePauseMilliseconds);
         }
+
+        throw Stopped();
     }
 
     private static long Number(SqliteConnection connection, string pragma) => long.Parse(connection.Query($"PRAGMA {pragma}"), CultureInfo.InvariantCulture);

@@ -95,8 +95,10 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
 
     /// <summary>Runs a <see cref="FileCompaction"/>. Listings wait meanwhile.</summary>
     /// <returns>The file's new size in bytes.</returns>
+    /// <remarks>A cancellation stops the work, not only the wait: the task fails once the file takes writes again.</remarks>
     internal ValueTask<long> CompactAsync(bool marks, CancellationToken cancellationToken) =>
-        new FileCompaction(_options, marks).SendAsync(_listings, cancellationToken);
+        new FileCompaction(_options, marks, () => cancellationToken.IsCancellationRequested || Volatile.Read(ref _isDisposed))
+            .SendAsync(_listings, CancellationToken.None);
 
     /// <summary>Runs a <see cref="MarkRequest"/>.</summary>
     /// <returns>Whether the file has the mark afterwards.</returns>

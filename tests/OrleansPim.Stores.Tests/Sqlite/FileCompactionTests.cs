@@ -61,6 +61,29 @@ public sealed class FileCompactionTests : SqliteStoreTest
     }
 
     [Fact]
+    public async Task Canceled_compaction_stops_its_work_and_the_store_takes_writes_again()
+    {
+        using var cancel = new CancellationTokenSource();
+        await using var store = Open(new SqliteRegionStoreOptions { Folder = Folder, FreeBytesOf = CancelAtTheStart });
+        var kept = await FillAsync(store);
+        await store.CheckMarkAsync(removes: true, Stop);
+
+        Assert.NotNull(await Record.ExceptionAsync(async () => await store.CompactAsync(marks: true, cancel.Token)));
+
+        Assert.False(await store.CheckMarkAsync(removes: false, Stop));
+        using (var connection = new SqliteConnection(Database, create: false, cacheKibibytes: 64))
+            Assert.NotEqual("0", connection.Query("PRAGMA freelist_count"));
+        await AssertKeptAsync(store, kept);
+        Assert.NotNull(await store.TryWriteAsync(kept[0].Key, Content("next"), kept[0].Version, Stop));
+
+        long CancelAtTheStart(string folder)
+        {
+            cancel.Cancel();
+            return long.MaxValue;
+        }
+    }
+
+    [Fact]
     public async Task New_file_has_the_mark_and_after_its_removal_only_a_marking_compaction_restores_it()
     {
         Assert.True(await Store.CheckMarkAsync(removes: false, Stop));

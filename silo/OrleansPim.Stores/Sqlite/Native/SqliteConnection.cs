@@ -8,6 +8,8 @@ namespace OrleansPim.Stores.Sqlite.Native;
 /// <remarks>Used by one thread at a time. Every failure is a <see cref="RegionUnavailableException"/>.</remarks>
 internal sealed class SqliteConnection : IDisposable
 {
+    private const int StepsBetweenQuestions = 100;
+
     private readonly sqlite3 _handle;
     private readonly List<SqliteStatement> _statements = [];
     private readonly bool _isAlone;
@@ -79,6 +81,18 @@ internal sealed class SqliteConnection : IDisposable
     /// <summary>Runs statements without results.</summary>
     public void Execute(string sql) => Check(sqlite3_exec(_handle, sql));
 
+    /// <summary>Runs a long statement, and asks <paramref name="stops"/> every few rows whether to roll it back.</summary>
+    /// <returns>Whether it completed.</returns>
+    public bool TryExecute(string sql, Func<bool> stops)
+    {
+        sqlite3_progress_handler(_handle, StepsBetweenQuestions, _ => stops() ? 1 : 0, null);
+        var code = sqlite3_exec(_handle, sql);
+        sqlite3_progress_handler(_handle, 0, null, null);
+        if (code != SQLITE_INTERRUPT)
+            Check(code);
+        return code != SQLITE_INTERRUPT;
+    }
+
     /// <summary>Whether the disk fails to store what is written, because a drill wants it to.</summary>
     public bool IsDiskFailing { get; set; }
 
@@ -135,7 +149,7 @@ internal sealed class SqliteConnection : IDisposable
 
     /// <summary>Copies pages of the write-ahead log into the file.</summary>
     /// <param name="mode">How far to go; somebody in the way makes it less far, which is no failure.</param>
-    /// <returns>Pages in the log, those included that were copied.</returns>
+    /// <returns>Pages in the log, those included that were copied; -1 while another connection is copying.</returns>
     public int Checkpoint(CheckpointMode mode)
     {
         _file ??= OpenFile();

@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Push;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
@@ -73,6 +74,8 @@ public sealed class StolenRegionTests
         Assert.NotEmpty(StolenRegion.Find(converted.Files, Marks));
 
         await node.InitializeAsync();
+        var unread = ActivatorUtilities.CreateInstance<FolderCompaction>(node.Node.Services);
+        Assert.Equal(["alpha", "beta", "gamma"], unread.PlaintextRegions);
         var warned = "";
         await Eventually.HoldsAsync("status warns", async () =>
             (warned = (await CommandLine.RunAsync(node, "status")).Output).Contains("WARNING (plaintext-remains)", StringComparison.Ordinal));
