@@ -33,6 +33,7 @@ internal static class Adviser
     private static readonly FindingKind[] Shared =
     [
         Recovering, Restoring, RestoreUnfinished, OrderUnapproved, SpareTokenUsed, RegionQuarantined, RegionRebuilding, RegionCatchingUp, RegionWithoutVote,
+        AfterTotalLoss, RotationUnfinished,
     ];
 
     /// <summary>The findings, the most urgent first; empty when all is well.</summary>
@@ -76,7 +77,9 @@ internal static class Adviser
     private static HealthFinding Relay(HealthFinding finding, string url) => finding with
     {
         Sentence = finding.IsAboutVault && !NotReady.Matches(finding) ? finding.Sentence : $"The vault process reports: {finding.Sentence}",
-        Command = finding.Command == PruningOverdue.Command ? finding.Command : $"{finding.Command ?? "pim status"} --url {url}",
+        Command = finding.Command?.StartsWith(PruningOverdue.Command!, StringComparison.Ordinal) == true
+            ? finding.Command
+            : $"{finding.Command ?? "pim status"} --url {url}",
     };
 
     // Versions before 0.6.0 report only metrics.
@@ -107,6 +110,8 @@ internal static class Adviser
         if (view is { RecoveringSince: { } since, Restoring: null or { IsOnHold: true } })
             yield return Recovering.Report(
                 $"A recovery from data loss has been in progress for {Ages.Duration(view.Now - since)}; subscribers get 503 until their hold is lifted.");
+        if (view.IsAfterTotalLoss)
+            yield return AfterTotalLoss.Report("The deployment was started again after a total loss, so accounts are created on hold.");
     }
 
     private static IEnumerable<HealthFinding> JudgeSafety(StatusView view)
@@ -169,6 +174,13 @@ internal static class Adviser
         if (vault.OverdueErasures > 0)
             yield return VaultErasureOverdue.Report(
                 $"{Count(vault.OverdueErasures, "deleted account is", "deleted accounts are")} not erased: the backup vault still has the keys.");
+        if (vault.MissingRecoveryKeys.Count > 0)
+            yield return VaultErasureUnfinished.Report(
+                $"Deleted accounts are not erased: the former recovery key {string.Join(" or ", vault.MissingRecoveryKeys)} may still open them, "
+                + "because the last pruning lacked that key.");
+        if (vault.MissingSecrets.Count > 0)
+            yield return VaultLacksKeys.Report(
+                $"The backup vault may lack the current keys, because its process does not have {string.Join(" and ", vault.MissingSecrets)}.");
         if (vault.SincePruning > PruningDeadline)
             yield return PruningOverdue.Report($"No pruning has succeeded for {Ages.Duration(vault.SincePruning)}, so the backup vault erases nothing.");
         if (vault.RestoreEstimate > vault.RestoreObjective)
@@ -259,11 +271,13 @@ internal static class Adviser
             yield return GcCheckFailed.Report("A check has stopped the garbage collector.");
         if (view.Collection?.IsErasureOverdue(view.Now) == true)
             yield return ErasureOverdue.Report("A deleted account is not erased: the regions still have its data after 35 days.");
-        if (view.Collection is { } collection && view.Now - (collection.LastSuccess ?? view.Began) > DailyDeadline)
+        if (view.HoldsLedgers && view.Now - (view.Collection?.LastSuccess ?? view.Began) > DailyDeadline)
             yield return GcOverdue.Report("No garbage collection has succeeded for two days, so the regions erase nothing.");
         if (view.PlaintextRegions.Count > 0)
             yield return PlaintextRemains.Report(
                 $"Plaintext from before the encryption may remain in the files of these regions: {string.Join(", ", view.PlaintextRegions)}.");
+        if (view.IsRotating)
+            yield return RotationUnfinished.Report("The rotation of the integrity key has not finished, so the former key is still valid.");
         foreach (var trouble in view.Certificates)
             yield return CredentialEnds.Report(trouble);
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Regions;
 using static OrleansPim.Client.Administration.HealthFinding;
 
 namespace OrleansPim.Silo.StatusPage;
@@ -47,6 +48,8 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
         "recovering", Now, "PimSubscribersHeld", "Look for newer copies of the regions, and review what may be missing.", "pim recover");
     public static readonly FindingKind Restoring = new("restoring", Wait, "PimRestoreUnfinished", "Wait.");
     public static readonly FindingKind RestoreUnfinished = new("restore-unfinished", Soon, "PimRestoreUnfinished", "Resume the restore.");
+    public static readonly FindingKind AfterTotalLoss = new(
+        "after-total-loss", Warning, "PimRestoreUnfinished", RecoveryReporter.AfterTotalLoss, Impact);
     public static readonly FindingKind SubscribersHeld = new(
         "subscribers-held", Now, "PimSubscribersHeld", "Bring back every region, and list the subscribers with the reasons.", Impact);
     public static readonly FindingKind AmnesiaGuardTripped = new(
@@ -85,6 +88,8 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
     public static readonly FindingKind RegionStrays = new("region-strays", Warning, "PimRegionSick", RegionStep);
     public static readonly FindingKind PlaintextRemains = new(
         "plaintext-remains", Warning, "PimMaintenanceOverdue", "Rewrite the files at a quiet time. Phones are served meanwhile.", "pim region compact");
+    public static readonly FindingKind RotationUnfinished = new(
+        "rotation-unfinished", Warning, "PimMaintenanceOverdue", "Keep the former key. Unless the rotation is running, resume it.", "pim region rotate-key");
 
     // The vault.
     public static readonly FindingKind VaultForked = Backup(
@@ -114,6 +119,12 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
         "vault-not-verified", Soon, "PimVaultUnverified", "Make sure that backups succeed, and that the storage is fast enough.");
     public static readonly FindingKind VaultErasureOverdue = Backup(
         "vault-erasure-overdue", Soon, "PimMaintenanceOverdue", "Prune the vault, and fix what that reports.", "pim vault prune");
+    public static readonly FindingKind VaultErasureUnfinished = Backup(
+        "vault-erasure-unfinished", Soon, "PimMaintenanceOverdue", "Write the newest recovery key and the former ones into FILE, one on each line, and prune.",
+        "pim vault prune --recovery-key FILE");
+    public static readonly FindingKind VaultLacksKeys = Backup(
+        "vault-lacks-keys", Warning, "PimVaultBehind", "Keep your own copy of them. Give the vault process those settings, restart it, and run a backup.",
+        VaultRun);
     public static readonly FindingKind PruningOverdue = Backup(
         "pruning-overdue", Warning, "PimMaintenanceOverdue", "Run it now, and schedule it monthly.", "pim vault prune");
     public static readonly FindingKind RestoreTooSlow = Backup(

@@ -114,6 +114,8 @@ internal sealed class StatusReader(
             ClusterVersions = gateways?.Versions ?? [],
             Certificates = certificates.Troubles,
             RecoveringSince = regions.Recovery?.Since,
+            IsAfterTotalLoss = regions.IsAfterTotalLoss,
+            IsRotating = regions.Seals.DataKeys.Ring is { IsRotating: true },
             Restoring = report.Restoring,
             Cluster = silos?.Report,
             Gateways = gateways?.Report,

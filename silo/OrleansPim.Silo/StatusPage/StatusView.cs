@@ -38,6 +38,12 @@ internal sealed record StatusView(
     /// <summary>Since when the deployment recovers from a loss; <see langword="null"/> if it does not.</summary>
     public DateTimeOffset? RecoveringSince { get; init; }
 
+    /// <summary>Whether the deployment was started again after a total loss, and still creates accounts on hold.</summary>
+    public bool IsAfterTotalLoss { get; init; }
+
+    /// <summary>Whether a rotation of the integrity key has begun and not finished.</summary>
+    public bool IsRotating { get; init; }
+
     /// <summary>How many silos are connected to a gateway; <see langword="null"/> of everybody else.</summary>
     public int? Silos { get; init; }
 

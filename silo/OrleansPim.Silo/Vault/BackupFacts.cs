@@ -63,6 +63,12 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
     /// <summary>Whether a check has stopped a pruning, and none has succeeded since.</summary>
     public bool HasPruningFailedCheck { get; init; }
 
+    /// <summary>The ids of the former recovery keys that the last pruning lacked, and that may still open deleted accounts.</summary>
+    public IReadOnlyList<string> MissingRecoveryKeys { get; init; } = [];
+
+    /// <inheritdoc cref="VaultState.MissingSecrets"/>
+    public IReadOnlyList<string> MissingSecrets { get; init; } = [];
+
     /// <summary>Reads the facts of this process's vault.</summary>
     public static BackupFacts Of(VaultKeeper keeper, DateTimeOffset now)
     {
@@ -87,6 +93,8 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
             SincePruning = now - (state.Pruning?.Since ?? now),
             OverdueErasures = state.Pruning?.OverdueErasures ?? 0,
             HasPruningFailedCheck = state.Pruning is { HasFailedCheck: true },
+            MissingRecoveryKeys = state.Pruning?.MissingRecoveryKeys ?? [],
+            MissingSecrets = state.MissingSecrets,
         };
     }
 

@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace OrleansPim.Tests.Tidy.Rules;
 
 /// <summary>Only <c>Adviser</c> creates health findings, and the code that prints health compares none of the facts behind them.</summary>
-/// <remarks><c>OlderReports</c> translates the verdicts of versions that send no findings.</remarks>
+/// <remarks><c>OlderReports</c> translates the verdicts of versions that send no findings. Only tests set <c>StatusReader.Injection</c>.</remarks>
 internal sealed class HealthIsJudgedOnce : ISourceRule
 {
     private const string Page = "silo/OrleansPim.Silo/StatusPage/One.cs";
@@ -33,6 +33,7 @@ internal sealed class HealthIsJudgedOnce : ISourceRule
         new(Page, """class One { object Go() => new HealthFinding("a", "now", "", "", null, ""); }"""),
         new("silo/OrleansPim.Silo/Vault/One.cs", """class One { object Go() => FindingKind.VaultGone.Report(""); }"""),
         new(Page, "using static OrleansPim.Silo.StatusPage.FindingKind; class One;"),
+        new("silo/OrleansPim.Silo/Faults/One.cs", "class One { void Go() => status.Injection = view => view; }"),
         new(Page, "class One { bool Go() => vault.Damaged == 0; }"),
         new(Command, "class One { bool Go() => report.Damaged.Count + report.Unsealed.Count > 0; }"),
         new(Command, "class One { bool Go() => report is { Vault.Healthy: true }; }"),
@@ -53,6 +54,7 @@ internal sealed class HealthIsJudgedOnce : ISourceRule
     {
         ObjectCreationExpressionSyntax creation => $"{creation.Type}" == "HealthFinding",
         MemberAccessExpressionSyntax { Name.Identifier.Text: "Report" } access => $"{access.Expression}".StartsWith("FindingKind.", StringComparison.Ordinal),
+        AssignmentExpressionSyntax { Left: MemberAccessExpressionSyntax { Name.Identifier.Text: "Injection" } } => true,
         UsingDirectiveSyntax directive => $"{directive.Name}".EndsWith(".FindingKind", StringComparison.Ordinal),
         _ => false,
     };

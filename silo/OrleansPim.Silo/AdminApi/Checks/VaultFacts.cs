@@ -18,7 +18,8 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, Time
     /// <summary>How long after a pack becomes due a monthly job has certainly run.</summary>
     private static readonly TimeSpan PruningDelay = TimeSpan.FromDays(35);
 
-    private static readonly FindingKind[] PruningKinds = [FindingKind.PruningCheckFailed, FindingKind.PruningOverdue, FindingKind.VaultErasureOverdue];
+    private static readonly FindingKind[] PruningKinds =
+        [FindingKind.PruningCheckFailed, FindingKind.PruningOverdue, FindingKind.VaultErasureOverdue, FindingKind.VaultErasureUnfinished];
 
     public CollectorSettings Collector { get; init; } = CollectorSettings.Current;
 

@@ -162,6 +162,31 @@ public sealed class AdviserTests
     }
 
     [Fact]
+    public void Unfinished_erasure_of_a_vault_process_names_the_keys_and_its_pruning_has_no_url()
+    {
+        var facts = new BackupFacts(TimeSpan.Zero, TimeSpan.FromMinutes(5), Forked: 0, Error: null) { MissingRecoveryKeys = ["01", "02"] };
+        var answer = new VaultAnswer(new VaultContactReport("http://vault/", null, 0, 300, Silence: null))
+        {
+            Findings = Adviser.Judge(StatusViews.All["vault"] with { Vault = facts, IsRotating = true, IsAfterTotalLoss = true }),
+        };
+
+        var finding = Assert.Single(Adviser.Judge(StatusViews.Healthy with { VaultElsewhere = answer }));
+
+        Assert.Contains("01 or 02", finding.Sentence, StringComparison.Ordinal);
+        Assert.Equal("pim vault prune --recovery-key FILE", finding.Command);
+    }
+
+    [Fact]
+    public void Garbage_collection_whose_progress_stays_unreadable_is_overdue()
+    {
+        var unread = StatusViews.Healthy with { Collection = null };
+
+        Assert.Equal("maintenance-overdue", Assert.Single(Adviser.Judge(unread)).Kind);
+        Assert.Empty(Adviser.Judge(unread with { Began = StatusViews.Now.AddDays(-1) }));
+        Assert.Empty(Adviser.Judge(unread with { HoldsLedgers = false }));
+    }
+
+    [Fact]
     public void Urgency_and_runbook_are_those_of_the_alert()
     {
         var rules = Repository.Read("k8s/monitoring/alerts.yaml").Split("- alert: ").Skip(1).ToDictionary(rule => rule.Split('\n')[0]);

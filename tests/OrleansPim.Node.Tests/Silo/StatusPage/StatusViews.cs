@@ -1,4 +1,5 @@
 using OrleansPim.Client.Administration;
+using OrleansPim.Grains.Verification;
 using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Monitoring.Metrics;
@@ -89,6 +90,7 @@ internal static class StatusViews
         ])
     {
         Room = Room(new PlaceReport("vault", 90L << 30, 900L << 30)),
+        Collection = new GarbageCursor { Succeeded = Now.AddHours(-5) },
     };
 
     public static SafetyView Clean => new(0, 0, 0, 0, TimeSpan.Zero, 0, 0);
