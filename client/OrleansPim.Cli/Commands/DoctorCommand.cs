@@ -19,7 +19,7 @@ internal static class DoctorCommand
         command.SetAction((parsed, cancellationToken) => NodeTask.RunAsync(
             NodeProgramPath.Find(parsed.GetValue(program), context.Environment),
             context.IsJson(parsed) ? ["--json"] : [],
-            [("Pim__Role", "doctor"), .. locations.SettingsOf(parsed), .. VaultFolderOption.KeySettingOf(parsed.GetValue(key), context.Environment)],
+            [("Pim__Role", "doctor"), .. locations.FindSettingsOf(parsed), .. VaultFolderOption.KeySettingOf(parsed.GetValue(key), context.Environment)],
             context.Environment,
             cancellationToken));
         return command;
@@ -36,6 +36,26 @@ internal sealed class LocationOptions(CliEnvironment environment)
         Description = "The vault's folder. Default: the storage location in Pim__Vault__..., then the node's default beside the data folder.",
         HelpName = "PATH",
     };
+
+    /// <summary>The same for a command that judges what is lost. It also finds the default folder of <c>pim cluster up</c>.</summary>
+    /// <exception cref="CliException">That cluster's regions are in servers of its own, so they would seem to be lost.</exception>
+    public IEnumerable<(string Name, string Value)> FindSettingsOf(ParseResult parsed)
+    {
+        var (name, data) = VaultFolderOption.DataSettingOf(parsed.GetValue(Data), environment);
+        var cluster = Path.Combine(data, "cluster");
+        var isCluster = parsed.GetValue(Data) is null && string.IsNullOrEmpty(environment.Variable(name))
+            && Directory.Exists(cluster) && Directory.GetFileSystemEntries(data).Length == 1;
+        data = isCluster ? cluster : data;
+        if (Directory.Exists(Path.Combine(data, "azurite")) && environment.Variable("Pim__Regions__0__Azure__ConnectionString") is null)
+        {
+            throw new CliException(
+                ExitCode.Failed,
+                $"The regions of the local cluster in {data} are in servers that respond only while pim cluster up runs. Nothing was changed. "
+                + $"Start it with its usual options, then run:{Environment.NewLine}  pim status");
+        }
+
+        return isCluster ? SettingsOf(parsed).Append((name, data)) : SettingsOf(parsed);
+    }
 
     /// <summary>The settings for the options that were given.</summary>
     public IEnumerable<(string Name, string Value)> SettingsOf(ParseResult parsed)

@@ -45,8 +45,8 @@ internal static class RegionCommands
         init.SetAction(async (parsed, cancellationToken) =>
         {
             var node = NodeProgramPath.Find(parsed.GetValue(program), environment);
-            var settings = (parsed.GetValue(recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name)).Concat(locations.SettingsOf(parsed));
-            var role = parsed.GetValue(afterLoss) ? "startagain" : "init";
+            var (role, places) = parsed.GetValue(afterLoss) ? ("startagain", locations.FindSettingsOf(parsed)) : ("init", locations.SettingsOf(parsed));
+            var settings = (parsed.GetValue(recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name)).Concat(places);
             return await NodeTask.RunAsync(node, settings.Append(("Pim__Role", role)), environment, cancellationToken).ConfigureAwait(false);
         });
         return init;

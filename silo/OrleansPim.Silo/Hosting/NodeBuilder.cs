@@ -74,7 +74,7 @@ internal static class NodeBuilder
         if (!role.RunsOnce())
             services.AddAdministration(settings);
         services.AddRegions(settings);
-        services.AddSingleton<RegionStart>();
+        services.AddSingleton<RegionStart>().AddSingleton<StartKeys>();
         services.AddSingleton<RegionInit>();
         services.AddSingleton<TotalLossInit>();
         builder.AddDoctor(settings);

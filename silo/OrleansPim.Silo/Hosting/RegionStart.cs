@@ -73,6 +73,9 @@ internal sealed partial class RegionStart(
                 break;
         }
 
+        // The witness of the lost deployment would put the new accounts on a hold that nothing lifts.
+        if (supervisor.Configuration?.TotalLossAt is not null && await doctor.ObserveAsync(cancellationToken) is { IsNewStartUnfinished: true } unfinished)
+            throw doctor.Refuse("The new start after a total loss is unfinished.", unfinished);
         await keys.RequireAllAsync(isResumed: decision.Action != StartAction.Form, hasServed: memory is not null, cancellationToken);
 
         // Remembered, they would be held against the right ones.

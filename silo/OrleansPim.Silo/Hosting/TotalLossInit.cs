@@ -15,8 +15,8 @@ namespace OrleansPim.Silo.Hosting;
 
 /// <summary><c>pim region init --after-total-loss</c>: forms a deployment that protects the devices, in place of one that is lost without a backup.</summary>
 /// <remarks>
-/// The first configuration records the loss, and the outdated files are set aside only afterwards. So wherever the command is interrupted, a node either
-/// still refuses to start or creates accounts on hold, and the command can be repeated.
+/// The first configuration records the loss, and the outdated files are set aside only afterwards. So wherever the command is interrupted, a node
+/// refuses to start until they are gone, and the command can be repeated.
 /// </remarks>
 internal sealed class TotalLossInit(
     NodeSettings settings, DoctorRun doctor, ConfiguredRegions regions, RegionSupervisor supervisor, RegionRecoverer recoverer, RecordKeyFile recordKey,
@@ -31,9 +31,10 @@ internal sealed class TotalLossInit(
         _ when found.Those(RegionCondition.Unreachable).Count > 0 => "a region cannot be read, and may hold subscribers",
         { Vault.Condition: VaultCondition.HasBackups } => "the vault contains subscribers",
         { Vault.Condition: VaultCondition.Unreachable } => "the vault cannot be read, and may contain subscribers",
+        { Vault.RecordedPlace: { } place } => $"the data folder records the vault {place}, which was not read and may contain subscribers",
         { Vault.Condition: VaultCondition.Unnamed } => "the settings do not name the vault, which may contain subscribers. Add its settings "
             + "(Pim__Vault__...). Only if there never was a vault, set Pim__Vault__Enabled=false",
-        { SettingsFault: not null } => "the settings do not list the deployment's regions, which may hold subscribers",
+        { SettingsFault: not null } or { Elsewhere.Count: > 0 } => "the settings do not list the deployment's regions, which may hold subscribers",
         { Folder.Failure: not null } => "the data folder cannot be read",
         { Folder.IsInUse: true } => "a node is running on the data folder. Stop it first",
         { IsBlank: false } and ({ HasQuorum: false } or { IsRestoring: true } or { Recovery: not null }) =>
@@ -58,7 +59,10 @@ internal sealed class TotalLossInit(
         recordKey.Keep();
         await FormAsync(cancellationToken);
         var aside = FormattableString.Invariant($"{NodeFiles.SetAsidePrefix}{time.GetUtcNow():yyyyMMdd-HHmmss-fff}");
-        await SetAsideAsync(HasRemains(found) ? [.. EmptyFolder.FindEntries(found.Vault.Place)] : [], Path.Combine(found.Vault.Place, aside), console);
+
+        // The identity goes last: it shows a repeated command that the remains are the lost deployment's.
+        var remains = HasRemains(found) ? EmptyFolder.FindEntries(found.Vault.Place) : [];
+        await SetAsideAsync([.. remains.OrderBy(path => Path.GetFileName(path) == "vault.json")], Path.Combine(found.Vault.Place, aside), console);
         await SetAsideAsync([.. NodeFiles.OfDeployment(settings.Node).Where(File.Exists)], Path.Combine(found.Folder.Path, aside), console);
         memory.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()));
 

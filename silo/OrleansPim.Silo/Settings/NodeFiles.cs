@@ -78,10 +78,11 @@ internal static class NodeFiles
             || Names.Any(name => file == name || AtomicFile.IsDraftOf(file, name)));
 
     /// <summary>The files that describe one deployment, and would be held against another. No key is among them.</summary>
+    /// <remarks>The last one names that deployment, and so shows that the others may not be set aside yet.</remarks>
     public static IEnumerable<string> OfDeployment(NodeOptions options) =>
     [
-        In(options, "node.json"), Witness(options), RegionNotes(options), SeenVault(options), Restore(options), Incomplete(options), RestoredAccess(options),
-        LockedOut(options), AheadDevices(options), Growth(options), SeenOrders(options.DataPath)!, WaitingOrders(options.DataPath)!,
+        In(options, "node.json"), Witness(options), SeenVault(options), Restore(options), Incomplete(options), RestoredAccess(options),
+        LockedOut(options), AheadDevices(options), Growth(options), SeenOrders(options.DataPath)!, WaitingOrders(options.DataPath)!, RegionNotes(options),
     ];
 
     private static string In(NodeOptions options, string name) => Path.Combine(Path.GetFullPath(options.DataPath), name);

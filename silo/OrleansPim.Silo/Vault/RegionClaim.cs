@@ -24,7 +24,9 @@ internal sealed record RegionClaim(RegionOptions Region, Guid Deployment, IReadO
     /// <exception cref="RegionUnavailableException">The store is missing or cannot be read.</exception>
     public static async Task<RegionClaim?> ReadAsync(NodeOptions node, RegionOptions region, IIdSource ids, CancellationToken cancellationToken)
     {
-        var store = ConfiguredRegions.OpenStore(node, region, ids, NullLogger<SqliteRegionStore>.Instance);
+        var store = region.IsFolder
+            ? new SqliteRegionReader(node.PathOf(region))
+            : ConfiguredRegions.OpenStore(node, region, ids, NullLogger<SqliteRegionStore>.Instance);
         try
         {
             var marker = (await store.ReadAsync(StoreMarker.Key, cancellationToken))?.Content ?? default;

@@ -20,14 +20,13 @@ internal static class RestoreAllCommandLine
     /// <summary>The command that restores only the keys.</summary>
     /// <param name="settings">Where the vault, the data folder and the regions are.</param>
     /// <param name="asksForKey">Whether the data folder lacks the recovery key.</param>
-    public static string OfKeys(NodeSettings settings, bool asksForKey)
-    {
-        var (vault, data) = (FolderOf(settings), Path.GetFullPath(settings.Node.DataPath));
-        return EnvironmentOf(settings.Node) + (FindPim(AppContext.BaseDirectory) is { } pim
-            ? $"{pim} vault restore --keys {OptionsOf(vault, data)}{(asksForKey ? " --recovery-key -" : string.Empty)}"
-            : (asksForKey ? "Pim__Vault__RecoveryKeys__0=KEY " : string.Empty)
-                + $"{ProgramIn(AppContext.BaseDirectory)} --Pim:Role=keys {SettingsOf(vault, data)}");
-    }
+    public static string OfKeys(NodeSettings settings, bool asksForKey) =>
+        EnvironmentOf(settings.Node) + OfKeys(FolderOf(settings), Path.GetFullPath(settings.Node.DataPath), asksForKey);
+
+    /// <summary>The same without the regions' settings.</summary>
+    public static string OfKeys(string? vault, string data, bool asksForKey) => FindPim(AppContext.BaseDirectory) is { } pim
+        ? $"{pim} vault restore --keys {OptionsOf(vault, data)}{(asksForKey ? " --recovery-key -" : string.Empty)}"
+        : $"{(asksForKey ? "Pim__Vault__RecoveryKeys__0=KEY " : null)}{ProgramIn(AppContext.BaseDirectory)} --Pim:Role=keys {SettingsOf(vault, data)}";
 
     /// <summary>The command that starts a single node with some regions.</summary>
     public static string OfStart(NodeSettings settings, IEnumerable<ListedRegion> regions) => string.Join(' ', (string[])

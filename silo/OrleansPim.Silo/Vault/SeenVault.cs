@@ -12,9 +12,13 @@ internal sealed class SeenVault(NodeOptions options)
     private readonly string? _path = Directory.Exists(options.DataPath) ? NodeFiles.SeenVault(options) : null;
     private string? _place;
 
+    /// <summary>Where it was; <see langword="null"/> if there was none.</summary>
+    /// <exception cref="IOException">It cannot be told.</exception>
+    public string? Read() => _place ??= _path is not null && File.Exists(_path) ? File.ReadAllText(_path).Trim() : null;
+
     /// <summary>Whether there was a vault in this place. Whoever names another one in the settings has said that a new one may begin there.</summary>
     /// <exception cref="IOException">It cannot be told.</exception>
-    public bool Had(string place) => (_place ??= _path is not null && File.Exists(_path) ? File.ReadAllText(_path).Trim() : null) == place;
+    public bool Had(string place) => Read() == place;
 
     /// <summary>Remembers that there is one.</summary>
     /// <exception cref="IOException">Only as long as the process runs.</exception>

@@ -22,7 +22,6 @@ internal static class VaultServiceCollectionExtensions
     public static void AddVault(this IServiceCollection services, NodeSettings settings)
     {
         services.AddSingleton(new SyncTokenKeyFile(settings.Node));
-        services.AddSingleton<StartKeys>();
         services.AddSingleton<RestoreKeysRun>();
         services.AddSingleton<VaultPruning>();
         services.AddSingleton<IVaultStore>(node => VaultPlace.Open(

@@ -1,15 +1,20 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Portal;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: 2009 does not happen again. Method: everything is lost, the operator begins anew and gives people their accounts back, and their phones return.</summary>
 [Trait("Category", "Integration")]
-public sealed class TotalLossTests
+public sealed partial class TotalLossTests(SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Fact]
     public async Task Phone_keeps_its_copy_when_a_deployment_is_made_anew_after_a_total_loss()
@@ -55,6 +60,45 @@ public sealed class TotalLossTests
         Assert.Contains("totalLoss", (await CommandLine.RunAsync(node, "impact", "--json")).Output, StringComparison.Ordinal);
 
         await browser.PressAsync(await browser.GetAsync("/"), "My data is saved: resume syncing");
+        Assert.Equal(207, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
+    }
+
+    [Fact]
+    public async Task Hold_closes_every_route_of_a_device_except_the_import()
+    {
+        await using var node = await StartAgainAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        using var file = new StringContent(Samples.Card("a"), null, "text/vcard");
+        (await phone.SendAsync("POST", "/api/v1/subscribers/ann/import", file)).EnsureSuccess();
+        var routes =
+            from endpoint in node.Node.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
+            let pattern = endpoint.RoutePattern.RawText!.Replace("subscribers/{id}", "subscribers/ann", StringComparison.Ordinal)
+            where pattern.Split('/') is [_, "dav" or "principals", ..] or [_, "api", _, "subscribers", ..]
+            from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["PROPFIND", "REPORT", "GET"]
+            select (Method: method, Path: RouteParameter().Replace(pattern, "1"));
+
+        var open = new List<string>();
+        foreach (var (method, path) in routes)
+        {
+            using var body = method is "PUT" or "POST" ? new StringContent("{}", null, "application/json") : null;
+            if ((await phone.SendAsync(method, path, body)).Code != 503)
+                open.Add($"{method} {path}");
+        }
+
+        Assert.Equal(["POST /api/v1/subscribers/ann/import"], open);
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task Person_lifts_the_hold_by_keyboard()
+    {
+        await using var node = await StartAgainAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        var person = new Person(await chromium.OpenAsync(Screen.Resizable));
+        await person.SignInAsync(node.Gateway, "ann", phone.Password!);
+        await person.InspectAsync("total-loss");
+
+        await person.FollowAsync("My data is saved: resume syncing");
+
         Assert.Equal(207, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
     }
 
@@ -111,6 +155,9 @@ public sealed class TotalLossTests
         Assert.Contains("ann is on hold. Device phone will be revoked", revoked.Output, StringComparison.Ordinal);
         Assert.Equal(401, (await phone.At(fresh.Gateway).SyncAsync(phone.Contacts, "")).Code);
     }
+
+    [GeneratedRegex("{[^}]+}")]
+    private static partial Regex RouteParameter();
 
     private static async Task<RunningNode> StartAgainAsync()
     {

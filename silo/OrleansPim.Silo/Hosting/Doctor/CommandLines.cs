@@ -15,9 +15,7 @@ internal sealed record CommandLines(string? Vault, string Data)
     public static CommandLines Of(NodeSettings settings, string? vault) =>
         new(settings.Vault.IsFolder ? vault : null, Path.GetFullPath(settings.Node.DataPath))
         {
-            Variables = settings.Node.Role == NodeRole.All
-                ? string.Concat(settings.Node.Regions.SelectMany((region, index) => VariablesOf(settings.Node, region, index)))
-                : null,
+            Variables = settings.Node.Role == NodeRole.All ? RestoreAllCommandLine.EnvironmentOf(settings.Node) : null,
         };
 
     /// <summary>A command of <c>pim</c>, with the locations.</summary>
@@ -27,11 +25,8 @@ internal sealed record CommandLines(string? Vault, string Data)
     /// <summary>The full restore. A node names the program too, because <c>pim</c> may not be installed on a new machine.</summary>
     public string RestoreAll() => Variables is null ? Pim("vault restore --all") : Variables + RestoreAllCommandLine.Of(Vault, Data);
 
-    private static IEnumerable<string> VariablesOf(NodeOptions node, RegionOptions region, int index)
-    {
-        if (region.Name != NodeSettings.DefaultRegions.ElementAtOrDefault(index))
-            yield return $"Pim__Regions__{index}__Name={region.Name} ";
-        if (!string.IsNullOrEmpty(region.Path))
-            yield return $"Pim__Regions__{index}__Path={RestoreAllCommandLine.Quote(node.PathOf(region))} ";
-    }
+    /// <summary>The same for the restore of the keys.</summary>
+    public string RestoreKeys(bool asksForKey) => Variables is null
+        ? Pim("vault restore --keys") + (asksForKey ? " --recovery-key -" : string.Empty)
+        : Variables + RestoreAllCommandLine.OfKeys(Vault, Data, asksForKey);
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Regions.Start;
@@ -24,17 +23,22 @@ internal sealed class FolderSurvey
         _settings = settings;
         var (node, memory) = (settings.Node, new NodeMemoryFile(settings.Node.DataPath));
         var isSingleNode = File.Exists(NodeFiles.Witness(node)) || node.Regions.All(region => region.IsFolder);
+        var tokenKey = new SyncTokenKeyFile(node);
 
         // The files of a folder that this user may not open look absent.
         Try(() => Directory.Exists(node.DataPath) && Directory.EnumerateFileSystemEntries(node.DataPath).Any());
         Memory = Try(memory.Read);
         Sighting = ReadSighting(node);
-        NewSeals();
+        var keyFile = new RecordKeyFile(node);
+        ReadKeys(keyFile);
         Try(() => RecoveryKeyFile.Read(settings));
         Evidence = new(Path.GetFullPath(node.DataPath), new[] { memory.Path, NodeFiles.RegionNotes(node), NodeFiles.SeenVault(node) }.Any(File.Exists))
         {
             IsInUse = node.Role != NodeRole.All && IsLocked(NodeFiles.Witness(node)),
-            LacksTokenKey = isSingleNode && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey) && !File.Exists(NodeFiles.SyncTokenKey(node)),
+            LacksTokenKey = isSingleNode && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey) && Try(() => tokenKey.IsMissing),
+            IsTokenKeyDamaged = File.Exists(tokenKey.Path) && Try(() => tokenKey.IsMissing),
+            MayCreateTokenKey = File.Exists(memory.Path) && !File.Exists(tokenKey.Path),
+            DamagedKey = keyFile.IsDamaged ? keyFile.Path : null,
             RestoringFrom = Try(() => RestoreNote.TryRead(node) is { } note ? (note.IsServable ? null : note.Vault)
                 : File.Exists(NodeFiles.Restore(node)) ? vault : null),
             HadVault = settings.Vault.Enabled && Try(() => new SeenVault(node).Had(vault)),
@@ -54,22 +58,23 @@ internal sealed class FolderSurvey
     public DeploymentSighting? Sighting { get; }
 
     /// <summary>The keys that a node would have. Where there is none, a random one stands in, or sealed regions would be trusted unchecked.</summary>
-    public RecordSeals NewSeals()
-    {
-        var file = new RecordKeyFile(_settings.Node);
-        var hasKey = _settings.Replication.RecordKeys.Count > 0 || File.Exists(file.Path);
-        return (hasKey ? Try(() => NodeSeals.Read(_settings.Node, _settings.Replication, file)) : null)
-            ?? new RecordSeals([new RecordKey(SecretFile.NewSecret())], [.. _settings.Replication.LostRecordKeys.Select(RecordKeyId.Parse)]);
-    }
+    public RecordSeals NewSeals() => new(
+        ReadKeys(new RecordKeyFile(_settings.Node)) ?? [new RecordKey(SecretFile.NewSecret())],
+        [.. _settings.Replication.LostRecordKeys.Select(RecordKeyId.Parse)]);
+
+    // NodeSeals would write a new key in place of one that is declared as lost.
+    private List<RecordKey>? ReadKeys(RecordKeyFile file) => _settings.Replication.RecordKeys is { Count: > 0 } keys
+        ? [.. keys.Select(text => new RecordKey(text))]
+        : Try<List<RecordKey>>(() => [file.Read(), .. file.ReadAll()]);
 
     // A node starts without this file too.
     private static DeploymentSighting? ReadSighting(NodeOptions node)
     {
         try
         {
-            return RegionNotes.ReadFile(NodeFiles.RegionNotes(node));
+            return RegionNotes.TryReadFile(NodeFiles.RegionNotes(node));
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return null;
         }

@@ -33,6 +33,7 @@ internal static class Observations
             + (vault.IsLocked ? " Its keys need the recovery key." : null),
         VaultCondition.Missing => $"The vault {vault.Place} is missing or empty.",
         VaultCondition.Unused => $"The vault {vault.Place} has no subscriber.",
+        VaultCondition.Unnamed when vault.RecordedPlace is { } place => $"There is no vault in {vault.Place}. The data folder records one in {place}.",
         VaultCondition.Unnamed => "The vault was not read, because these settings do not name it.",
         _ => vault.Detail,
     };

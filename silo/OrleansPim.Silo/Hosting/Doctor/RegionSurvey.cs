@@ -10,6 +10,7 @@ using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Vault;
 using OrleansPim.Stores.Sqlite;
 
 namespace OrleansPim.Silo.Hosting.Doctor;
@@ -25,9 +26,15 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
     public async Task<Situation> RunAsync(FolderSurvey folder, VaultEvidence vault, CancellationToken cancellationToken)
     {
         var probed = await Task.WhenAll(settings.Node.Regions.Select(region => ProbeAsync(region, cancellationToken)));
-        var situation = new Situation(probed, folder.Evidence, vault) { LostKeys = settings.Replication.LostRecordKeys.Count };
+        var situation = new Situation(probed, folder.Evidence, vault)
+        {
+            LostKeys = settings.Replication.LostRecordKeys.Count,
+            HasKeysInSettings = settings.Replication.RecordKeys.Count > 0,
+        };
         if (situation.Those(RegionCondition.Unconfirmed).Count > 0)
             situation = await InspectAsync(situation, folder, cancellationToken);
+        if (!situation.HasQuorum && !situation.Vault.IsForeign)
+            situation = situation with { Elsewhere = [.. FindElsewhere(situation)] };
 
         // Other regions, unlike another order, may be due to a replacement or a resize, which only the regions can confirm.
         var names = settings.Node.Regions.Select(region => region.Name).ToList();
@@ -36,6 +43,14 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
                 ? situation with { SettingsFault = StartDecision.DescribeOtherRegions(memory, names), ExpectedRegions = memory.Regions }
                 : situation;
     }
+
+    // A shell without the node's settings looks in the default folders, and finds nothing there.
+    private IEnumerable<(int Index, ListedRegion Region)> FindElsewhere(Situation situation) =>
+        from one in settings.Node.Regions.Index()
+        where one.Item.IsFolder && string.IsNullOrEmpty(one.Item.Path) && situation.Regions[one.Index].Condition == RegionCondition.Lost
+        join recorded in situation.Vault.Regions on one.Item.Name equals recorded.Name
+        where recorded.ToFolder() is { Path: { } path } ? File.Exists(Path.Combine(path, "region.db")) : recorded.Kind is "azure" or "s3"
+        select (one.Index, recorded);
 
     // A node has its folder regions open already. On a network file system, a second opening in its process would end its locks.
     private IRegionStore StoreOf(RegionOptions region) => !region.IsFolder ? configured.Clouds[new RegionName(region.Name)]
@@ -101,7 +116,10 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
             IsRolledBack = recoverer.See() is { } now && folder.Sighting?.IsAheadOf(now, regions.Quorum.Size) == true,
             Recovery = regions.Recovery is { IsFromVault: false } recovery ? RecoveryReporter.Describe(recovery.Cause) : null,
             IsRestoring = regions.Restore is not null,
+            IsRotating = known?.KeyRing is { IsRotating: true },
             TotalLossAt = known?.TotalLossAt,
+            IsNewStartUnfinished = known is { TotalLossAt: not null } && !probed.HasSubscribers
+                && folder.Sighting is { } seen && seen.Deployment != known.Deployment,
         };
     }
 
@@ -121,7 +139,7 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
             _ when standing.HasVote => (RegionCondition.Intact, string.Empty),
             _ when finding.State == MarkerState.Unavailable => (RegionCondition.Unreachable, finding.Reason),
             _ when supervisor.HasQuorum && (standing.IsWithheld || (standing.IsQuarantined && !settings.Replication.RebuildsByItself && !region.IsDeleted)) =>
-                (RegionCondition.Quarantined, string.Empty),
+                (RegionCondition.Quarantined, standing.IsWithheld ? $"{finding.OtherKey}" : string.Empty),
             RegionCondition.Lost => (region.Condition, region.Detail),
             _ when finding is { OtherKey: { } key, IsProven: false } => (RegionCondition.UnknownKey, $"{key}"),
             _ when supervisor.HasQuorum => (RegionCondition.Old, standing.Reason),

@@ -1,3 +1,5 @@
+using OrleansPim.Silo.Vault;
+
 namespace OrleansPim.Silo.Hosting.Doctor;
 
 /// <summary>Everything that was observed of a deployment. <see cref="Triage"/> decides from this alone.</summary>
@@ -20,6 +22,12 @@ internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEv
 
     /// <summary>How many integrity keys the settings declare as lost.</summary>
     public int LostKeys { get; init; }
+
+    /// <summary>Whether the settings have integrity keys, which override those of the data folder.</summary>
+    public bool HasKeysInSettings { get; init; }
+
+    /// <summary>The lost regions for which the settings name no location and the vault records one, each with its index in the settings.</summary>
+    public IReadOnlyList<(int Index, ListedRegion Region)> Elsewhere { get; init; } = [];
 
     /// <summary>Why the settings do not fit the deployment's regions; <see langword="null"/> if they do.</summary>
     public string? SettingsFault { get; init; }
@@ -44,6 +52,9 @@ internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEv
 
     /// <summary>When the deployment was started again after a total loss, while accounts are created on hold.</summary>
     public DateTimeOffset? TotalLossAt { get; init; }
+
+    /// <summary>Whether that new start has formed the regions, and has not yet set aside the data folder's files of the lost deployment.</summary>
+    public bool IsNewStartUnfinished { get; init; }
 
     /// <summary>Whether any region is known to have a subscriber.</summary>
     public bool HasSubscribers => Regions.Any(region => region.HasSubscribers);
@@ -110,6 +121,15 @@ internal sealed record FolderEvidence(string Path, bool HasServed)
     /// <summary>Whether it belongs to a single node that has the sync token key neither there nor in its settings.</summary>
     public bool LacksTokenKey { get; init; }
 
+    /// <summary>Whether the file of that key exists, and is too short.</summary>
+    public bool IsTokenKeyDamaged { get; init; }
+
+    /// <summary>Whether a node then creates that key itself, unless the vault may have it.</summary>
+    public bool MayCreateTokenKey { get; init; }
+
+    /// <summary>The path of the integrity key's file, if that is too short for a key.</summary>
+    public string? DamagedKey { get; init; }
+
     /// <summary>Why it, or a file in it, cannot be read; <see langword="null"/> if all can. The keys may then be intact.</summary>
     public string? Failure { get; init; }
 
@@ -147,11 +167,23 @@ internal sealed record VaultEvidence(string Place, VaultCondition Condition, str
     /// <summary>Whether its secrets need a recovery key that was not given, so that they are unknown.</summary>
     public bool IsLocked { get; init; }
 
-    /// <summary>The ids of the integrity keys that it has.</summary>
+    /// <summary>Whether a command that reads it must ask for the recovery key.</summary>
+    public bool AsksForKey { get; init; }
+
+    /// <summary>Where the data folder says it is, if that is not <see cref="Place"/>; the condition is then <see cref="VaultCondition.Unnamed"/>.</summary>
+    public string? RecordedPlace { get; init; }
+
+    /// <summary>Its newest region list; empty if it has none.</summary>
+    public IReadOnlyList<ListedRegion> Regions { get; init; } = [];
+
+    /// <summary>The ids of the integrity keys that can be restored from it.</summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
     /// <summary>Whether it has the sync token key.</summary>
     public bool HasTokenKey { get; init; }
+
+    /// <summary>Whether a restore of the keys may bring back this deployment's sync token key.</summary>
+    public bool MayHaveTokenKey => !IsForeign && (IsLocked || HasTokenKey);
 }
 
 /// <summary>The condition of a vault.</summary>
@@ -172,6 +204,6 @@ internal enum VaultCondition
     /// <summary>It could not be read, so it may have backups.</summary>
     Unreachable,
 
-    /// <summary>The settings look like a silo's, and do not say where it is.</summary>
+    /// <summary>The settings do not say where it is: they look like a silo's, or the data folder records another location.</summary>
     Unnamed,
 }

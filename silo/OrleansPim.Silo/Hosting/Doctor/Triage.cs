@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Vault;
+using OrleansPim.Vault.Secrets;
 
 namespace OrleansPim.Silo.Hosting.Doctor;
 
@@ -29,6 +30,11 @@ internal sealed class Triage
     private const string ListingClients =
         "Phones with sync tokens keep the lost items. Clients that compare whole listings, such as vdirsyncer, delete them: export their data first.";
 
+    private const string LaterHolds =
+        "A phone that has seen a lost change may put its subscriber on hold later: `pim impact` lists them, and `pim subscriber accept-loss ID` lifts it.";
+
+    private const string LostHistory = "No current data. The older history that only the vault had stays lost.";
+
     private static readonly Step Start = new(StartText), Stop = new(StopText);
 
     private readonly Situation _found;
@@ -40,22 +46,34 @@ internal sealed class Triage
 
     private Step Again => new("Then check again:", _lines.Pim("doctor"));
 
-    private string RecoveryKey => Vault.IsLocked ? " --recovery-key -" : string.Empty;
+    private string RecoveryKey => Vault.AsksForKey ? " --recovery-key -" : string.Empty;
 
     // Folders are created without an order.
     private string Recreate => string.Concat(
         _found.Those(RegionCondition.Lost).Where(region => region is { Place: null, IsDeleted: true }).Select(region => $" --recreate {region.Name}"));
 
-    private string NewerThanRegions => $"The changes that the remaining regions lack. {ListingClients}" + (Vault.Condition == VaultCondition.HasBackups
-        ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --from-fork` restores them."
-        : null);
+    private string NewerThanRegions => $"The changes that the remaining regions lack. {ListingClients} {LaterHolds}"
+        + (Vault.Condition == VaultCondition.HasBackups
+            ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --from-fork` restores them."
+            : null);
 
     /// <summary>Decides.</summary>
-    public static Verdict Decide(Situation found, CommandLines lines) => new Triage(found, lines).Decide() with { Observations = Observations.Of(found) };
+    public static Verdict Decide(Situation found, CommandLines lines) =>
+        new Triage(found, lines).Decide() with { Observations = Observations.Of(found) };
 
     private static string Names(IEnumerable<RegionEvidence> regions) => string.Join(", ", regions.Select(region => region.Name));
 
-    private Verdict Decide()
+    // Only the restore of the keys replaces a key's file that is too short. Every other command refuses it.
+    private Verdict Decide() => FindCause() is var verdict && verdict.Kind != VerdictKind.RestoreKeys && _found.Folder.DamagedKey is { } path
+        ? new(VerdictKind.DamagedFile, $"{path} is too short for an integrity key.", [SetAside("Put back a copy of that file, or set it aside:", path), Again])
+        : verdict;
+
+    private Step SetAside(string text, string path) => new(
+        text, $"mv {Quote(path)} {Quote(Path.Combine(_found.Folder.Path, $".{Path.GetFileName(path)}.damaged"))}");
+
+    private static string Quote(string path) => RestoreAllCommandLine.Quote(path);
+
+    private Verdict FindCause()
     {
         if (_found.Folder.Failure is { } failure)
             return new(VerdictKind.DamagedFile, failure, [new("Run this command as the node's user, or make the data folder readable."), Again]);
@@ -63,12 +81,16 @@ internal sealed class Triage
             return ResumeRestore(_lines.Vault is null ? _lines : _lines with { Vault = source });
         if (_found.SettingsFault is { } fault && _found.MissingKey is null)
             return WrongRegions(fault);
+        if (_found.Elsewhere.Count > 0)
+            return Elsewhere();
         if (_found.IsBlank)
             return Unreachable() ?? WithoutRegions();
         if (!_found.HasSubscribers && !_found.IsRestoring && Vault.Condition == VaultCondition.HasBackups)
             return Unreachable() ?? Occupied();
         if (_found.MissingKey is { } key)
             return WithoutKey(key);
+        if (_found.IsNewStartUnfinished)
+            return ResumeNewStart();
         return FolderTrouble() ?? (_found.HasQuorum ? WithQuorum() : Unreachable() ?? WithoutQuorum());
     }
 
@@ -80,11 +102,25 @@ internal sealed class Triage
         new("Then check again:", (_lines with { Variables = null }).Pim("doctor")),
     ]);
 
+    private Verdict Elsewhere() => new(
+        VerdictKind.WrongRegions,
+        $"These settings name no location for regions that the vault records elsewhere: {string.Join("; ", _found.Elsewhere.Select(one => one.Region))}.",
+        [
+            new(
+                "Add the regions' settings (Pim__Regions__...). Only if a region is permanently lost, set an empty folder as its path.",
+                [.. from one in _found.Elsewhere
+                    where one.Region.ToFolder() is not null
+                    select $"export Pim__Regions__{one.Index}__Path={Quote(one.Region.Location)}"]),
+            Again,
+        ]);
+
     private Verdict? Unreachable() => _found.Those(RegionCondition.Unreachable) is { Count: > 0 } regions
         ? new(
             VerdictKind.RegionUnreachable,
             $"These regions cannot be read, which is no sign that they are lost: {Names(regions)}. "
-            + (_found.HasQuorum ? "The others are a quorum, so the service continues." : "No subscriber is served until enough of them respond."),
+            + (!_found.HasQuorum ? "No subscriber is served until enough of them respond."
+                : _found.IsRolledBack ? "The others are old copies. Start nothing yet: these may have the changes that the copies lack."
+                : "The others are a quorum, so the service continues."),
             [new("Fix the cause that is named above. Only if a region is permanently lost, configure an empty folder or container for it."), Again])
         : null;
 
@@ -123,17 +159,28 @@ internal sealed class Triage
 
     private string StartAgain() => _lines.Pim("region init --after-total-loss") + Recreate;
 
+    private Verdict ResumeNewStart() =>
+        new(VerdictKind.StartAgain, "The new start after a total loss was interrupted.", [Stop, new("Repeat it:", StartAgain()), Again])
+        {
+            Loses = StepLoss.Everything,
+            Loss = "Only what the total loss has already taken.",
+        };
+
     private Verdict UnusableVault(string cause) => new(VerdictKind.VaultUnusable, cause,
     [
-        new(Vault.Condition switch
-        {
-            VaultCondition.Unnamed =>
-                "Add the vault's settings (Pim__Vault__...) with a read credential. Only if there never was a vault, set Pim__Vault__Enabled=false.",
-            VaultCondition.Unreachable => "Make the vault readable. Only if it is permanently lost, set an empty storage location in Pim:Vault.",
-            _ => "Keep that vault, and set the right storage location in Pim:Vault, or an empty one.",
-        }),
+        Vault.RecordedPlace is { } place && Path.IsPathRooted(place)
+            ? new("Name the vault that the data folder records:", $"export Pim__Vault__Path={Quote(place)}")
+            : new(DescribeVaultRemedy()),
         Again,
     ]);
+
+    private string DescribeVaultRemedy() => Vault.Condition switch
+    {
+        VaultCondition.Unnamed =>
+            "Add the vault's settings (Pim__Vault__...) with a read credential. Only if there never was a vault, set Pim__Vault__Enabled=false.",
+        VaultCondition.Unreachable => "Make the vault readable. Only if it is permanently lost, set an empty storage location in Pim:Vault.",
+        _ => "Keep that vault, and set the right storage location in Pim:Vault, or an empty one.",
+    };
 
     private Verdict Occupied() => ReplaceRegions("The regions hold no subscriber, but the vault does. They were formed after a loss, or are very old copies.");
 
@@ -159,7 +206,7 @@ internal sealed class Triage
         if (Vault.Condition is VaultCondition.Unreachable or VaultCondition.Unnamed)
             return UnusableVault($"{cause} The vault may have the key.");
         var safer = "The vault does not have that key. First look for it in record.key of any copy of the data folder, and in the settings of other "
-            + "processes, and add it to Pim:Replication:RecordKeys.";
+            + $"processes. Add it to Pim:Replication:RecordKeys, or on a single node run `{Install(KeyKinds.Integrity)}`.";
         var regions = _found.Those(RegionCondition.UnknownKey);
         if (!_found.IsKeyHold)
         {
@@ -169,13 +216,14 @@ internal sealed class Triage
                 new(
                     "Only if the key is permanently lost, and no outsider could write to the regions, declare that. In a cluster, also set a new key "
                     + "(docs/disaster-recovery.md, \"Lost integrity key\").",
-                    $"export Pim__Replication__LostRecordKeys__0={key}"),
+                    $"export Pim__Replication__LostRecordKeys__{_found.LostKeys}={key}"),
                 Again,
             ])
             { Safer = safer, Loss = "No data, if two regions are intact. One encrypted region alone cannot be read without its key." };
         }
 
-        return new(
+        // The quarantine needs a running node.
+        return FolderTrouble() ?? new(
             VerdictKind.Quarantine,
             $"{cause} Those under that key may be newer than the others: {Names(regions)}.",
             [
@@ -183,6 +231,7 @@ internal sealed class Triage
                 new(
                     "Only if the key is permanently lost, or never existed, continue without them:",
                     [.. regions.Select(one => $"pim region quarantine {one.Name}")]),
+                new("Then put the subscribers on hold at once, because the other regions may lack their changes:", "pim recover begin"),
                 Again,
             ])
         { Safer = safer, Loses = StepLoss.NewerThanRegions, Loss = NewerThanRegions };
@@ -190,23 +239,39 @@ internal sealed class Triage
 
     // The command refuses a vault without a recovery key. A node that starts takes the current keys from such a vault itself.
     private Verdict RestoreKeys(string cause) => new(VerdictKind.RestoreKeys, cause, Vault.HasRecoveryKey
-        ? [Stop, new("Restore the keys from the vault:", _lines.Pim("vault restore --keys") + RecoveryKey), Again]
-        : [Stop, new("A single node restores the keys from this vault when it starts, and then asks for a restart."), Start, Again]);
+        ? [Stop, new("Restore the keys from the vault:", _lines.RestoreKeys(Vault.AsksForKey)), Again]
+        : [Stop, new("A single node restores the keys from this vault when it starts, and then asks for a restart."), Start, Again])
+    {
+        Safer = _found is { HasKeysInSettings: true, MissingKey: not null }
+            ? "Pim:Replication:RecordKeys is outdated, and overrides the data folder. Keep a copy of it, then remove it or set the restored keys there."
+            : null,
+    };
+
+    private string Install(string name) => $"install -m 600 COPY {Quote(Path.Combine(_found.Folder.Path, name))}";
 
     private Verdict? FolderTrouble() => _found.Folder switch
     {
         { Damage: { } damage, DamagedMemory: { } path } => new(VerdictKind.DamagedFile, damage,
-        [
-            new(
-                "Unless a newer version wrote it, you can also set it aside. The regions exist, so the next start writes it again:",
-                $"mv {RestoreAllCommandLine.Quote(path)} {RestoreAllCommandLine.Quote(Path.Combine(_found.Folder.Path, ".node.json.damaged"))}"),
-            Again,
-        ]),
+            [SetAside("Unless a newer version wrote it, you can also set it aside. The regions exist, so the next start writes it again:", path), Again]),
         { Damage: { } damage } => new(VerdictKind.DamagedFile, damage, [new("Put back a copy of that file."), Again]),
-        { LacksTokenKey: true } when _found.HasSubscribers && !Vault.IsForeign && (Vault.IsLocked || Vault.HasTokenKey) =>
-            RestoreKeys("The sync token key is missing. With a new one, every phone would download all of its data again."),
+        { LacksTokenKey: true } when _found.HasSubscribers || _found.Folder.IsTokenKeyDamaged => WithoutTokenKey(),
         _ => null,
     };
+
+    private Verdict? WithoutTokenKey()
+    {
+        const string Cause = "The sync token key is missing. With a new one, every phone compares all of its data again.";
+        if (Vault.MayHaveTokenKey)
+            return RestoreKeys(Cause);
+        if (Vault.Condition == VaultCondition.Unreachable || Vault.RecordedPlace is not null)
+            return UnusableVault($"{Cause} The vault may have the key.");
+        var create = $"(umask 077; openssl rand -hex 32 >{Quote(Path.Combine(_found.Folder.Path, KeyKinds.SyncToken))})";
+        return _found.Folder.MayCreateTokenKey ? null
+            : new(VerdictKind.TokenKeyLost, Cause, [Stop, new("Only if no copy exists, create a new key:", create), Again])
+            {
+                Safer = $"The vault does not have that key. If you have a copy, run `{Install(KeyKinds.SyncToken)}`, or set it as Pim:Gateway:SyncTokenKey.",
+            };
+    }
 
     private Verdict WithoutQuorum()
     {
@@ -224,6 +289,9 @@ internal sealed class Triage
 
     private Verdict WithQuorum()
     {
+        // A start would begin a recovery without that region, after which it may be refilled from the copies.
+        if (_found is { IsRolledBack: true, Recovery: null } && Unreachable() is { } newer)
+            return newer;
         if ((_found.IsRolledBack ? RecoveryReporter.Describe(RecoveryCause.WentBack) : _found.Recovery) is { } cause)
             return LiftHolds(cause);
         if (_found.IsRestoring)
@@ -262,22 +330,32 @@ internal sealed class Triage
         var regions = _found.Regions.Where(region => region.Condition is not (RegionCondition.Intact or RegionCondition.Unused)).ToList();
         string[] orders = [.. _found.Those(RegionCondition.Quarantined).Select(region => $"pim region rebuild {region.Name}")];
         Step[] ordered = orders.Length == 0 ? [] : [new("Order the rebuild:", orders)];
+        var keys = string.Join(", ", _found.Those(RegionCondition.Quarantined).Select(region => region.Detail).Where(key => key.Length > 0).Distinct());
         return regions.Count == 0 ? null : new(
             VerdictKind.Rebuild,
-            $"These regions have no vote: {Names(regions)}. The others have all data, and the service refills them while it continues.",
+            $"These regions have no vote: {Names(regions)}. The service continues, and refills them from the others.",
             [.. CreateLost(), Start, .. ordered, new("Follow the rebuild:", "pim status")])
-        { Safer = UndetectedCopies };
+        {
+            Safer = UndetectedCopies,
+            Loses = keys.Length == 0 ? StepLoss.Nothing : StepLoss.NewerThanRegions,
+            Loss = keys.Length == 0 ? "No data." : $"The last copy of any changes under integrity key {keys}. Copy that region first: the key may turn up.",
+        };
     }
 
     private Verdict? VaultTrouble() => Vault switch
     {
         { Condition: VaultCondition.Unreachable } => UnusableVault("The regions have all data, but the vault cannot be read."),
         { IsForeign: true } => UnusableVault("The regions have a quorum, but the vault belongs to another deployment."),
+        { Condition: VaultCondition.LostPacks } => new(
+            VerdictKind.VaultLost,
+            "The regions have all data, but the vault has lost its backups.",
+            [Start, new("Back up all subscribers again:", "pim vault run"), Again])
+        { Safer = "First put back its folder of packs, if you can.", Loss = LostHistory },
         { Condition: VaultCondition.Missing } when _found.Folder.HadVault => new(
             VerdictKind.VaultLost,
             "The regions have all data, but the vault is gone, so nothing is backed up.",
             [Start, new("Only if it is permanently lost, start a new vault from the regions:", "pim vault run --new"), Again])
-        { Safer = "First mount its disk, or put it back.", Loss = "No current data. The older history that only the vault had stays lost." },
+        { Safer = "First mount its disk, or put it back.", Loss = LostHistory },
         _ => null,
     };
 

@@ -1,5 +1,3 @@
-using System.Text;
-using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
@@ -42,9 +40,6 @@ internal sealed class VaultSurvey(NodeSettings settings, TimeProvider time)
         }
     }
 
-    private static IEnumerable<string> KeysIn(byte[] file) => Encoding.UTF8.GetString(file).Split('\n', StringSplitOptions.TrimEntries)
-        .Where(line => line.Length >= RecordKey.MinimumLength).Select(line => $"{new RecordKey(line).Id}");
-
     private async Task<VaultEvidence> ReadAsync(LockedVault vault, CancellationToken cancellationToken)
     {
         var evidence = await LostPacks.FindAsync(vault, cancellationToken) is { } lost
@@ -54,29 +49,40 @@ internal sealed class VaultSurvey(NodeSettings settings, TimeProvider time)
                 : new VaultEvidence(vault.Place, VaultCondition.Unused);
         try
         {
-            evidence = evidence with { Deployment = (await VaultIdentity.ReadAsync(vault, cancellationToken))?.Deployment };
-            if (evidence is { Condition: VaultCondition.Unused, Deployment: null })
-                return evidence with { Condition = MayBeElsewhere ? VaultCondition.Unnamed : VaultCondition.Missing };
-            return await AddKeysAsync(evidence, vault, cancellationToken);
+            if (await VaultIdentity.ReadAsync(vault, cancellationToken) is not { } identity)
+                return evidence.Condition == VaultCondition.Unused ? DescribeAbsent(vault.Place) : evidence;
+            evidence = evidence with { Deployment = identity.Deployment };
+            return AddKeys(evidence, await VaultKeys.ReadAsync(vault, identity, cancellationToken));
         }
         catch (VaultRefusedException)
         {
             if ((await vault.FindOthersAsync(ServiceSecrets.Folder, cancellationToken)).Count == 0)
                 throw;
-            return evidence with { HasRecoveryKey = true, IsLocked = true };
+            return evidence with { HasRecoveryKey = true, IsLocked = true, AsksForKey = true };
         }
     }
 
-    private async Task<VaultEvidence> AddKeysAsync(VaultEvidence evidence, LockedVault vault, CancellationToken cancellationToken)
+    // An operator who names another location gives up the recorded vault, unless that visibly has backups.
+    private VaultEvidence DescribeAbsent(string place)
     {
-        var files = (await ServiceSecrets.ReadAsync(vault, cancellationToken))?.Files;
-        return evidence with
-        {
-            HasRecoveryKey = (await vault.ReadLockedAsync(ServiceSecrets.Folder, cancellationToken)).Count > 0,
-            Keys = [.. KeysIn(files?.GetValueOrDefault(Path.GetFileName(NodeFiles.RecordKey(settings.Node))) ?? [])],
-            HasTokenKey = files?.ContainsKey(Path.GetFileName(NodeFiles.SyncTokenKey(settings.Node))) == true,
-        };
+        var isDefault = settings.Vault is { Enabled: true, IsFolder: true, Path.Length: 0 };
+        return new SeenVault(settings.Node).Read() is { Length: > 0 } recorded && recorded != place && (isDefault || HasPacks(recorded))
+            ? new VaultEvidence(place, VaultCondition.Unnamed) { RecordedPlace = recorded }
+            : new VaultEvidence(place, MayBeElsewhere ? VaultCondition.Unnamed : VaultCondition.Missing);
     }
+
+    private static bool HasPacks(string place) =>
+        Path.Combine(place, PackName.Folder) is var packs && Directory.Exists(packs) && EmptyFolder.FindFiles(packs).Any();
+
+    // The recovery key that `pim doctor` was given is not passed on to the next command.
+    private VaultEvidence AddKeys(VaultEvidence evidence, VaultKeys keys) => evidence with
+    {
+        HasRecoveryKey = keys.RecoveryKeyId is not null,
+        AsksForKey = keys.RecoveryKeyId is not null && settings.Node.Role == NodeRole.Doctor && !File.Exists(NodeFiles.RecoveryKeys(settings.Node)),
+        Keys = [.. (keys.RecoveryKeyId is null ? keys.CurrentKeyIds : keys.KeyIds).Select(key => $"{key}")],
+        HasTokenKey = keys.HasSyncTokenKey,
+        Regions = keys.RegionLists is [var newest, ..] ? newest.Regions : [],
+    };
 
     private async Task<DateTimeOffset?> FindNewestAsync(LockedVault vault, CancellationToken cancellationToken)
     {

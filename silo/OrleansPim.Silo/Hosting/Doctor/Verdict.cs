@@ -72,7 +72,7 @@ internal enum VerdictKind
     /// <summary>The vault cannot be read, is another deployment's, or is not named.</summary>
     VaultUnusable,
 
-    /// <summary>Only the vault is gone.</summary>
+    /// <summary>Only the vault is gone, or all of its backups.</summary>
     VaultLost,
 
     /// <summary>A minority of the regions is lost or old.</summary>
@@ -83,6 +83,9 @@ internal enum VerdictKind
 
     /// <summary>The integrity key is missing, and the vault lacks it.</summary>
     KeyLost,
+
+    /// <summary>The sync token key is missing, and the vault lacks it.</summary>
+    TokenKeyLost,
 
     /// <summary>The settings declare a key as lost, so its replacement is unfinished.</summary>
     SealAgain,

@@ -22,6 +22,10 @@ internal static class NodeSeals
         if (isInFolder)
             keys.AddRange([file.Read(), .. file.ReadAll()]);
 
+        // A single node refuses later, when the regions have named the key.
+        if (node.Role != NodeRole.All)
+            file.RequireIntact();
+
         // Who says that the one before is lost for good wants a new one, and seals with it at once.
         if (replication.LostRecordKeys.Count > 0)
             file.Keep();

@@ -18,21 +18,34 @@ internal sealed class RecordKeyFile(NodeOptions options)
     /// <summary>Where the first key is.</summary>
     public string Path { get; } = NodeFiles.RecordKey(options);
 
-    /// <summary>Whether there was no file: the key is a new one, and nowhere until <see cref="Keep"/>.</summary>
+    /// <summary>Whether there was no key: the key is a new one, and nowhere until <see cref="Keep"/>.</summary>
     public bool IsMissing => _unwritten is not null;
 
+    /// <summary>Whether <see cref="Read"/> found a file that is too short for a key.</summary>
+    public bool IsDamaged { get; private set; }
+
     /// <summary>Reads the first key, or makes one up.</summary>
-    /// <exception cref="StartRefusedException">The file is there but holds no key.</exception>
     public RecordKey Read()
     {
-        if (!File.Exists(Path))
+        IsDamaged = File.Exists(Path) && !IsKey(File.ReadAllText(Path).Trim());
+        if (IsDamaged || !File.Exists(Path))
             return new RecordKey(_unwritten = SecretFile.NewSecret());
-        var text = SecretFile.ReadOrCreate(Path).Split('\n')[0].Trim();
-        return text.Length >= RecordKey.MinimumLength
-            ? new RecordKey(text)
-            : throw new StartRefusedException(
-                NodeExitCode.WrongSetting, $"{Path} contains no integrity key (record key): a key has at least {RecordKey.MinimumLength} characters. "
-                    + "Restore the correct file. No other key can authenticate the regions' data.");
+        var text = SecretFile.ReadOrCreate(Path);
+        return new RecordKey(text.Split('\n')[0].Trim() is var first && IsKey(first) ? first : text);
+    }
+
+    /// <summary>Refuses a file that <see cref="IsDamaged"/>.</summary>
+    /// <exception cref="StartRefusedException">It is.</exception>
+    public void RequireIntact()
+    {
+        if (IsDamaged)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting,
+                $"{Path} contains no integrity key (record key): a key has at least {RecordKey.MinimumLength} characters. Nothing was changed. "
+                + $"For the command that restores it, run this with the same settings:{Environment.NewLine}  pim doctor")
+            { HasVerdict = true };
+        }
     }
 
     /// <summary>Reads all keys that are on the disk now, the first key first.</summary>
@@ -78,11 +91,12 @@ internal sealed class RecordKeyFile(NodeOptions options)
     }
 
     /// <summary>Writes a new key down: nothing lies in the regions that needs another one.</summary>
-    /// <exception cref="StartRefusedException">Another process has made one meanwhile.</exception>
+    /// <exception cref="StartRefusedException">The file is damaged, or another process has made one meanwhile.</exception>
     public void Keep()
     {
         if (_unwritten is not { } secret)
             return;
+        RequireIntact();
         AtomicFile.CreateSecretIfAbsent(Path, Encoding.ASCII.GetBytes($"{secret}\n"));
         if (SecretFile.ReadOrCreate(Path) != secret)
             throw new StartRefusedException(NodeExitCode.Failed, $"Another process created {Path} at the same time. Start again.");

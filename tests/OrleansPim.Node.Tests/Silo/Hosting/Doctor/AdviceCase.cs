@@ -1,6 +1,10 @@
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Replication;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Silo.Vault;
 using static OrleansPim.Tests.Silo.Hosting.Doctor.Fate;
 
@@ -25,14 +29,15 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
     public static IReadOnlyList<AdviceCase> Slow { get; } =
     [
         .. from disaster in Disaster.All
-           where !disaster.IsUndetectable && (AwaitingMerge.IsOn || !AwaitingMerge.IsNeededBy(disaster))
+           where !disaster.IsUndetectable
            group disaster by (disaster.Event, disaster.PredictVerdict().Kind) into rows
            select new AdviceCase(rows.MaxBy(DamageOf)!, rows.Key.Kind),
         .. Special(),
-        .. AwaitingMerge.IsOn ? AwaitingMerge.Cases : [],
+        .. OfKeys(),
+        .. OfOtherLocations(),
     ];
 
-    /// <summary>How the refusal begins, if the operator first starts the node; <see langword="null"/> to begin with <c>pim doctor</c>.</summary>
+    /// <summary>A part of the refusal's first line, if the operator first starts the node; <see langword="null"/> to begin with <c>pim doctor</c>.</summary>
     public string? Refusal { get; init; }
 
     /// <summary>What else is wrong, for the name of the test.</summary>
@@ -97,7 +102,93 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
             Break = async site => (await site.RunAsync($"pim region init --vault {site.Folder}/another")).Succeeded(),
         },
         new(new Disaster(Change.None, Intact, Intact, Lost, Key: Lost, Vault: Lost), VerdictKind.KeyLost, VerdictKind.Rebuild, VerdictKind.SealAgain),
+        new(new Disaster(Change.Resize, Old, Old, Old), VerdictKind.WrongRegions, VerdictKind.LiftHolds),
+        new(new Disaster(Change.None, Intact, Old, Old), VerdictKind.RegionUnreachable, VerdictKind.ForceRecovery)
+        {
+            Remark = ", newest region unreadable", Break = Do(site => Garble(site, "alpha")), Mend = site => Mount(site.RegionPath("alpha")),
+        },
+        new(Nothing, VerdictKind.VaultLost)
+        {
+            Remark = ", packs lost", Break = Do(site => Directory.Delete(Path.Combine(site.Vault, "packs"), recursive: true)),
+        },
+        new(AllRegions with { Vault = Lost }, VerdictKind.StartAgain, VerdictKind.AddSubscribers)
+        {
+            Remark = ", new start interrupted", Refusal = "The new start after a total loss is unfinished", Break = InterruptNewStartAsync,
+        },
     ];
+
+    private static IEnumerable<AdviceCase> OfKeys() =>
+    [
+        new(Nothing with { Folder = Lost, Key = Lost }, VerdictKind.RestoreKeys) { Refusal = "is missing. It contained integrity key" },
+        new(Nothing with { Key = Lost }, VerdictKind.Healthy) { Refusal = "The keys were restored from the vault" },
+        new(Nothing with { Folder = Lost, Vault = Lost }, VerdictKind.TokenKeyLost) { Refusal = "sync tokens are valid only with that key" },
+        new(Nothing, VerdictKind.RestoreKeys) { Remark = ", key truncated", Refusal = "is too short", Break = Do(TruncateKey) },
+        new(AllRegions with { Vault = Lost }, VerdictKind.DamagedFile, VerdictKind.StartAgain) { Remark = ", key truncated", Break = Do(TruncateKey) },
+        new(new Disaster(Change.None, Intact, Lost, Lost, Key: Lost), VerdictKind.RegionUnreachable, VerdictKind.RestoreKeys, VerdictKind.ForceRecovery)
+        {
+            Remark = ", alpha unreadable", Refusal = "no region shows which key it needs", Break = Do(site => Garble(site, "alpha")),
+            Mend = site => Mount(site.RegionPath("alpha")),
+        },
+        new(new Disaster(Change.Rotation, Key: Old), VerdictKind.RestoreKeys) { Refusal = "The regions cannot be read." },
+        new(new Disaster(Change.Rotation, Alpha: Old), VerdictKind.Rebuild),
+        new(new Disaster(Change.Rotation, Old, Old, Intact, Folder: Old, Key: Old), VerdictKind.RestoreKeys, VerdictKind.ForceRecovery),
+        new(new Disaster(Change.Rotation, Old, Old, Intact, Folder: Old, Key: Old, Vault: Old), VerdictKind.Quarantine, VerdictKind.LiftHolds),
+        new(new Disaster(Change.Rotation, Old, Old, Old, Vault: Lost), VerdictKind.LiftHolds)
+        {
+            Remark = ", only former.keys left", Break = Do(site => File.Delete(Path.Combine(site.Data, "record.key"))),
+        },
+        new(Nothing, VerdictKind.ResumeRotation) { Remark = ", rotation interrupted", Break = InterruptRotationAsync },
+    ];
+
+    // The operator's shell lacks some of the node's settings.
+    private static IEnumerable<AdviceCase> OfOtherLocations() =>
+    [
+        new(AllRegions, VerdictKind.VaultUnusable, VerdictKind.FullRestore) { Remark = ", vault elsewhere", Break = Do(MoveVault), Mend = _ => { } },
+        new(Nothing, VerdictKind.WrongRegions) { Remark = ", regions elsewhere", Break = MoveRegionsAsync },
+    ];
+
+    private static void TruncateKey(Site site)
+    {
+        var path = Path.Combine(site.Data, "record.key");
+        File.WriteAllText(path, File.ReadAllText(path)[..10]);
+    }
+
+    private static void MoveVault(Site site)
+    {
+        Directory.Move(site.Vault, $"{site.Vault}-disk");
+        File.WriteAllText(Path.Combine(site.Data, "vault.seen"), $"{site.Vault}-disk");
+    }
+
+    private static async Task MoveRegionsAsync(Site site)
+    {
+        Directory.Move(Path.Combine(site.Data, "regions"), Path.Combine(site.Folder, "disk"));
+        foreach (var (index, name) in Disaster.Names.Index())
+            site.Settings[$"Pim__Regions__{index}__Path"] = Path.Combine(site.Folder, "disk", name);
+        await site.StartAsync();
+        (await site.RunAsync("pim vault run")).Succeeded();
+        await site.StopAsync();
+        site.Settings.Clear();
+    }
+
+    // The command has formed the regions, and has set nothing aside.
+    private static async Task InterruptNewStartAsync(Site site)
+    {
+        (await site.RunAsync("pim region init --after-total-loss")).Succeeded();
+        foreach (var file in Directory.GetFiles(Directory.GetDirectories(site.Data, $"{NodeFiles.SetAsidePrefix}*").Single()))
+            File.Move(file, Path.Combine(site.Data, Path.GetFileName(file)), overwrite: true);
+    }
+
+    // The first steps of a rotation: the regions record the new key, and none of their other records is sealed with it.
+    private static async Task InterruptRotationAsync(Site site)
+    {
+        await site.StartAsync();
+        await site.AwaitAllVotesAsync();
+        var (services, key) = (site.Node!.Services, SecretFile.NewSecret());
+        await services.GetRequiredService<RecordKeyFile>().PutFirstAsync(key, () => Task.FromResult<string?>(null));
+        services.GetRequiredService<RecordSeals>().Add([new RecordKey(key)]);
+        await services.GetRequiredService<RegionSupervisor>().KeyRing.RotateAsync(new RecordKey(key).Id, rewritesPhotos: false, CancellationToken.None);
+        await site.StopAsync();
+    }
 
     // The node's record of its regions is as old as its settings.
     private static async Task GrowAsync(Site site)

@@ -80,6 +80,7 @@ internal sealed record Disaster(
         BackedUpAt = DateTimeOffset.UnixEpoch,
         HasRecoveryKey = true,
         IsLocked = Folder == Fate.Lost,
+        AsksForKey = Folder == Fate.Lost,
         Keys = Folder == Fate.Lost ? [] : KeysOf(Vault),
         HasTokenKey = Folder != Fate.Lost,
     };

@@ -72,6 +72,65 @@ public sealed class DoctorCommandTests(Histories histories, S3Fixture s3) : ICla
         Assert.StartsWith("doctor", help.Output.Split("Commands:")[1].TrimStart(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Restore_of_the_keys_changes_no_file_of_a_region()
+    {
+        await using var site = new Site();
+        (await histories.OfAsync(Change.None)).Apply(new Disaster(Change.None, Key: Fate.Lost), site);
+        await using var killed = new Site();
+        await using (var store = new SqliteRegionStore(site.RegionPath("alpha")))
+        {
+            await store.TryWriteAsync(new BlobKey("existence/ben"), "ben"u8.ToArray(), null, Stop);
+            NewerRegionsTests.Copy(site.Folder, killed.Folder);
+        }
+
+        var before = Snapshot(Path.Combine(killed.Data, "regions"));
+
+        (await killed.RunAsync("pim vault restore --keys")).Succeeded();
+
+        Assert.Equal(before, Snapshot(Path.Combine(killed.Data, "regions")));
+    }
+
+    [Fact]
+    public async Task Command_asks_for_the_recovery_key_that_only_the_diagnosis_was_given()
+    {
+        await using var site = new Site();
+        (await histories.OfAsync(Change.None)).Apply(new Disaster(Change.None, Folder: Fate.Lost, Key: Fate.Lost), site);
+
+        var advice = (await site.RunAsync("pim doctor --recovery-key -")).Output.Split(Environment.NewLine);
+
+        (await site.RunAsync(advice.Single(line => line.Contains("restore --keys", StringComparison.Ordinal)))).Succeeded();
+    }
+
+    [Fact]
+    public async Task Local_cluster_is_found_and_its_stopped_servers_are_not_taken_for_lost()
+    {
+        using var folder = new TemporaryFolder();
+        var cluster = Path.Combine(folder.Path, "data", "cluster");
+        (await CommandLine.RunInAsync(folder.Path, [], "region", "init", "--data", cluster)).Succeeded();
+
+        var found = await CommandLine.RunInAsync(folder.Path, [], "doctor");
+        Directory.Move(Path.Combine(cluster, "regions"), Path.Combine(cluster, "azurite"));
+        var stopped = await CommandLine.RunInAsync(folder.Path, [], "doctor");
+        var again = await CommandLine.RunInAsync(folder.Path, [], "region", "init", "--after-total-loss", "--data", cluster);
+
+        Assert.Contains($"The data folder {cluster} records an earlier start", found.Output, StringComparison.Ordinal);
+        Assert.All([stopped, again], refused => Assert.Contains("only while pim cluster up runs", refused.Error, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Starting_again_is_refused_while_the_vault_that_the_node_had_has_data()
+    {
+        await using var site = new Site();
+        (await histories.OfAsync(Change.None)).Apply(new Disaster(Change.None, Fate.Lost, Fate.Lost, Fate.Lost), site);
+        var before = Snapshot(site.Folder);
+
+        var refused = await site.RunAsync($"pim region init --after-total-loss --vault {site.Vault}-mistyped");
+
+        Assert.Contains($"  export Pim__Vault__Path={site.Vault}{Environment.NewLine}", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(before, Snapshot(site.Folder));
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task Starting_again_is_refused_while_a_region_or_the_vault_has_data(bool hasRegion)
     {

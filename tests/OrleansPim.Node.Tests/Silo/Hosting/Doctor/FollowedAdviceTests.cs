@@ -11,7 +11,7 @@ public sealed partial class FollowedAdviceTests(Histories histories) : IClassFix
 
     public static IEnumerable<TheoryDataRow<string>> Slow => RowsOf(AdviceCase.Slow);
 
-    private static IEnumerable<AdviceCase> All => [.. AdviceCase.Quick, .. AdviceCase.Slow, .. AwaitingMerge.Cases];
+    private static IEnumerable<AdviceCase> All => [.. AdviceCase.Quick, .. AdviceCase.Slow];
 
     [Theory, MemberData(nameof(Quick)), Trait("Category", "Smoke")]
     public Task Advice_after_a_common_disaster_loses_no_more_than_it_announces(string disaster) =>
@@ -27,11 +27,13 @@ public sealed partial class FollowedAdviceTests(Histories histories) : IClassFix
     [Fact]
     public void Every_refusal_at_start_has_a_case()
     {
-        var source = Repository.Read("silo/OrleansPim.Silo/Hosting/RegionStart.cs") + Repository.Read("silo/OrleansPim.Silo/Regions/Start/StartDecision.cs");
-        var reasons = Reason().Matches(source).Select(match => match.Groups[1].Value).ToList();
+        foreach (var file in (string[])["Hosting/RegionStart.cs", "Regions/Start/StartDecision.cs", "Hosting/StartKeys.cs"])
+        {
+            var reasons = Reason().Matches(Repository.Read($"silo/OrleansPim.Silo/{file}")).Select(match => match.Groups[1].Value).ToList();
 
-        Assert.NotEmpty(reasons);
-        Assert.All(reasons, reason => Assert.Contains(All, one => one.Refusal is { } start && reason.StartsWith(start, StringComparison.Ordinal)));
+            Assert.NotEmpty(reasons);
+            Assert.All(reasons, reason => Assert.Contains(All, one => one.Refusal is { } part && reason.Contains(part, StringComparison.Ordinal)));
+        }
     }
 
     // The runner shortens an argument, but not a label.

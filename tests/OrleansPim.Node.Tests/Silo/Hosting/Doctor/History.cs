@@ -110,7 +110,7 @@ internal sealed class History : IAsyncDisposable
         switch (change)
         {
             case Change.Rotation:
-                await AwaitingMerge.RotateAsync(_now);
+                (await _now.RunAsync("pim region rotate-key")).Succeeded();
                 break;
             case Change.Conversion:
                 (await _now.RunAsync("pim upgrade finalize --yes")).Succeeded();

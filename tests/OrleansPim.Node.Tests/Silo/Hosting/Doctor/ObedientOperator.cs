@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit;
@@ -56,15 +57,15 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
     private async Task RecoverAsync()
     {
         var advice = @case.Refusal is null ? await RunAsync("pim doctor") : (await Assert.ThrowsAsync<StartRefusedException>(site.StartAsync)).Message;
-        Assert.StartsWith(@case.Refusal ?? "Region", advice, StringComparison.Ordinal);
+        Assert.Contains(@case.Refusal ?? "Region", advice.Split(Environment.NewLine)[0], StringComparison.Ordinal);
         for (var round = 1; _kinds is not [.., VerdictKind.Healthy or VerdictKind.AddSubscribers]; round++)
         {
             Assert.True(round <= MaximumRounds, "The advice does not end.");
+            _transcript.AppendLine(advice);
             Note(await DiagnoseAsync());
             advice = await FollowAsync(advice) ?? await AwaitOtherAdviceAsync();
         }
 
-        Assert.Equal(@case.Expects[0], _kinds[0]);
         Assert.Equal(@case.Expects, _kinds.Distinct().Where(@case.Expects.Contains));
     }
 
@@ -75,7 +76,10 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
     private void Note(JsonElement verdict)
     {
         _kinds.Add(KindOf(verdict));
+        Assert.Equal(@case.Expects[0], _kinds[0]);
         var loss = Enum.Parse<StepLoss>(verdict.GetProperty("loses").GetString()!, ignoreCase: true);
+        if (_kinds[^1] == VerdictKind.Rebuild && _kinds.Contains(VerdictKind.Quarantine) && $"{verdict}".Contains("region rebuild", StringComparison.Ordinal))
+            Assert.Equal(StepLoss.NewerThanRegions, loss);
         _announced = loss > _announced ? loss : _announced;
         if (loss == StepLoss.NewerThanBackup && Since().Match(verdict.GetProperty("loss").GetString()!) is { Success: true } since)
             _backedUpAt = DateTimeOffset.Parse(since.Groups[1].Value, CultureInfo.InvariantCulture);
@@ -84,7 +88,6 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
     // Returns the next advice: a refusal, or the output of pim doctor.
     private async Task<string?> FollowAsync(string advice)
     {
-        _transcript.AppendLine(advice);
         if (_kinds[^1] is VerdictKind.RegionUnreachable or VerdictKind.VaultUnusable or VerdictKind.ReplaceRegions)
         {
             await site.StopAsync();
@@ -95,7 +98,7 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         {
             if (line == Triage.StopText)
                 await site.StopAsync();
-            else if (line == Triage.StartText && await TryStartAsync() is { } refusal)
+            else if (line is Triage.StartText or StartKeys.RestartText && await TryStartAsync() is { } refusal)
                 return refusal;
             else if (line.StartsWith("  ", StringComparison.Ordinal) && line.Contains(" pim doctor ", StringComparison.Ordinal))
                 return await RunAsync(line);
@@ -132,6 +135,10 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
             await Eventually.HoldsAsync("the wait has ended", async () => !SaysToWait(result = await site.RunAsync(line)), () => result.Error);
         var isReport = line.Trim() is "pim status" or "pim recover" || line.Contains("pim doctor", StringComparison.Ordinal);
         _transcript.AppendLine(CultureInfo.InvariantCulture, $"$ {line.Trim()} -> {result.ExitCode} {result.Error}");
+
+        // Only the recovery key shows that a locked vault lacks a key. The refusal then has the next command.
+        if (result.ExitCode != 0 && result.Error.Split(Environment.NewLine).SingleOrDefault(IsRestoreWithLostKey) is { } next && !IsRestoreWithLostKey(line))
+            return await RunAsync(next);
         Assert.True(result.ExitCode == 0 || (isReport && result.ExitCode == 1), result.Output);
         return result.Output;
     }
@@ -160,6 +167,14 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         {
             Assert.Equal(history.Items, Promised);
             return;
+        }
+
+        // A data folder that is as old as the regions vouches for them, so only the device shows the loss.
+        if (sync.Code == 503 && @case.Disaster.Folder == Fate.Old && _transcript.ToString().Contains("accept-loss ID` lifts", StringComparison.Ordinal))
+        {
+            Assert.Contains("ann", (await site.RunAsync("pim impact")).Output, StringComparison.Ordinal);
+            await RunAsync("pim subscriber accept-loss ann");
+            sync = await Phone.SyncAsync(Phone.Contacts, history.Token);
         }
 
         AssertNoRemovals(sync);
@@ -191,6 +206,8 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         await RunAsync("pim recover end");
         Assert.Equal(VerdictKind.Healthy, KindOf(await DiagnoseAsync()));
     }
+
+    private static bool IsRestoreWithLostKey(string line) => line.StartsWith("  Pim__Replication__LostRecordKeys__", StringComparison.Ordinal);
 
     private static bool SaysToWait(CommandLine result) => result.Error.Contains("Wait until it has finished", StringComparison.Ordinal);
 

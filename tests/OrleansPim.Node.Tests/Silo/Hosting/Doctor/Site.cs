@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Cli;
@@ -93,6 +94,8 @@ internal sealed class Site : IAsyncDisposable
             case ["mv", var from, var to]:
                 File.Move(from, to);
                 return new CommandLine(0, string.Empty, string.Empty);
+            case ["(umask", ..]:
+                return await RunShellAsync(line);
             case ["pim", .. var arguments]:
                 return await RunPimAsync(arguments, variables);
             case ["dotnet", var program, .. var arguments] when Path.GetFileName(program) == "pim.dll":
@@ -114,6 +117,13 @@ internal sealed class Site : IAsyncDisposable
     {
         await StopAsync();
         _folder.Dispose();
+    }
+
+    private static async Task<CommandLine> RunShellAsync(string line)
+    {
+        using var shell = Process.Start("sh", ["-c", line]);
+        await shell.WaitForExitAsync();
+        return new CommandLine(shell.ExitCode, string.Empty, string.Empty);
     }
 
     private string[] ArgumentsOf(Dictionary<string, string> variables) =>
