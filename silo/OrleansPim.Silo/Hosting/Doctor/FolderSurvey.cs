@@ -38,6 +38,7 @@ internal sealed class FolderSurvey
             LacksTokenKey = isSingleNode && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey) && Try(() => tokenKey.IsMissing),
             IsTokenKeyDamaged = File.Exists(tokenKey.Path) && Try(() => tokenKey.IsMissing),
             MayCreateTokenKey = File.Exists(memory.Path) && !File.Exists(tokenKey.Path),
+            HasKey = settings.Replication.RecordKeys.Count == 0 && !keyFile.IsMissing,
             DamagedKey = keyFile.IsDamaged ? keyFile.Path : null,
             RestoringFrom = Try(() => RestoreNote.TryRead(node) is { } note ? (note.IsServable ? null : note.Vault)
                 : File.Exists(NodeFiles.Restore(node)) ? vault : null),

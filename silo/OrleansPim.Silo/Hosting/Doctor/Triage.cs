@@ -68,8 +68,7 @@ internal sealed class Triage
         ? new(VerdictKind.DamagedFile, $"{path} is too short for an integrity key.", [SetAside("Put back a copy of that file, or set it aside:", path), Again])
         : verdict;
 
-    private Step SetAside(string text, string path) => new(
-        text, $"mv {Quote(path)} {Quote(Path.Combine(_found.Folder.Path, $".{Path.GetFileName(path)}.damaged"))}");
+    private Step SetAside(string text, string path) => new(text, $"mv {Quote(path)} {InFolder($".{Path.GetFileName(path)}.damaged")}");
 
     private static string Quote(string path) => RestoreAllCommandLine.Quote(path);
 
@@ -209,21 +208,12 @@ internal sealed class Triage
             + $"processes. Add it to Pim:Replication:RecordKeys, or on a single node run `{Install(KeyKinds.Integrity)}`.";
         var regions = _found.Those(RegionCondition.UnknownKey);
         if (!_found.IsKeyHold)
-        {
-            return new(VerdictKind.KeyLost, cause,
-            [
-                Stop,
-                new(
-                    "Only if the key is permanently lost, and no outsider could write to the regions, declare that. In a cluster, also set a new key "
-                    + "(docs/disaster-recovery.md, \"Lost integrity key\").",
-                    $"export Pim__Replication__LostRecordKeys__{_found.LostKeys}={key}"),
-                Again,
-            ])
-            { Safer = safer, Loss = "No data, if two regions are intact. One encrypted region alone cannot be read without its key." };
-        }
+            return DeclareLost(cause, key) with { Safer = safer };
 
         // The quarantine needs a running node.
-        return FolderTrouble() ?? new(
+        if (FolderTrouble() is { } first)
+            return first with { Cause = $"{cause} {first.Cause}" };
+        return new(
             VerdictKind.Quarantine,
             $"{cause} Those under that key may be newer than the others: {Names(regions)}.",
             [
@@ -237,6 +227,26 @@ internal sealed class Triage
         { Safer = safer, Loses = StepLoss.NewerThanRegions, Loss = NewerThanRegions };
     }
 
+    private Verdict DeclareLost(string cause, string key) => new(VerdictKind.KeyLost, cause,
+    [
+        Stop,
+        new(
+            "Only if the key is permanently lost, and no outsider could write to the regions, declare that. In a cluster, also set a new key "
+            + "(docs/disaster-recovery.md, \"Lost integrity key\").",
+            $"export Pim__Replication__LostRecordKeys__{_found.LostKeys}={key}"),
+        .. NewKey(),
+        Again,
+    ])
+    { Loss = "No data, if two regions are intact. One encrypted region alone cannot be read without its key." };
+
+    // A node creates a key only where it has none, and the one that it has may be retired.
+    private Step[] NewKey()
+    {
+        var (first, former) = (InFolder(KeyKinds.Integrity), InFolder(KeyKinds.FormerIntegrity));
+        var command = $"(umask 077; (echo; cat {first}) >>{former} && openssl rand -hex 32 >{first})";
+        return _found is { Folder.HasKey: true, LostKeys: 0 } ? [new("Create a new key, and keep the present one as a former key:", command)] : [];
+    }
+
     // The command refuses a vault without a recovery key. A node that starts takes the current keys from such a vault itself.
     private Verdict RestoreKeys(string cause) => new(VerdictKind.RestoreKeys, cause, Vault.HasRecoveryKey
         ? [Stop, new("Restore the keys from the vault:", _lines.RestoreKeys(Vault.AsksForKey)), Again]
@@ -247,7 +257,9 @@ internal sealed class Triage
             : null,
     };
 
-    private string Install(string name) => $"install -m 600 COPY {Quote(Path.Combine(_found.Folder.Path, name))}";
+    private string InFolder(string name) => Quote(Path.Combine(_found.Folder.Path, name));
+
+    private string Install(string name) => $"install -m 600 COPY {InFolder(name)}";
 
     private Verdict? FolderTrouble() => _found.Folder switch
     {
@@ -265,7 +277,7 @@ internal sealed class Triage
             return RestoreKeys(Cause);
         if (Vault.Condition == VaultCondition.Unreachable || Vault.RecordedPlace is not null)
             return UnusableVault($"{Cause} The vault may have the key.");
-        var create = $"(umask 077; openssl rand -hex 32 >{Quote(Path.Combine(_found.Folder.Path, KeyKinds.SyncToken))})";
+        var create = $"(umask 077; openssl rand -hex 32 >{InFolder(KeyKinds.SyncToken)})";
         return _found.Folder.MayCreateTokenKey ? null
             : new(VerdictKind.TokenKeyLost, Cause, [Stop, new("Only if no copy exists, create a new key:", create), Again])
             {
@@ -275,6 +287,14 @@ internal sealed class Triage
 
     private Verdict WithoutQuorum()
     {
+        if (_found.LostKeys > 0 && _found.Those(RegionCondition.UnknownKey) is [var copy, ..])
+        {
+            return DeclareLost(
+                $"Without the lost key, only two regions together open the data, and region {copy.Name} is under the retired key {copy.Detail}. "
+                + "It counts again if that key is declared as lost too.",
+                copy.Detail);
+        }
+
         if (_found.RecoveryRefusal is { } refusal)
             return ReplaceRegions($"The regions have no quorum, and a forced recovery is not possible. {refusal}");
         return new(

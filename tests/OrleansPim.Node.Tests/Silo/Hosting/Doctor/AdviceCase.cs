@@ -130,6 +130,8 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
             Mend = site => Mount(site.RegionPath("alpha")),
         },
         new(new Disaster(Change.Rotation, Key: Old), VerdictKind.RestoreKeys) { Refusal = "The regions cannot be read." },
+        new(new Disaster(Change.Rotation, Key: Old, Vault: Lost), VerdictKind.KeyLost, VerdictKind.SealAgain),
+        new(new Disaster(Change.Rotation, Intact, Old, Old, Folder: Lost, Key: Old, Vault: Lost), VerdictKind.TokenKeyLost, VerdictKind.Quarantine),
         new(new Disaster(Change.Rotation, Alpha: Old), VerdictKind.Rebuild),
         new(new Disaster(Change.Rotation, Old, Old, Intact, Folder: Old, Key: Old), VerdictKind.RestoreKeys, VerdictKind.ForceRecovery),
         new(new Disaster(Change.Rotation, Old, Old, Intact, Folder: Old, Key: Old, Vault: Old), VerdictKind.Quarantine, VerdictKind.LiftHolds),

@@ -14,7 +14,7 @@ namespace OrleansPim.Tests.Silo.Hosting.Doctor;
 /// <summary>Does literally what the advice says until the service is back, and then compares the server's items with the device's copy.</summary>
 internal sealed partial class ObedientOperator(AdviceCase @case, History history, Site site)
 {
-    private const int MaximumRounds = 8;
+    private const int MaximumRounds = 10;
 
     private readonly List<VerdictKind> _kinds = [];
     private readonly StringBuilder _transcript = new();
