@@ -25,15 +25,18 @@ internal sealed class SqliteRegionReader(string folder) : IRegionStore
     private static RegionUnavailableException Refused() => new(RegionFailure.ReadOnly, "The region is open for reading only.");
 
     // A disk that hangs must not outlast the caller's timeout.
-    private ValueTask<T> UseAsync<T>(Func<BlobTable, T> use, CancellationToken cancellationToken) => new(Task.Run(
-        () =>
+    private ValueTask<T> UseAsync<T>(Func<BlobTable, T> use, CancellationToken cancellationToken)
+    {
+        var read = new Task<T>(() =>
         {
             RegionCreation.EnsureDone(_path);
             using var connection = Open();
             RegionSchema.Recognize(connection);
             return use(new BlobTable(connection, session: 0));
-        },
-        cancellationToken).WaitAsync(cancellationToken));
+        });
+        StoreThread.Start("region reader", read.RunSynchronously);
+        return new(read.WaitAsync(cancellationToken));
+    }
 
     // Even a read-only connection creates the log and its index, and writes the index (sqlite.org/wal.html#readonly). So there are three cases:
     // 1. There is no log. No process has the file open, and the file is complete.

@@ -5,16 +5,14 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
-using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Portal;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: 2009 does not happen again. Method: everything is lost, the operator begins anew and gives people their accounts back, and their phones return.</summary>
 [Trait("Category", "Integration")]
-public sealed partial class TotalLossTests(SharedChromium chromium) : IClassFixture<SharedChromium>
+public sealed partial class TotalLossTests
 {
     [Fact]
     public async Task Phone_keeps_its_copy_when_a_deployment_is_made_anew_after_a_total_loss()
@@ -88,20 +86,6 @@ public sealed partial class TotalLossTests(SharedChromium chromium) : IClassFixt
         Assert.Equal(["POST /api/v1/subscribers/ann/import"], open);
     }
 
-    [Fact, Trait("Category", "Slow")]
-    public async Task Person_lifts_the_hold_by_keyboard()
-    {
-        await using var node = await StartAgainAsync();
-        var phone = await CommandLine.AddPhoneAsync(node, "ann");
-        var person = new Person(await chromium.OpenAsync(Screen.Resizable));
-        await person.SignInAsync(node.Gateway, "ann", phone.Password!);
-        await person.InspectAsync("total-loss");
-
-        await person.FollowAsync("My data is saved: resume syncing");
-
-        Assert.Equal(207, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
-    }
-
     [Fact]
     public async Task New_subscribers_are_served_at_once_and_an_old_token_still_holds_them()
     {
@@ -159,7 +143,7 @@ public sealed partial class TotalLossTests(SharedChromium chromium) : IClassFixt
     [GeneratedRegex("{[^}]+}")]
     private static partial Regex RouteParameter();
 
-    private static async Task<RunningNode> StartAgainAsync()
+    internal static async Task<RunningNode> StartAgainAsync()
     {
         var node = new RunningNode();
         (await CommandLine.RunInAsync(node.Folder, [], "region", "init", "--after-total-loss")).Succeeded();

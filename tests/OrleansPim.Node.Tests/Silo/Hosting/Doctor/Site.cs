@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Cli;
@@ -121,9 +120,8 @@ internal sealed class Site : IAsyncDisposable
 
     private static async Task<CommandLine> RunShellAsync(string line)
     {
-        using var shell = Process.Start("sh", ["-c", line]);
-        await shell.WaitForExitAsync();
-        return new CommandLine(shell.ExitCode, string.Empty, string.Empty);
+        var (exitCode, output) = await ShortProgram.RunAsync("sh", ["-c", line], CancellationToken.None);
+        return new CommandLine(exitCode, output, string.Empty);
     }
 
     private string[] ArgumentsOf(Dictionary<string, string> variables) =>
