@@ -1,4 +1,7 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
@@ -9,7 +12,7 @@ namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: 2009 does not happen again. Method: everything is lost, the operator begins anew and gives people their accounts back, and their phones return.</summary>
 [Trait("Category", "Integration")]
-public sealed class TotalLossTests
+public sealed partial class TotalLossTests
 {
     [Fact]
     public async Task Phone_keeps_its_copy_when_a_deployment_is_made_anew_after_a_total_loss()
@@ -56,6 +59,31 @@ public sealed class TotalLossTests
 
         await browser.PressAsync(await browser.GetAsync("/"), "My data is saved: resume syncing");
         Assert.Equal(207, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
+    }
+
+    [Fact]
+    public async Task Hold_closes_every_route_of_a_device_except_the_import()
+    {
+        await using var node = await StartAgainAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        using var file = new StringContent(Samples.Card("a"), null, "text/vcard");
+        (await phone.SendAsync("POST", "/api/v1/subscribers/ann/import", file)).EnsureSuccess();
+        var routes =
+            from endpoint in node.Node.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
+            let pattern = endpoint.RoutePattern.RawText!.Replace("subscribers/{id}", "subscribers/ann", StringComparison.Ordinal)
+            where pattern.Split('/') is [_, "dav" or "principals", ..] or [_, "api", _, "subscribers", ..]
+            from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["PROPFIND", "REPORT", "GET"]
+            select (Method: method, Path: RouteParameter().Replace(pattern, "1"));
+
+        var open = new List<string>();
+        foreach (var (method, path) in routes)
+        {
+            using var body = method is "PUT" or "POST" ? new StringContent("{}", null, "application/json") : null;
+            if ((await phone.SendAsync(method, path, body)).Code != 503)
+                open.Add($"{method} {path}");
+        }
+
+        Assert.Equal(["POST /api/v1/subscribers/ann/import"], open);
     }
 
     [Fact]
@@ -112,7 +140,10 @@ public sealed class TotalLossTests
         Assert.Equal(401, (await phone.At(fresh.Gateway).SyncAsync(phone.Contacts, "")).Code);
     }
 
-    private static async Task<RunningNode> StartAgainAsync()
+    [GeneratedRegex("{[^}]+}")]
+    private static partial Regex RouteParameter();
+
+    internal static async Task<RunningNode> StartAgainAsync()
     {
         var node = new RunningNode();
         (await CommandLine.RunInAsync(node.Folder, [], "region", "init", "--after-total-loss")).Succeeded();

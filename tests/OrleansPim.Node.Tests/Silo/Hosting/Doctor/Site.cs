@@ -93,6 +93,8 @@ internal sealed class Site : IAsyncDisposable
             case ["mv", var from, var to]:
                 File.Move(from, to);
                 return new CommandLine(0, string.Empty, string.Empty);
+            case ["(umask", ..]:
+                return await RunShellAsync(line);
             case ["pim", .. var arguments]:
                 return await RunPimAsync(arguments, variables);
             case ["dotnet", var program, .. var arguments] when Path.GetFileName(program) == "pim.dll":
@@ -114,6 +116,12 @@ internal sealed class Site : IAsyncDisposable
     {
         await StopAsync();
         _folder.Dispose();
+    }
+
+    private static async Task<CommandLine> RunShellAsync(string line)
+    {
+        var (exitCode, output) = await ShortProgram.RunAsync("sh", ["-c", line], CancellationToken.None);
+        return new CommandLine(exitCode, output, string.Empty);
     }
 
     private string[] ArgumentsOf(Dictionary<string, string> variables) =>
