@@ -34,10 +34,10 @@ internal static class ImpactTable
             printer.Line($"{one.Id}: {one.Detail}");
         if (report.Held > 0)
         {
-            printer.Line(string.Create(
-                CultureInfo.InvariantCulture,
-                $"Acknowledged changes missing: at most {report.MayBeMissing:N0}, for the subscribers on hold whose loss is known. "
-                + $"Their devices get 503 and keep their local copies."));
+            var missing = report.Subscribers.Any(one => one is { State: AffectedSubscriber.Held, MayBeMissing: not null })
+                ? string.Create(CultureInfo.InvariantCulture, $"at most {report.MayBeMissing:N0}, for the subscribers on hold whose loss is known")
+                : "unknown for all subscribers on hold";
+            printer.Line($"Acknowledged changes missing: {missing}. Their devices get 503 and keep their local copies.");
         }
     }
 

@@ -43,6 +43,8 @@ internal static class RecoveryTable
                 + $"{run.Waiting:N0} waiting for the hold to be lifted, {run.Affected.Count:N0} listed."));
         }
 
+        if (run.Waiting > 0)
+            printer.Line("No known evidence shows that the waiting subscribers lack changes. A phone that has seen more puts its subscriber on hold again.");
         if (run.MayBeMissing > 0)
             printer.Line(string.Create(
                 CultureInfo.InvariantCulture, $"Acknowledged changes missing: at most {run.MayBeMissing:N0}, for the subscribers whose loss is known."));

@@ -53,7 +53,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
     private IResult Unavailable(HttpContext http, Exception exception)
     {
         failures.Postpone(http.Response, exception);
-        return Of(StatusCodes.Status503ServiceUnavailable, "The service is temporarily unavailable. Your data is safe. Please try again later.");
+        return Of(StatusCodes.Status503ServiceUnavailable, FailureAnswer.DescribeUnavailable(exception));
     }
 }
 

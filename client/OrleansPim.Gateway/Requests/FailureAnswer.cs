@@ -132,6 +132,10 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
         return TimeSpan.FromSeconds(Math.Max(RandomNumberGenerator.GetInt32(longest / 2, longest + 1), shortest.TotalSeconds));
     }
 
+    /// <summary>The text of a 503. During a hold, the device may have the last copy.</summary>
+    public static string DescribeUnavailable(Exception exception) => "The service is temporarily unavailable. "
+        + $"{(exception is UnavailableException { IsOnHold: true } ? "Keep the data on this device" : "Your data is safe")}. Please try again later.";
+
     private static TimeSpan? RemainingRestoreTimeOf(Exception? exception) =>
         exception is null ? null : (exception as UnavailableException)?.RemainingRestoreTime ?? RemainingRestoreTimeOf(exception.InnerException);
 
@@ -140,7 +144,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     {
         http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         Postpone(http.Response, exception);
-        return ErrorBody.WriteTextAsync(http, "The service is temporarily unavailable. Your data is safe. Please try again later.");
+        return ErrorBody.WriteTextAsync(http, DescribeUnavailable(exception));
     }
 
     [LoggerMessage(4002, LogLevel.Warning, "Answered {Method} with 503: {Reason}")]

@@ -34,7 +34,7 @@ internal static class SubscriberListEndpoints
             await TreatAsync(ids, round, async (id, stop) =>
             {
                 var subscriber = client.Subscriber(SubscriberId.Parse(id));
-                if (await subscriber.GetStandingAsync(stop) is { Exists: true, Hold: null })
+                if (await subscriber.GetStandingAsync(stop) is { Exists: true, Hold: null, TotalLossHold: null })
                     return null;
                 var hold = dryRun == true ? await subscriber.PreviewLossAsync(stop) : await subscriber.AcceptLossAsync(stop);
                 return SubscriberEndpoints.ToReport(id, hold);

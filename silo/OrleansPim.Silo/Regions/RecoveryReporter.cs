@@ -15,6 +15,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
     public const string AfterTotalLoss =
         "Add the subscribers under their former ids with `pim subscriber add`. Each account is on hold, so that its devices keep their copies, "
         + "until the subscriber has imported that data and confirms it in the web portal, or you run `pim subscriber accept-loss ID`. "
+        + "The portal is at the gateway's address, and each device needs a new password. "
         + "`pim impact` lists these accounts. Add people who had no account with `--new`. When all former subscribers are added, run `pim recover end`.";
 
     private static readonly RecoveryReport Nothing = new(
@@ -94,7 +95,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
         return new RecoveryReport(
             RecoveryReport.Needed, null, null, $"The regions have no quorum, so no subscriber is served.{brokeOff}",
             [.. plan.Left.Select(region => region.Value)], [.. plan.Empty.Select(region => region.Value)], work?.Done ?? 0, plan.Refusal,
-            plan.Refusal ?? "If the other regions still exist, bring them back online: no data is lost then. If they are permanently lost, "
+            plan.Refusal ?? "If newer regions or copies still exist, bring them back: no data is lost then. If they are permanently lost, "
             + "`pim recover begin` forces a recovery from the remaining data and puts all subscribers on hold for review.");
     }
 }

@@ -97,7 +97,8 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
     public static readonly FindingKind VaultDiffers = Backup(
         "vault-differs", Now, "PimVaultUnrestorable", "Find out whether the vault or the regions are right.", VaultStatus);
     public static readonly FindingKind VaultDamaged = Backup(
-        "vault-damaged", Now, "PimVaultUnrestorable", "Put the packs back from a copy, and check the vault's storage.", VaultStatus);
+        "vault-damaged", Now, "PimVaultUnrestorable",
+        "Check the vault's storage. Put the packs back from a copy, and restart the node or the vault process, which then reads them again.", VaultStatus);
     public static readonly FindingKind VaultUnsealed = Backup(
         "vault-unsealed", Now, "PimVaultUnrestorable", "Find out who can write to the vault, and rotate that credential.", VaultStatus);
     public static readonly FindingKind AuditLogCut = Backup(

@@ -86,9 +86,11 @@ internal sealed class RestoreAllReport(TextWriter console)
     public Task TellClockAsync(DateTimeOffset newest, DateTimeOffset now) => _console.WriteLineAsync(
         FormattableString.Invariant($"The newest pack is dated {newest:u}, but this machine's clock shows {now:u}. Check the clocks."));
 
-    /// <summary>Says what it means if the keys of the service do not come back.</summary>
-    public async Task TellSecretsAsync(VaultKeys keys)
+    /// <summary>Names the files that now hold secrets, and says what it means if the keys of the service do not come back.</summary>
+    public async Task TellSecretsAsync(VaultKeys keys, IReadOnlyList<string> files)
     {
+        if (files.Count > 0)
+            await _console.WriteLineAsync($"The data folder now holds secrets in plain text, so protect it. {string.Join(' ', files)}");
         if (keys is { CurrentKeyIds: [], HasSyncTokenKey: false })
             await _console.WriteLineAsync("The vault has no service keys. Give a cluster's gateways their previous keys. "
                 + "With different keys, phones resynchronize and keep their data.");

@@ -182,9 +182,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         }
 
         // A node may be running on the folder already.
-        if (!note.IsServable)
-            _folder.Keep(settings, keys);
-        await report.TellSecretsAsync(keys);
+        await report.TellSecretsAsync(keys, note.IsServable ? [] : _folder.Keep(settings, keys));
 
         // Only the last shard removes its note, so a note may be left from an earlier restore. Its id would repeat that restore's epochs.
         var fresh = isNew ? new RestoreAttempt(note.Id, note.StartedAt) : new RestoreAttempt(ids.NextId(), time.GetUtcNow());

@@ -64,7 +64,8 @@ internal sealed class RestoreFolder(NodeOptions options)
     }
 
     /// <summary>Restores the secrets. The new regions need only the current integrity key.</summary>
-    public void Keep(NodeSettings settings, VaultKeys keys)
+    /// <returns>What happened to each file.</returns>
+    public IReadOnlyList<string> Keep(NodeSettings settings, VaultKeys keys)
     {
         var files = new KeyFiles(settings, keys);
         files.WriteRecoveryKeys();
@@ -72,6 +73,7 @@ internal sealed class RestoreFolder(NodeOptions options)
 
         // What was noted down of the regions that are gone would be held against the new ones.
         File.Delete(NodeFiles.RegionNotes(options));
+        return files.Report;
     }
 
     /// <summary>Records that a subscriber lacks data, in memory until <see cref="SaveLacks"/>.</summary>

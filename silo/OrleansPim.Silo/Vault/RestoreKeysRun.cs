@@ -168,7 +168,7 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         if (hasFormerList || choice.Needed.Intersect(keys.KeyIds).Except(keys.CurrentKeyIds).Any())
         {
             _notes.Add("The regions are copies from before a key rotation or a change of regions, and may lack changes. After the start, follow pim recover; "
-                + "in a cluster, run pim recover begin before the gateways start. Then repeat the rotation or the change.");
+                + "in a cluster, run pim recover begin before the gateways start. Then repeat the rotation or the change, if pim status lacks it.");
         }
 
         if (settings.Replication.RecordKeys.Count > 0 && choice.Needed.Except(VaultKeys.IdsOf(settings.Replication.RecordKeys)).Any())
@@ -177,7 +177,9 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
 
     private string DescribeClusterStart(string holder) => holder == KeyObserver.ClusterFolder
         ? $"Next, start the cluster's processes with these regions and the data folder {Data}."
-        : "Next, give silo.secrets to the silos and gateway.secrets to the gateways, as their environment. In Kubernetes, restore them with "
+        : "Next, give silo.secrets to the silos and gateway.secrets to the gateways, as their environment. The vault process needs the keys of both files, "
+            + "and a Pim__Admin__Token of its own. For pim, load the silos' file into this shell:"
+            + $"{NewLine}  set -a; . {RestoreAllCommandLine.Quote(NodeFiles.SiloSecrets(settings.Node))}; set +a{NewLine}In Kubernetes, restore the files with "
             + $"--data k8s/deployment, and apply each cluster's overlay:{NewLine}  kubectl apply -k k8s/overlays/region-east";
 
     private string DescribeStart(List<ListedRegion> regions) =>

@@ -107,6 +107,24 @@ public sealed partial class TotalLossTests
     }
 
     [Fact]
+    public async Task Dry_run_and_list_see_the_hold_of_an_account_after_starting_again()
+    {
+        await using var node = await StartAgainAsync();
+        var (ann, ben) = (await CommandLine.AddPhoneAsync(node, "ann"), await CommandLine.AddPhoneAsync(node, "ben"));
+
+        var preview = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann", "--dry-run");
+        var (held, impact) = (await ann.SyncAsync(ann.Contacts, ""), await CommandLine.RunAsync(node, "impact"));
+        (await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann", "ben")).Succeeded();
+
+        Assert.Contains("To be done: 1;", preview.Output, StringComparison.Ordinal);
+        Assert.Contains("may delete the items that were not imported", preview.Output, StringComparison.Ordinal);
+        Assert.Equal(503, held.Code);
+        Assert.DoesNotContain("Your data is safe", held.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("at most 0", impact.Output, StringComparison.Ordinal);
+        Assert.Equal((207, 207), ((await ann.SyncAsync(ann.Contacts, "")).Code, (await ben.SyncAsync(ben.Contacts, "")).Code));
+    }
+
+    [Fact]
     public async Task Without_a_declared_loss_only_the_phone_with_the_token_is_refused_and_it_keeps_its_copy()
     {
         var (token, book) = await LoseEverythingAsync();

@@ -39,6 +39,7 @@ internal sealed class FolderSurvey
             IsTokenKeyDamaged = File.Exists(tokenKey.Path) && Try(() => tokenKey.IsMissing),
             MayCreateTokenKey = File.Exists(memory.Path) && !File.Exists(tokenKey.Path),
             HasKey = settings.Replication.RecordKeys.Count == 0 && !keyFile.IsMissing,
+            HasClusterSecrets = File.Exists(NodeFiles.SiloSecrets(node)),
             DamagedKey = keyFile.IsDamaged ? keyFile.Path : null,
             RestoringFrom = Try(() => RestoreNote.TryRead(node) is { } note ? (note.IsServable ? null : note.Vault)
                 : File.Exists(NodeFiles.Restore(node)) ? vault : null),

@@ -127,6 +127,9 @@ internal sealed record FolderEvidence(string Path, bool HasServed)
     /// <summary>Whether a node then creates that key itself, unless the vault may have it.</summary>
     public bool MayCreateTokenKey { get; init; }
 
+    /// <summary>Whether a restore of the keys has written a cluster's secrets there. No process reads those by itself.</summary>
+    public bool HasClusterSecrets { get; init; }
+
     /// <summary>Whether it has an integrity key that the settings do not override.</summary>
     public bool HasKey { get; init; }
 

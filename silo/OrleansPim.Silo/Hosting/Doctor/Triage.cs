@@ -25,7 +25,7 @@ internal sealed class Triage
 
     private const string RegionsFirst =
         "First check that these are the node's settings, and mount any missing disk. Put back any region that was moved, and undelete any container "
-        + "(az storage container restore): a region that returns loses less, and cannot be undeleted after these steps.";
+        + "(on Azure, az storage container restore): a region that returns loses less, and cannot be undeleted after these steps.";
 
     private const string ListingClients =
         "Phones with sync tokens keep the lost items. Clients that compare whole listings, such as vdirsyncer, delete them: export their data first.";
@@ -55,6 +55,7 @@ internal sealed class Triage
     private string NewerThanRegions => $"The changes that the remaining regions lack. {ListingClients} {LaterHolds}"
         + (Vault.Condition == VaultCondition.HasBackups
             ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --from-fork` restores them."
+                + " In a cluster, send the first command to the vault process with --url."
             : null);
 
     /// <summary>Decides.</summary>
@@ -252,7 +253,9 @@ internal sealed class Triage
         ? [Stop, new("Restore the keys from the vault:", _lines.RestoreKeys(Vault.AsksForKey)), Again]
         : [Stop, new("A single node restores the keys from this vault when it starts, and then asks for a restart."), Start, Again])
     {
-        Safer = _found is { HasKeysInSettings: true, MissingKey: not null }
+        Safer = _found.Folder.HasClusterSecrets && _found.MissingKey is not null
+            ? $"If you have just restored the keys, load them into this shell, and check again: `set -a; . {InFolder("silo.secrets")}; set +a`."
+            : _found is { HasKeysInSettings: true, MissingKey: not null }
             ? "Pim:Replication:RecordKeys is outdated, and overrides the data folder. Keep a copy of it, then remove it or set the restored keys there."
             : null,
     };
@@ -383,7 +386,9 @@ internal sealed class Triage
         VerdictKind.AddSubscribers, $"The deployment was started again after a total loss, at {since:u}.", [Start, new(RecoveryReporter.AfterTotalLoss)]);
 
     private static Verdict Healthy() => new(
-        VerdictKind.Healthy, "The regions agree, and nothing shows a loss.", [Start, new("For the health of the running service, see:", "pim status")])
+        VerdictKind.Healthy,
+        "The regions agree, and nothing shows a loss. The backups were not checked for damage.",
+        [Start, new("For the health of the running service and of its backups, see:", "pim status")])
     {
         Safer = UndetectedCopies,
     };
