@@ -25,7 +25,11 @@ internal sealed class MemoryRegions
     {
         _time = time;
         var ids = new RandomIdSource();
-        var regions = new RegionSet([.. Enumerable.Range(0, Count).Select(index => NewRegion(index, ids))]) { IsUpgradeFinalized = true };
+        var regions = new RegionSet([.. Enumerable.Range(0, Count).Select(index => NewRegion(index, ids))])
+        {
+            IsUpgradeFinalized = true,
+            RequiresReader6 = true,
+        };
         _settings = new LedgerSettings(regions, ids, time, new RegisterOptions(), new LedgerOptions(), "in-memory", NullLogger.Instance);
         _instruments = new GrainInstruments(meters);
     }

@@ -164,6 +164,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
             Version = witness.Version,
             SealStage = regions.Seals.Stage,
             IsUpgradeFinalized = regions.IsUpgradeFinalized,
+            RequiresReader6 = regions.RequiresReader6,
         });
 
     private ClusterConfiguration NewestOf(List<SurvivingStore> stores, List<(AcceptedAt Accepted, ClusterConfiguration Configuration)> configurations)

@@ -20,7 +20,7 @@ public sealed record ClusterConfiguration(
     /// <summary>The <see cref="ConfigurationId"/> of a deployment whose number of regions has never changed.</summary>
     internal const long FirstId = 1;
 
-    private const uint Reader = 5;
+    private const uint Reader = 6;
     private const uint ReaderOfResizeAndKeyRing = 5;
     private const uint ReaderOfFinalizedUpgrade = 4;
     private const uint ReaderOfRecovery = 3;
@@ -64,6 +64,9 @@ public sealed record ClusterConfiguration(
 
     /// <summary>The keys that encrypt the regions; <see langword="null"/> until encryption is requested.</summary>
     internal KeyRing? KeyRing { get; init; }
+
+    /// <summary>Whether the formats of 0.6.0 may be written. Earlier versions cannot read such a configuration.</summary>
+    internal bool RequiresReader6 { get; init; }
 
     /// <summary>Whether no version before 0.5.0 has ever served the deployment. False after a full restore, because the vault does not tell.</summary>
     internal bool IsCreatedWithKeyRing { get; init; }
@@ -156,7 +159,8 @@ public sealed record ClusterConfiguration(
     {
         var message = new ConfigurationMessage
         {
-            MinimumReader = KeyRing is not null || Resize is not null || ConfigurationId != FirstId ? ReaderOfResizeAndKeyRing
+            MinimumReader = RequiresReader6 ? Reader
+                : KeyRing is not null || Resize is not null || ConfigurationId != FirstId ? ReaderOfResizeAndKeyRing
                 : IsUpgradeFinalized ? ReaderOfFinalizedUpgrade
                 : Recovery is { IsUnderWay: true } || Recoveries.Restore is not null ? ReaderOfRecovery
                 : Change is null ? ReaderOfTheRest : ReaderOfChange,
@@ -212,6 +216,7 @@ public sealed record ClusterConfiguration(
                 DisplacedRestore = message.DisplacedRestore is { } restore ? ClusterRecovery.ReadFrom(restore) : null,
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),
                 IsUpgradeFinalized = message.IsUpgradeFinalized,
+                RequiresReader6 = message.MinimumReader == Reader,
                 Withheld = ReadIncarnations(message.Withheld),
                 TotalLossAt = message.TotalLossUnixMs == 0 ? null
                     : DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(message.TotalLossUnixMs, 1, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())),

@@ -20,6 +20,7 @@ public sealed class RegionSet
     private long _version;
     private long _outranking;
     private volatile bool _isUpgradeFinalized;
+    private volatile bool _requiresReader6;
     private volatile bool _isAfterTotalLoss;
     private volatile Recoveries _recoveries = new(Latest: null);
 
@@ -75,6 +76,16 @@ public sealed class RegionSet
     {
         get => _isUpgradeFinalized;
         internal set => _isUpgradeFinalized = value;
+    }
+
+    /// <summary>
+    /// Whether the configuration keeps versions before 0.6.0 from serving, so that the formats and rules of 0.6.0 may be used. It is set before any store gets
+    /// a vote under that configuration, and never cleared. Reading never depends on it.
+    /// </summary>
+    internal bool RequiresReader6
+    {
+        get => _requiresReader6;
+        set => _requiresReader6 = value;
     }
 
     /// <summary>Whether the configuration has a <see cref="ClusterConfiguration.TotalLossAt"/>. It is set before any store gets a vote.</summary>

@@ -248,9 +248,9 @@ public sealed class RegionSupervisor
     {
         await _configurationRegister.ChangeAsync(
             before => before is null ? throw new CorruptReplicasException("The configuration is missing.")
-                : before.IsUpgradeFinalized ? before : before with { IsUpgradeFinalized = true },
+                : before.RequiresReader6 ? before : before with { IsUpgradeFinalized = true, RequiresReader6 = true },
             cancellationToken);
-        _regions.IsUpgradeFinalized = true;
+        (_regions.IsUpgradeFinalized, _regions.RequiresReader6) = (true, true);
     }
 
     /// <summary>Has the regions encrypted as soon as they are sealed, permanently. The caller has checked that no process older than 0.5.0 runs.</summary>
@@ -309,6 +309,7 @@ public sealed class RegionSupervisor
         if (Configuration is not { } configuration)
             return;
         _regions.IsUpgradeFinalized = configuration.IsUpgradeFinalized;
+        _regions.RequiresReader6 |= configuration.RequiresReader6;
         foreach (var region in _regions.Regions)
             region.LacksContent = configuration.LacksContent(region.Name);
         _regions.IsAfterTotalLoss = configuration.TotalLossAt is not null;

@@ -35,7 +35,7 @@ internal sealed partial class UpgradeWatch(
         : IsFinalized ? new UpgradeReport(Finalized: true, [])
         : new UpgradeReport(Finalized: false, _obstacles);
 
-    private bool IsFinalized => regions.IsUpgradeFinalized && supervisor.Configuration?.KeyRing is not null;
+    private bool IsFinalized => regions.RequiresReader6 && supervisor.Configuration?.KeyRing is not null;
 
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -57,6 +57,7 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
                 TotalLossAt = IsAfterTotalLoss ? context.Time.GetUtcNow() : null,
                 Version = version,
                 IsUpgradeFinalized = isFinalized,
+                RequiresReader6 = isFinalized,
             },
             cancellationToken);
     }
