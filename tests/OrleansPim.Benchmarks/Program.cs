@@ -11,6 +11,7 @@ using OrleansPim.Benchmarks.Layers;
 using OrleansPim.Benchmarks.Memory;
 using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Benchmarks.Pages;
+using OrleansPim.Benchmarks.Peers;
 using OrleansPim.Benchmarks.Phones;
 using OrleansPim.Benchmarks.Push;
 using OrleansPim.Benchmarks.Rebuild;
@@ -28,6 +29,7 @@ if (!AnsiConsole.Profile.Out.IsTerminal)
 var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
 {
     ["commit"] = CommitBenchmark.RunAsync,
+    ["peers"] = PeersBenchmark.RunAsync,
     ["cluster"] = ClusterBenchmark.RunAsync,
     ["layers"] = LayersBenchmark.RunAsync,
     ["growth"] = GrowthBenchmark.RunAsync,

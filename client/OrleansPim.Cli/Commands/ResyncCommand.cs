@@ -15,7 +15,7 @@ internal static class ResyncCommand
         var photos = new Option<bool>("--photos") { Description = "Also download all photos and videos again. By default, only missing ones are downloaded." };
         var plain = new Option<bool>("--plain-etags")
         {
-            Description = "Use the ETags from before the first resync, which version 0.5.0 needs. Missing items return, but wrong copies may stay.",
+            Description = "Use the ETags from before the first resync. Missing items return, but wrong copies may stay.",
         };
         var command = new Command(
             "resync", "Make subscribers' devices download their contacts and calendars again at the next sync. Devices keep their unsent edits.")
@@ -57,10 +57,6 @@ internal static class ResyncCommand
         return ids;
     }
 
-    private static void Print(Printer printer, ListRun<ResyncReport> run)
-    {
+    private static void Print(Printer printer, ListRun<ResyncReport> run) =>
         run.Print(printer, static (report, _) => $"{report.Id}: the devices fetch everything at their next sync.");
-        if (run.Done.Count > 0)
-            printer.Hint("Before a rollback to version 0.5.0, the last resync of each subscriber must have --plain-etags: see docs/disaster-recovery.md.");
-    }
 }

@@ -7,14 +7,14 @@ namespace OrleansPim.Cli.Commands;
 internal static class UpgradeCommands
 {
     private const string Question =
-        "Finalizing cannot be undone: versions before 0.5.0 will no longer start on these regions. "
+        "Finalizing cannot be undone: versions before 0.6.0 will no longer start on these regions. "
         + "Every silo, gateway and vault process of every cluster must run the new version.\nFinalize now? Type yes: ";
 
     public static Command Create(CommandContext context)
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var finalize = new Command(
-            "finalize", "Switch to the newest storage format, which encrypts the regions and rules out a rollback. Refused while an older version runs.")
+            "finalize", "Switch to the newest storage format, which rules out a rollback, and encrypt the regions. Refused while an older version runs.")
         {
             yes,
         };
@@ -23,9 +23,11 @@ internal static class UpgradeCommands
             ConnectionOptions.Timeout,
             async (client, parsed, _, cancellationToken) =>
             {
-                if (await client.GetRegionsAsync(cancellationToken).ConfigureAwait(false) is not { Upgrade.Finalized: true })
+                var regions = await client.GetRegionsAsync(cancellationToken).ConfigureAwait(false);
+                if (regions is not { Upgrade.Finalized: true })
                 {
-                    await EstimateAsync(client, context.Environment, cancellationToken).ConfigureAwait(false);
+                    if (regions.Encryption is null or { Stage: EncryptionReport.Off })
+                        await EstimateAsync(client, context.Environment, cancellationToken).ConfigureAwait(false);
                     if (!parsed.GetValue(yes))
                         await ConfirmAsync(context.Environment, cancellationToken).ConfigureAwait(false);
                 }

@@ -56,7 +56,8 @@ internal sealed partial class QuorumEncryption(
     {
         try
         {
-            if (await new OlderSilos(regions, ids, time, options.Value).FindWithoutNewestFormatAsync(cancellationToken) is { Count: > 0 } older)
+            var silos = new OlderSilos(regions, ids, time, options.Value);
+            if (await silos.FindWithoutFormatAsync(RegionSet.EncryptedBlobFormat, cancellationToken) is { Count: > 0 } older)
                 return $"These silos run an older version, or are still starting: {string.Join(", ", older)}.";
             if (sealer.Status.Stage != SealStage.Demanded && sealer.Order([]) is { } refusal)
                 return refusal;

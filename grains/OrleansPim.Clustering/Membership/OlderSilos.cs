@@ -29,12 +29,12 @@ internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider 
         return found;
     }
 
-    /// <summary>Finds those that have not reported that they read the newest blob format. A silo counts from joining until its first heartbeat.</summary>
+    /// <summary>Finds those that have not reported that they read a storage format. A silo counts from joining until its first heartbeat.</summary>
     /// <returns>Their hosts and addresses.</returns>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
     /// <exception cref="RegionUnavailableException">The same.</exception>
-    public async Task<IReadOnlyList<string>> FindWithoutNewestFormatAsync(CancellationToken cancellationToken) =>
-        [.. (await FindLiveAsync(cancellationToken)).Where(silo => silo.Last is not { BlobFormat: >= RegionSet.NewestBlobFormat }).Select(silo => silo.Name)];
+    public async Task<IReadOnlyList<string>> FindWithoutFormatAsync(uint format, CancellationToken cancellationToken) =>
+        [.. (await FindLiveAsync(cancellationToken)).Where(silo => (silo.Last?.BlobFormat ?? 0) < format).Select(silo => silo.Name)];
 
     /// <summary>Finds all live silos, each with its <see cref="Heartbeat.FirstKey"/>.</summary>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>

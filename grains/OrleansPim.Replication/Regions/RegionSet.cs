@@ -8,8 +8,11 @@ namespace OrleansPim.Replication.Regions;
 /// <remarks>This type is thread-safe.</remarks>
 public sealed class RegionSet
 {
-    /// <summary>The newest blob format that this version reads: 3 is compressed, and 4 is encrypted.</summary>
-    internal const uint NewestBlobFormat = 4;
+    /// <summary>The newest storage format that this version reads: 3 is compressed, 4 is encrypted, and 5 has what needs reader 6.</summary>
+    internal const uint NewestBlobFormat = 5;
+
+    /// <summary>The <see cref="NewestBlobFormat"/> of version 0.5.0.</summary>
+    internal const uint EncryptedBlobFormat = 4;
 
     private readonly Lock _learning = new();
 

@@ -241,7 +241,7 @@ public sealed class RegionSupervisor
             : $"Region {name} cannot vote until it has been rebuilt and verified. Run: pim region rebuild {name}";
     }
 
-    /// <summary>Allows blob format 3 in the whole deployment, permanently. The caller has checked that no older process runs.</summary>
+    /// <summary>Allows the newest formats in the whole deployment, permanently. The caller has checked that no older process runs.</summary>
     /// <remarks>Idempotent. Other processes follow with their next inspection.</remarks>
     /// <exception cref="ReplicationException">The outcome is unknown: call it again.</exception>
     internal async Task FinalizeUpgradeAsync(CancellationToken cancellationToken)

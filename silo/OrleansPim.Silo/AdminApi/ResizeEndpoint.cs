@@ -46,7 +46,7 @@ internal static class ResizeEndpoint
             .Select(one => one.Process).ToList();
 
         // An older silo that keeps this list drops the number of regions of all processes.
-        if (live.FindAll(process => process.BlobFormat < RegionSet.NewestBlobFormat) is { Count: > 0 } older)
+        if (live.FindAll(process => process.BlobFormat < RegionSet.EncryptedBlobFormat) is { Count: > 0 } older)
             return $"These processes run a version before 0.5.0, and would stop serving: {Name(older)}. Upgrade them first, and only then list five regions.";
         return live.FindAll(process => process.Regions is null or 3) is { Count: > 0 } unprepared
             ? $"These processes list only three regions, and would stop serving: {Name(unprepared)}. "

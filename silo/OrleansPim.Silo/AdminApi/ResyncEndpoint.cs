@@ -5,10 +5,8 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Silo.Cluster;
-using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
-using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Subscribers;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -16,13 +14,11 @@ namespace OrleansPim.Silo.AdminApi;
 /// <summary>Lets operators make the devices of a list of subscribers fetch everything again.</summary>
 internal static class ResyncEndpoint
 {
-    private static readonly Version FirstWithStamps = new(0, 6, 0);
-
     public static void MapResync(this IEndpointRouteBuilder routes) => routes.MapPost("/resync", ResyncAsync).NeedsToAct(OperatorRole.Operator);
 
     private static Task<IResult> ResyncAsync(
-        [FromBody] string[] ids, bool? photos, bool? plainETags, SubscriberRound round, PimClient client, IGrainFactory grains, NodeSettings settings,
-        [FromServices] UpgradeWatch? upgrade, AdminRequest admin, CancellationToken cancellationToken)
+        [FromBody] string[] ids, bool? photos, bool? plainETags, SubscriberRound round, PimClient client, [FromServices] UpgradeWatch? upgrade,
+        AdminRequest admin, CancellationToken cancellationToken)
     {
         var tags = (photos == true, plainETags == true) switch
         {
@@ -33,7 +29,7 @@ internal static class ResyncEndpoint
         };
         return admin.RunAsync(KindOf(tags), ids, async () =>
         {
-            if (tags != ResyncTags.Plain && await FindObstacleAsync(upgrade, grains, settings, cancellationToken) is { } obstacle)
+            if (tags != ResyncTags.Plain && FindObstacle(upgrade) is { } obstacle)
                 return TypedResults.Problem(obstacle, statusCode: StatusCodes.Status412PreconditionFailed);
             return await SubscriberListEndpoints.TreatAsync(
                 ids, round, (id, stop) => ResyncOneAsync(client, id, tags, stop), SubscriberListEndpoints.MaximumParallel, cancellationToken);
@@ -51,33 +47,13 @@ internal static class ResyncEndpoint
     };
 
     // An older version refuses a stamped ETag with 412, at which most phones discard their edit.
-    private static async Task<string?> FindObstacleAsync(
-        UpgradeWatch? upgrade, IGrainFactory grains, NodeSettings settings, CancellationToken cancellationToken) => upgrade?.Report switch
-        {
-            null => "This process does not know whether the upgrade is finalized. Use the admin API of a silo that is ready.",
-            { Finalized: false } => "The upgrade is not finalized, and after a rollback the old version would refuse the edits of resynced devices. "
-                + "Use --plain-etags, which brings back missing items, or run pim upgrade finalize first.",
-            _ => await FindOlderAsync(grains, settings, cancellationToken) is { Count: > 0 } older
-                ? $"These processes run a version before {FirstWithStamps}, and would refuse the edits of resynced devices: {string.Join(", ", older)}. "
-                    + "Upgrade them first."
-                : null,
-        };
-
-    private static async Task<List<string>> FindOlderAsync(IGrainFactory grains, NodeSettings settings, CancellationToken cancellationToken)
+    private static string? FindObstacle(UpgradeWatch? upgrade) => upgrade?.Report switch
     {
-        var list = grains.GetGrain<IProcessListGrain>(0);
-        var processes = settings.Node.Role == NodeRole.All
-            ? await list.GetAsync(cancellationToken)
-            : await list.GetCompleteAsync(cancellationToken)
-                ?? throw new UnavailableException("The list of processes was restarted a moment ago: wait ten seconds.");
-        return
-        [
-            .. from seen in processes
-               where !seen.HasEnded && seen.Silence.TotalSeconds <= ProcessFigures.MaximumSilence
-               where Version.TryParse(seen.Process.Release.Split('+', '-')[0], out var version) && version < FirstWithStamps
-               select $"{seen.Process.Host} ({seen.Process.Role})",
-        ];
-    }
+        null => "This process does not know whether the upgrade is finalized. Use the admin API of a silo that is ready.",
+        { Finalized: false } => "The upgrade is not finalized, and after a rollback the old version would refuse the edits of resynced devices. "
+            + "Use --plain-etags, which brings back missing items, or run pim upgrade finalize first.",
+        _ => null,
+    };
 
     private static async Task<ResyncReport?> ResyncOneAsync(PimClient client, string id, ResyncTags tags, CancellationToken cancellationToken)
     {

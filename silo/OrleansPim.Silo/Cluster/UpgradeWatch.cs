@@ -80,7 +80,7 @@ internal sealed partial class UpgradeWatch(
     private async Task<IReadOnlyList<string>> FindObstaclesAsync(CancellationToken cancellationToken)
     {
         // An older silo may host the list of processes, and could not answer for the gateways.
-        if (await silos.FindWithoutNewestFormatAsync(cancellationToken) is { Count: > 0 } older)
+        if (await silos.FindWithoutFormatAsync(RegionSet.NewestBlobFormat, cancellationToken) is { Count: > 0 } older)
             return [$"These silos run an older version, or are still starting: {string.Join(", ", older)}."];
         string?[] obstacles = [await CheckGatewaysAsync(cancellationToken), await CheckVaultAsync(cancellationToken)];
         return [.. obstacles.OfType<string>()];
@@ -106,7 +106,7 @@ internal sealed partial class UpgradeWatch(
             _ => null,
         };
 
-    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: versions before 0.5.0 can no longer use these regions.")]
+    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: versions before 0.6.0 can no longer use these regions.")]
     private partial void LogFinalized();
 
     [LoggerMessage(5576, LogLevel.Debug, "The check for processes of older versions failed: {Reason}")]

@@ -31,8 +31,8 @@ internal static class CommitBenchmark
         {
             var subscribers = await ProvisionAsync(node.Client, cancellationToken);
             Func<int, int, Task> commit = (number, count) => CommitAsync(subscribers, number, count, cancellationToken);
-            Func<int, int, Task> append = (number, count) => bare.Grain(number).AppendAsync(Bodies[count % Bodies.Length]);
-            Func<int, int, Task> write = (number, count) => bare.Grain(number).WriteAsync(Bodies[count % Bodies.Length]);
+            Func<int, int, Task> append = (number, count) => bare.Grain(number).AppendAsync(BodyOf(count));
+            Func<int, int, Task> write = (number, count) => bare.Grain(number).WriteAsync(BodyOf(count));
 
             // The runtime compiles what is hot for the first minute; that is not what a commit costs.
             await MeasureAsync(node.Process, commit, Concurrencies[1], WarmUp, CompileTime);
@@ -76,7 +76,7 @@ internal static class CommitBenchmark
         {
             Collection = CollectionId.Contacts,
             Name = new ItemName($"{name}.vcf"),
-            Body = Bodies[count % Bodies.Length],
+            Body = BodyOf(count),
             ContentType = "text/vcard",
             Uid = name,
             Component = "VCARD",
@@ -85,6 +85,12 @@ internal static class CommitBenchmark
         if (!result.IsCommitted)
             throw new InvalidOperationException($"Refused: {result.Refusal}");
     }
+
+    /// <summary>The subscriber and item of <see cref="CommitAsync"/>, as the key of another store.</summary>
+    public static string KeyOf(int number, int count) => $"bench-{number % SubscriberCount:0000}/{count / SubscriberCount % ItemsPerSubscriber}.vcf";
+
+    /// <summary>The body of <see cref="CommitAsync"/>.</summary>
+    public static byte[] BodyOf(int count) => Bodies[count % Bodies.Length];
 
     /// <summary>Measures an operation of a process.</summary>
     /// <param name="process">What does it.</param>

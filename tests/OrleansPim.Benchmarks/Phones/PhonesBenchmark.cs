@@ -46,7 +46,7 @@ internal static class PhonesBenchmark
         if (other is not null)
             await other.FillAsync(count, options.Shape, cancellationToken);
         PhoneNode[] nodes = other is null ? [own] : [own, other];
-        var table = new Table().AddColumns("cold", "build", "region reads", "bytes read", "from files", "round trips", "memory kept", "CPU ms");
+        var table = new Table().AddColumns("cold", "build", "region reads", "bytes read", "from files", "round trips", "memory kept", "CPU ms", "a second");
         foreach (var (name, task) in new[] { ("poll", Poll(cancellationToken)), ("PUT", Put(cancellationToken)) })
         {
             foreach (var node in nodes)
@@ -54,17 +54,24 @@ internal static class PhonesBenchmark
 
             // The builds take turns, because the machine varies more over time than two builds differ.
             var costs = nodes.ToDictionary(node => node, _ => new List<ColdCost>());
+            var rates = nodes.ToDictionary(node => node, _ => new List<double>());
             foreach (var node in Enumerable.Range(0, ColdTurns).SelectMany(_ => nodes))
+            {
                 costs[node].Add(await ColdCost.MeasureAsync(node, node.Phones[..count], task, cancellationToken));
+                rates[node].Add((await new PhoneLoad(node, node.Phones[..count], task).RunClosedAsync(Concurrencies[0], options.Step / ColdTurns)).Goodput);
+            }
+
             foreach (var node in nodes)
             {
                 var roundTrips = await ColdCost.CountRoundTripsAsync(node, node.Phones, task, cancellationToken);
-                table.AddRow([name, node == own ? "this" : "other", .. Describe(costs[node], roundTrips)]);
+                table.AddRow([name, node == own ? "this" : "other", .. Describe(costs[node], roundTrips), $"{rates[node].Order().ElementAt(ColdTurns / 2):0}"]);
             }
         }
 
         AnsiConsole.Write(table);
-        AnsiConsole.WriteLine($"Medians of {ColdTurns} turns, for each of {count} subscribers. Bytes from files lack what SQLite has cached.");
+        AnsiConsole.WriteLine(
+            $"Medians of {ColdTurns} turns, for each of {count} subscribers. Bytes from files lack what SQLite has cached. "
+            + $"The rate is of {Concurrencies[0]} phones at a time, and includes the deactivations.");
     }
 
     private static string[] Describe(List<ColdCost> costs, double roundTrips)

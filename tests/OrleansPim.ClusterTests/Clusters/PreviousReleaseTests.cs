@@ -69,30 +69,43 @@ public sealed class PreviousReleaseTests() : ReleaseUpgradeTests(Version)
         }
     }
 
-    /// <summary>Ann gets plain ETags before the rollback, as the manual says. Ben does not, so his phone needs a new sync token key.</summary>
+    /// <summary>A resync stands for what waits for the finalization: the old version refuses a stamped ETag.</summary>
     [Fact]
-    public async Task Resynced_phones_can_edit_after_a_rollback_by_either_documented_way()
+    public async Task Rollback_is_possible_until_the_upgrade_is_finalized_and_refused_afterwards()
     {
         const string Card = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:A\r\nEND:VCARD\r\n";
-        await using var node = await NodeProcess.StartNewAsync();
-        var (ann, ben) = (await AddAsync("ann"), await AddAsync("ben"));
-        await node.Administration.ResyncAsync(["ann", "ben"], ResyncTags.Renew, Stop);
+        await using var node = new NodeProcess { Command = Release };
+        await node.StartAsync();
+        var ann = await AddAsync("ann");
+        await RestartAsync(command: null);
+        var refused = await Assert.ThrowsAsync<AdministrationException>(() => node.Administration.ResyncAsync(["ann"], ResyncTags.Renew, Stop));
+        Assert.Contains("pim upgrade finalize", refused.Message, StringComparison.Ordinal);
         await node.Administration.ResyncAsync(["ann"], ResyncTags.Plain, Stop);
-        var (ofAnn, ofBen) = (await ReadAsync(ann), await ReadAsync(ben));
-        Assert.Equal(0, await node.StopAsync());
+        var before = await ReadAsync(ann);
 
+        await RestartAsync(Release);
+        Assert.Empty((await ann.SyncAsync(ann.Contacts, before.Token)).Hrefs);
+        Assert.Equal(204, await EditAsync(ann, before.Tag));
+
+        await RestartAsync(command: null);
+        Assert.True((await node.Administration.FinalizeUpgradeAsync(Stop)).Finalized);
+        await node.Administration.ResyncAsync(["ann"], ResyncTags.Renew, Stop);
+        var finalized = await ReadAsync(ann);
+        Assert.Equal(0, await node.StopAsync());
         node.Command = Release;
+        node.Launch();
+        await Eventually.HoldsAsync("the old version gives up", () => Task.FromResult(node.Log.Contains("requires reader version 6")), node.Log.ToString);
+        await node.KillAsync();
+        node.Command = null;
         await node.StartAsync();
+        Assert.Equal(finalized, await ReadAsync(ann));
 
-        Assert.Empty((await ann.SyncAsync(ann.Contacts, ofAnn.Token)).Hrefs);
-        Assert.Equal(204, await EditAsync(ann, ofAnn.Tag));
-        Assert.Empty((await ben.SyncAsync(ben.Contacts, ofBen.Token)).Hrefs);
-        Assert.Equal(412, await EditAsync(ben, ofBen.Tag));
-        Assert.Equal(0, await node.StopAsync());
-        node.Set("Pim__Gateway__SyncTokenKey", Convert.ToBase64String(new byte[32].Select((_, index) => (byte)(7 * index)).ToArray()));
-        await node.StartAsync();
-        Assert.Equal(403, (await ben.SyncAsync(ben.Contacts, ofBen.Token)).Code);
-        Assert.Equal(204, await EditAsync(ben, (await ReadAsync(ben)).Tag));
+        async Task RestartAsync(string[]? command)
+        {
+            Assert.Equal(0, await node.StopAsync());
+            node.Command = command;
+            await node.StartAsync();
+        }
 
         async Task<Phone> AddAsync(string id)
         {

@@ -1,16 +1,12 @@
-using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Silo.Processes;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
 
-/// <summary>Goal: <c>pim subscriber resync</c> reaches exactly the chosen subscribers, and no older gateway. Method: a real node.</summary>
+/// <summary>Goal: <c>pim subscriber resync</c> reaches exactly the chosen subscribers. Method: a real node.</summary>
 [Trait("Category", "Integration")]
 public sealed class ResyncCommandTests(RunningNode node) : IClassFixture<RunningNode>
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Only_the_named_subscribers_change_and_the_resync_survives_a_restart()
     {
@@ -42,23 +38,6 @@ public sealed class ResyncCommandTests(RunningNode node) : IClassFixture<Running
     }
 
     [Fact]
-    public async Task Tags_get_no_stamp_while_an_older_gateway_runs()
-    {
-        await CommandLine.AddPhoneAsync(node, "eve");
-        var list = node.Node.Services.GetRequiredService<IGrainFactory>().GetGrain<IProcessListGrain>(0);
-        var older = new ProcessNote("gateway", "old-host", null, null, "0.5.0+abc", DateTimeOffset.UnixEpoch);
-        await list.NoteAsync(older, Stop);
-
-        var refused = await CommandLine.RunAsync(node, "subscriber", "resync", "eve");
-        var plain = await CommandLine.RunAsync(node, "subscriber", "resync", "eve", "--plain-etags");
-        await list.LeaveAsync(older, Stop);
-
-        Assert.Equal((1, 0), (refused.ExitCode, plain.ExitCode));
-        Assert.Contains("old-host (gateway)", refused.Output, StringComparison.Ordinal);
-        (await CommandLine.RunAsync(node, "subscriber", "resync", "eve", "--photos")).Succeeded();
-    }
-
-    [Fact]
     public async Task Tags_get_no_stamp_before_the_upgrade_is_finalized()
     {
         await using var upgraded = new RunningNode { MoreArguments = ["--Pim:Replication:FormsFinalized=false"] };
@@ -70,6 +49,8 @@ public sealed class ResyncCommandTests(RunningNode node) : IClassFixture<Running
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("pim upgrade finalize", refused.Output, StringComparison.Ordinal);
         (await CommandLine.RunAsync(upgraded, "subscriber", "resync", "ann", "--plain-etags")).Succeeded();
+        (await CommandLine.RunAsync(upgraded, "upgrade", "finalize", "--yes")).Succeeded();
+        (await CommandLine.RunAsync(upgraded, "subscriber", "resync", "ann", "--photos")).Succeeded();
     }
 
     [Theory, InlineData(""), InlineData("ann --all"), InlineData("ann --photos --plain-etags")]

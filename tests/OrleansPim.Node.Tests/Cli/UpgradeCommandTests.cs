@@ -33,6 +33,8 @@ public sealed class UpgradeCommandTests
         await AssertRefusedAsync(node);
         await west.BeatAsync(new Heartbeat(silo, TimeProvider.System.GetUtcNow().UtcDateTime) { BlobFormat = 0 }, Stop);
         await AssertRefusedAsync(node);
+        await west.BeatAsync(new Heartbeat(silo, TimeProvider.System.GetUtcNow().UtcDateTime) { BlobFormat = RegionSet.EncryptedBlobFormat }, Stop);
+        await AssertRefusedAsync(node);
         Assert.Contains("old-host", (await CommandLine.RunAsync(node, "status")).Output, StringComparison.Ordinal);
 
         await west.BeatAsync(new Heartbeat(silo, TimeProvider.System.GetUtcNow().UtcDateTime), Stop);

@@ -23,8 +23,7 @@ public sealed class UpgradeFinalizingTests
 
         await _cluster.DriveAsync(supervisor.FormAsync(Cancellation));
 
-        Assert.True(_cluster.Regions.IsUpgradeFinalized);
-        Assert.True(ReaderOf(supervisor) > OlderReader);
+        Assert.Equal((true, true, 6u), (_cluster.Regions.IsUpgradeFinalized, _cluster.Regions.RequiresReader6, ReaderOf(supervisor)));
     }
 
     [Fact]
@@ -35,7 +34,7 @@ public sealed class UpgradeFinalizingTests
         var upgraded = _cluster.NewProcess();
         var second = NewSupervisor(upgraded, formsFinalized: true);
         await _cluster.DriveAsync(second.FormAsync(Cancellation));
-        Assert.False(upgraded.IsUpgradeFinalized);
+        Assert.False(upgraded.IsUpgradeFinalized || upgraded.RequiresReader6);
         Assert.True(ReaderOf(second) <= OlderReader);
 
         await _cluster.DriveAsync(second.FinalizeUpgradeAsync(Cancellation));
@@ -43,7 +42,7 @@ public sealed class UpgradeFinalizingTests
 
         Assert.True(upgraded.IsUpgradeFinalized);
         Assert.True(_cluster.Regions.IsUpgradeFinalized);
-        Assert.True(ReaderOf(first) > OlderReader);
+        Assert.Equal((true, true, 6u), (upgraded.RequiresReader6, _cluster.Regions.RequiresReader6, ReaderOf(first)));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed record UpgradeReport(bool Finalized, IReadOnlyList<string> Obstacl
     public string Describe() => this switch
     {
         { Finalized: true } => "The upgrade is finalized: the deployment writes the newest storage format.",
-        { Obstacles.Count: 0 } => "The upgrade can be finalized: no older process was found. Finalizing encrypts the regions and rules out a rollback. "
+        { Obstacles.Count: 0 } => "The upgrade can be finalized: no older process was found. Finalizing turns on the newest features and rules out a rollback. "
             + "When you are ready, run pim upgrade finalize.",
         _ => $"The upgrade cannot be finalized yet. {string.Join(' ', Obstacles)}",
     };
