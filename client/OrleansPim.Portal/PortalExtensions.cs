@@ -37,6 +37,8 @@ public static class PortalExtensions
             new Vocabulary(typeof(PortalExtensions).Assembly),
             new Envelope(Convert.FromBase64String(provider.GetRequiredService<IOptions<GatewayOptions>>().Value.SyncTokenKey)),
             provider.GetRequiredService<TimeProvider>()));
+        services.TryAddSingleton<PortalBrand>();
+        services.AddSingleton<IPortalArea>(provider => provider.GetRequiredService<PortalBrand>());
         services.TryAddSingleton<PageFailures>();
         services.TryAddSingleton<PageTurns>();
         services.TryAddSingleton<Sessions>();

@@ -869,6 +869,7 @@ groups:
           or (pim:cause{cause="push-failing"} and time() - pim:cause:since >= 20 * 60)
           or (pim:cause{cause="invitations-stuck"} and time() - pim:cause:since >= 5 * 60)
           or (pim:cause{cause="reply-mailbox-failing"} and time() - pim:cause:since >= 5 * 60)
+          or label_replace(max by (namespace) (pim_webhook_delay_seconds) > 300, "cause", "webhook-behind", "", "")
         for: 10m
         labels:
           severity: ticket
@@ -878,6 +879,7 @@ groups:
             {{- if eq $labels.cause "mail-failing" }}Mail fails; subscribers miss links and warnings about mass deletions.
             {{- else if eq $labels.cause "push-failing" }}{{ $value | humanizePercentage }} of push messages fail; phones get changes only when they poll.
             {{- else if eq $labels.cause "invitations-stuck" }}Invitations and replies are not being delivered.
+            {{- else if eq $labels.cause "webhook-behind" }}The webhook receiver fails or is too slow; apps are woken late.
             {{- else if eq $labels.cause "reply-mailbox-failing" }}The replies of guests wait in the reply mailbox.{{ end }}
           runbook: runbooks/PimDeliveryFailing.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimDeliveryFailing.md'

@@ -436,6 +436,27 @@ tests:
     alert_rule_test:
       - {alertname: PimDeliveryFailing, eval_time: 30m, exp_alerts: []}
 
+  - name: PimDeliveryFailing/webhook-behind fires for one silo that cannot deliver
+    interval: 5m
+    input_series:
+      - {series: 'pim_webhook_delay_seconds{namespace="east",instance="a"}', values: 0+300x12}
+      - {series: 'pim_webhook_delay_seconds{namespace="east",instance="b"}', values: 1x12}
+    alert_rule_test:
+      - alertname: PimDeliveryFailing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: ticket, cause: webhook-behind, namespace: east}
+            exp_annotations:
+              summary: "east: The webhook receiver fails or is too slow; apps are woken late."
+              runbook: runbooks/PimDeliveryFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimDeliveryFailing.md
+  - name: PimDeliveryFailing/webhook-behind is silent for a short outage
+    interval: 5m
+    input_series:
+      - {series: 'pim_webhook_delay_seconds{namespace="east"}', values: 0 0 0 300 600 1x7}
+    alert_rule_test:
+      - {alertname: PimDeliveryFailing, eval_time: 25m, exp_alerts: []}
+
   - name: PimBackgroundTaskFailing fires
     interval: 5m
     input_series:

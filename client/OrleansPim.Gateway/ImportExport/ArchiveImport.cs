@@ -283,7 +283,7 @@ internal sealed class ArchiveImport(
         }
         catch (JsonException)
         {
-            return files.IsManifestNeeded ? throw HttpRefusal.BadRequest($"The archive's {Manifest.Path} is not a valid OrleansPim manifest.") : null;
+            return files.IsManifestNeeded ? throw HttpRefusal.BadRequest($"The archive's {Manifest.Path} is not a valid manifest.") : null;
         }
     }
 }

@@ -1,10 +1,12 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Sends all data of a subscriber as a ZIP download.</summary>
-internal sealed class ExportEndpoint(ArchiveExport export)
+internal sealed class ExportEndpoint(ArchiveExport export, IOptions<BrandOptions> brand)
 {
     /// <summary>An export holds a page of items or a chunk, and an entry in the archive's directory and in the manifest for each item.</summary>
     private const int PageBytes = 4 * 1024 * 1024, EntryBytes = 512;
@@ -17,7 +19,7 @@ internal sealed class ExportEndpoint(ArchiveExport export)
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
         RequestBudget.Of(http).ReserveResponse(PageBytes + (EntryBytes * info.Collections.Sum(collection => (long)collection.ItemCount)));
         http.Response.ContentType = "application/zip";
-        http.Response.Headers.ContentDisposition = "attachment; filename=\"orleanspim-export.zip\"";
+        http.Response.Headers.ContentDisposition = $"attachment; filename=\"{$"{brand.Value.FileStem}-export.zip".TrimStart('-')}\"";
         if (!HttpMethods.IsHead(http.Request.Method))
             await export.WriteAsync(subscriber, info, http.Response.Body, http.Abort, http.RequestAborted);
         return Results.Empty;

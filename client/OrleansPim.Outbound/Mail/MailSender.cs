@@ -7,6 +7,7 @@ using MailKit.Security;
 using Microsoft.Extensions.Options;
 using MimeKit;
 using MimeKit.Utils;
+using OrleansPim.Gateway.Branding;
 
 namespace OrleansPim.Gateway.Mail;
 
@@ -33,6 +34,9 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
     /// <summary>Gets whether a mail server is configured.</summary>
     public bool IsConfigured => !string.IsNullOrEmpty(_options.Server);
 
+    /// <summary>The name and the support address that every mail carries.</summary>
+    internal BrandOptions Brand { get; init; } = new();
+
     /// <summary>Returns whether the text is exactly one e-mail address with a domain.</summary>
     public static bool IsAddress(string text) =>
         text.Length <= MaximumAddressLength && MailboxAddress.TryParse(text, out var address) && address.Domain.Length > 0;
@@ -52,7 +56,9 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         if (!IsAddress(to))
             throw new MailException("The e-mail address is not valid.");
         var from = MailboxAddress.Parse(_options.From!);
-        var message = new MimeMessage([from], [MailboxAddress.Parse(to)], subject, new TextPart("plain") { Text = text })
+        if (Brand.OwnName is { } name)
+            (from.Name, subject) = (string.IsNullOrEmpty(from.Name) ? name : from.Name, $"{name}: {subject}");
+        var message = new MimeMessage([from], [MailboxAddress.Parse(to)], subject, new TextPart("plain") { Text = Brand.Sign(text) })
         {
             Date = time.GetUtcNow(),
             MessageId = MimeUtils.GenerateMessageId(from.Domain),

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Branding;
 
 namespace OrleansPim.Gateway.Mail;
 
@@ -12,7 +13,12 @@ public static class MailServiceCollectionExtensions
         services.AddOptions<MailOptions>().ValidateOnStart();
         services.TryAddSingleton<IValidateOptions<MailOptions>, MailOptionsValidator>();
         services.TryAddSingleton(TimeProvider.System);
-        services.TryAddSingleton<MailSender>();
+        services.AddOptions<BrandOptions>().ValidateOnStart();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<BrandOptions>, BrandOptionsValidator>());
+        services.TryAddSingleton(provider => new MailSender(provider.GetRequiredService<IOptions<MailOptions>>(), provider.GetRequiredService<TimeProvider>())
+        {
+            Brand = provider.GetRequiredService<IOptions<BrandOptions>>().Value,
+        });
         services.AddMetrics().AddLogging().TryAddSingleton<MailQueue>();
         services.TryAddSingleton<AccountMail>();
         return services.AddHostedService(provider => provider.GetRequiredService<MailQueue>());

@@ -59,8 +59,8 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
     };
 
-    // A URL may have a host that is no international domain name, such as one with letters of both directions.
-    private static string? FindHost(Uri address)
+    /// <summary>The host in ASCII; <see langword="null"/> if it is no international domain name, such as one with letters of both directions.</summary>
+    public static string? FindHost(Uri address)
     {
         try
         {

@@ -15,7 +15,7 @@ internal sealed partial class InvitationSender(
     /// <summary>How long a mail waits for other invitations. With the timeouts of <see cref="MailSender"/>, an attempt ends in time.</summary>
     internal static readonly TimeSpan TurnWait = InvitationMail.Timeout - MailSender.ConnectionWait - MailSender.Patience - TimeSpan.FromSeconds(3);
 
-    private readonly InvitationWriter _writer = new(mail.Value, scheduling.Value);
+    private readonly InvitationWriter _writer = new(mail.Value, scheduling.Value, sender.Brand);
     private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
 
     /// <inheritdoc cref="ISchedulingOutlet.SendAsync"/>

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Scheduling;
+using OrleansPim.Gateway.Branding;
 
 namespace OrleansPim.Gateway.Scheduling;
 
@@ -10,7 +11,8 @@ namespace OrleansPim.Gateway.Scheduling;
 /// <param name="mail">The mail.</param>
 /// <param name="itip">Its parsed body.</param>
 /// <param name="link">The page on which the guest answers, if any.</param>
-internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, string? link)
+/// <param name="brand">The service's name, colour and support address.</param>
+internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, string? link, BrandOptions brand)
 {
     private const int MaximumNameLength = 64;
     private const int MaximumLineLength = 200;
@@ -52,7 +54,7 @@ internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, stri
             link is null ? string.Empty : $"{_words.Format("answer")}:\n{link}",
             Description,
         ];
-        return $"{string.Join("\n\n", blocks.Where(block => block.Length > 0))}\n".ReplaceLineEndings("\r\n");
+        return brand.Sign($"{string.Join("\n\n", blocks.Where(block => block.Length > 0))}\n").ReplaceLineEndings("\r\n");
     }
 
     public string ToHtml()
@@ -64,10 +66,13 @@ internal sealed class InvitationText(InvitationMail mail, ItipMessage itip, stri
             .. Rows().Select(row => $"<tr><th align=\"left\" valign=\"top\">{Escape(row.Label)}</th><td>{Escape(row.Value)}</td></tr>"),
             "</table>",
         ];
+        var style = Rgb.Parse(brand.Colour) is { } colour ? $" style=\"color: {Palette.Light(colour).Main}\"" : string.Empty;
         if (link is not null)
-            lines.Add($"<p><a href=\"{Escape(link)}\">{Escape(_words.Format("answer"))}</a></p>");
+            lines.Add($"<p><a href=\"{Escape(link)}\"{style}>{Escape(_words.Format("answer"))}</a></p>");
         if (Description is { Length: > 0 } description)
             lines.Add($"<p>{Escape(description).Replace("\n", "<br>\r\n", StringComparison.Ordinal)}</p>");
+        if (brand.Signature is { Count: > 0 } signature)
+            lines.Add($"<hr><p>{string.Join("<br>", signature.Select(Escape))}</p>");
         return string.Join("\r\n", [.. lines, "</body>", "</html>", string.Empty]);
     }
 

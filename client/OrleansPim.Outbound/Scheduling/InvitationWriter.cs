@@ -2,13 +2,14 @@ using System.Text;
 using MimeKit;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Scheduling;
+using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Mail;
 
 namespace OrleansPim.Gateway.Scheduling;
 
 /// <summary>Writes the mail for an iTIP message (RFC 6047), in the structure for which Gmail, Outlook and Apple Mail show buttons.</summary>
 /// <remarks>Pure: every attempt has the same bytes.</remarks>
-internal sealed class InvitationWriter(MailOptions mail, SchedulingOptions scheduling)
+internal sealed class InvitationWriter(MailOptions mail, SchedulingOptions scheduling, BrandOptions brand)
 {
     /// <summary>The path of the page on which a guest answers. The token follows it.</summary>
     public const string PagePath = "/invitation/";
@@ -30,9 +31,9 @@ internal sealed class InvitationWriter(MailOptions mail, SchedulingOptions sched
 
         var service = MailboxAddress.Parse(mail.From!);
         var link = invitation.Token is { } token && itip.Method == "REQUEST" ? $"{mail.PagesUrl!.GetLeftPart(UriPartial.Authority)}{PagePath}{token}" : null;
-        var text = new InvitationText(invitation, itip, link);
+        var text = new InvitationText(invitation, itip, link, brand);
         var message = new MimeMessage();
-        message.From.Add(new MailboxAddress(text.Via(string.IsNullOrEmpty(service.Name) ? service.Domain : service.Name), service.Address));
+        message.From.Add(new MailboxAddress(text.Via(string.IsNullOrEmpty(service.Name) ? brand.OwnName ?? service.Domain : service.Name), service.Address));
         message.Date = invitation.Time;
         message.Subject = text.Subject;
         message.MessageId = $"{invitation.Id:N}@{service.GetAddress(idnEncode: true).Split('@')[^1]}";

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
@@ -7,7 +8,7 @@ using OrleansPim.Portal.SignIn;
 namespace OrleansPim.Portal.Devices;
 
 /// <summary>The page of a link that works once. Looking at it uses nothing up: mail programs and cameras do that by themselves.</summary>
-internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, IOptions<MailOptions> mail) : IPortalArea
+internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, IOptions<MailOptions> mail, IOptions<BrandOptions> brand) : IPortalArea
 {
     private const string ProfilePath = "/pim.mobileconfig", ProfileParameter = "for";
 
@@ -47,12 +48,12 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
     }
 
     // By GET, which Safari may repeat when it hands the profile on.
-    private static IResult SendProfile(Guest guest)
+    private IResult SendProfile(Guest guest)
     {
         if (guest.Supplies.Envelope.Open<PhoneSetup>(ProfilePath, guest.Query(ProfileParameter)) is not { } setup || guest.Words.Now >= setup.Until)
             return Over(guest);
         PageResult.Protect(guest.Http.Response);
-        return Results.Bytes(setup.ToAppleProfile(), PhoneSetup.ProfileType, ProfilePath[1..]);
+        return Results.Bytes(setup.ToAppleProfile(brand.Value.OwnName), PhoneSetup.ProfileType, ProfilePath[1..]);
     }
 
     private static IResult Over(Guest guest) => guest.Trouble(StatusCodes.Status410Gone, "link.over");

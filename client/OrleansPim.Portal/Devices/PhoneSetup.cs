@@ -25,9 +25,12 @@ internal sealed record PhoneSetup(Uri Site, string User, string Password, DateTi
     public string ToDavx5Link() => $"{(IsSecure() ? "davx5" : "carddav")}://{Uri.EscapeDataString(User)}:{Password}@{Site.Authority}/";
 
     /// <summary>A configuration profile with a CalDAV and a CardDAV account. The same account has the same identifiers, so a new profile replaces the one before.</summary>
-    public byte[] ToAppleProfile()
+    /// <param name="brand">The operator's name for the product, if there is one. No identifier depends on it.</param>
+    public byte[] ToAppleProfile(string? brand)
     {
-        var profile = Payload("Configuration", "profile", [("PayloadContent", new XElement("array", Account("CalDAV"), Account("CardDAV")))]);
+        var name = brand ?? Site.Host;
+        var accounts = new XElement("array", Account("CalDAV", name), Account("CardDAV", name));
+        var profile = Payload("Configuration", "profile", name, [("PayloadOrganization", Text(name)), ("PayloadContent", accounts)]);
         var document = new XDocument(
             new XDocumentType("plist", "-//Apple//DTD PLIST 1.0//EN", "http://www.apple.com/DTDs/PropertyList-1.0.dtd", null),
             new XElement("plist", new XAttribute("version", "1.0"), profile));
@@ -39,9 +42,9 @@ internal sealed record PhoneSetup(Uri Site, string User, string Password, DateTi
 
     private bool IsSecure() => Site.Scheme == Uri.UriSchemeHttps;
 
-    private XElement Account(string protocol) => Payload($"com.apple.{protocol.ToLowerInvariant()}.account", protocol.ToLowerInvariant(),
+    private XElement Account(string protocol, string name) => Payload($"com.apple.{protocol.ToLowerInvariant()}.account", protocol.ToLowerInvariant(), name,
     [
-        ($"{protocol}AccountDescription", Text(Site.Host)),
+        ($"{protocol}AccountDescription", Text(name)),
         ($"{protocol}HostName", Text(Site.IdnHost)),
         ($"{protocol}Port", new XElement("integer", Site.Port)),
         ($"{protocol}UseSSL", new XElement(IsSecure() ? "true" : "false")),
@@ -49,7 +52,7 @@ internal sealed record PhoneSetup(Uri Site, string User, string Password, DateTi
         ($"{protocol}Password", Text(Password)),
     ]);
 
-    private XElement Payload(string type, string part, (string Key, XElement Value)[] more)
+    private XElement Payload(string type, string part, string name, (string Key, XElement Value)[] more)
     {
         var id = new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{Site.Authority} {User} {part}")).AsSpan(0, 16)).ToString().ToUpperInvariant();
         (string Key, XElement Value)[] common =
@@ -58,7 +61,7 @@ internal sealed record PhoneSetup(Uri Site, string User, string Password, DateTi
             ("PayloadVersion", new XElement("integer", 1)),
             ("PayloadIdentifier", Text($"orleanspim.{part}.{id}")),
             ("PayloadUUID", Text(id)),
-            ("PayloadDisplayName", Text($"{Site.Host} ({User})")),
+            ("PayloadDisplayName", Text($"{name} ({User})")),
         ];
         return new XElement("dict", common.Concat(more).SelectMany(pair => new[] { new XElement("key", pair.Key), pair.Value }));
     }

@@ -42,6 +42,9 @@ internal class Guest
     /// <summary>The key of the page that says that the service is unavailable.</summary>
     public string OutageKey { get; set; } = "trouble.safe";
 
+    /// <summary>The product's name and look.</summary>
+    public PageBrand Brand => Http.RequestServices.GetRequiredService<PortalBrand>().Page;
+
     public CancellationToken Cancellation => Http.RequestAborted;
 
     /// <summary>The address that was asked for, without the message of something that was done.</summary>
@@ -69,7 +72,7 @@ internal class Guest
     /// <param name="model">What it shows: a cascading parameter of this very type.</param>
     /// <param name="status">The HTTP status.</param>
     public IResult Show<TPage>(object model, int status = StatusCodes.Status200OK)
-        where TPage : IComponent => new PageResult(typeof(TPage), Words, this, Account, model) { Status = status };
+        where TPage : IComponent => new PageResult(typeof(TPage), Words, Brand, this, Account, model) { Status = status };
 
     /// <summary>A page that says why there is no other one.</summary>
     /// <param name="status">The HTTP status; with 503 it offers to try again, with all that was typed.</param>

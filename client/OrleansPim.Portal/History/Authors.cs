@@ -26,7 +26,7 @@ internal sealed class Authors(Visit visit, AccessInfo access)
 
     /// <summary>The same, as far as some devices tell.</summary>
     public static string NameOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) => author == DeviceId.Administration ? visit.Words["history.by.staff"]
-        : author == DeletionMessenger.Author ? "OrleansPim"
+        : author == DeletionMessenger.Author ? visit.Brand.Name
         : author == DeviceId.Scheduling ? visit.Words["history.by.scheduling"]
         : author == visit.Author ? visit.Words["history.by.you"]
         : visit.FindShare(author) is { } share ? visit.Words["history.by.share", visit.NameOf(share.Collection.Id)]

@@ -22,6 +22,13 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     /// <summary>Called after each commit; <see langword="null"/> if the silo sends no push messages.</summary>
     public CommitObserver? OnCommitted { get; set; }
 
+    /// <summary>Called with the time before each decision. The result is disposed after the outcome has been reported.</summary>
+    public Func<DateTimeOffset, IDisposable>? OnDeciding { get; set; }
+
+    /// <summary>Called for an entry that may be committed without a call of <see cref="OnCommitted"/>, with a state close to it and the time.</summary>
+    /// <remarks>That is an entry with an unknown outcome, one whose caller stopped waiting, and that of a repeated request.</remarks>
+    public Action<SubscriberState, DateTimeOffset>? OnUnconfirmed { get; set; }
+
     /// <summary>Returns the grain of a share's recipient, whose credential <see cref="ChangeAuthorization"/> checks there.</summary>
     public Func<SubscriberId, ISubscriberGrain>? FindSubscriber { get; set; }
 
@@ -149,6 +156,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         CancellationToken cancellationToken)
     {
         var time = subscriber.Settings.Time;
+        using var deciding = OnDeciding?.Invoke(time.GetUtcNow());
         var now = time.GetUtcNow();
         var before = ledger.Decided;
         var decision = authorization.Decide(before, now, requestId, device, decide);
@@ -157,6 +165,8 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         {
             if (ledger.Committed.Requests.Find(requestId) is null)
                 await ConfirmAsync(ledger, arrivedAt, cancellationToken);
+            else
+                OnUnconfirmed?.Invoke(ledger.Committed, now);
             return decision.Answer(0);
         }
 
@@ -179,23 +189,54 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             subscriber.Marks.Record(ledger.Committed, entry.Sequence);
             subscriber.Instruments.Changed(ItemEffects.Of(before, decision.Mutations));
             OnCommitted?.Invoke(before, ledger.Committed, requestId, device, now);
-            if (ledger.Committed.Deletions.Marked.Any(window => window.MarkedSequence == entry.Sequence))
-            {
-                subscriber.Instruments.MassDeletion();
-                SubscriberLog.MassDeletion(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, entry.Sequence);
-            }
-
+            ReportMassDeletion(ledger.Committed, entry.Sequence);
             return decision.Answer(entry.Sequence);
         }
         catch (ReplicationException exception)
         {
-            var outcome = ReplicationErrors.ToOutcome(exception);
-            subscriber.Instruments.Committed(outcome, time.GetElapsedTime(start));
-            if (exception is FencedException)
-                subscriber.Loader.LeadNextOpening();
-            SubscriberLog.CommitFailed(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, outcome, exception);
+            ReportFailure(exception, time.GetElapsedTime(start), before, now);
             throw;
         }
+        catch (OperationCanceledException) when (OnUnconfirmed is not null)
+        {
+            subscriber.Blobs.Blobs.Background.Add(ReportWhenSettledAsync(ledger, before, now));
+            throw;
+        }
+    }
+
+    private void ReportMassDeletion(SubscriberState state, long sequence)
+    {
+        if (!state.Deletions.Marked.Any(window => window.MarkedSequence == sequence))
+            return;
+        subscriber.Instruments.MassDeletion();
+        SubscriberLog.MassDeletion(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, sequence);
+    }
+
+    private void ReportFailure(ReplicationException exception, TimeSpan duration, SubscriberState before, DateTimeOffset now)
+    {
+        var outcome = ReplicationErrors.ToOutcome(exception);
+        subscriber.Instruments.Committed(outcome, duration);
+        if (exception is FencedException)
+            subscriber.Loader.LeadNextOpening();
+        else if (exception is not QuorumUnavailableException)
+            OnUnconfirmed?.Invoke(before, now);
+        SubscriberLog.CommitFailed(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, outcome, exception);
+    }
+
+    // The commit continues without its caller. A report before its end could make a device sync too early, and miss the change.
+    private async Task ReportWhenSettledAsync(Ledger<SubscriberState> ledger, SubscriberState before, DateTimeOffset now)
+    {
+        using var deciding = OnDeciding?.Invoke(now);
+        try
+        {
+            await ledger.ConfirmAsync(CancellationToken.None);
+        }
+        catch (ReplicationException)
+        {
+            // The entry may be committed all the same.
+        }
+
+        OnUnconfirmed?.Invoke(before, now);
     }
 
     // Cases 2 and 3 of SubscriberLedger.TryOpenFreshAsync, with the same order of clock readings. Case 2 also requires that no entry is pending.

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Push;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -6,8 +8,22 @@ namespace OrleansPim.Grains.Push;
 
 /// <summary>Finds who is to hear of a commit, by what differs after it: so every kind of change is told, whoever has made it.</summary>
 /// <remarks>Where other entries were in the same commit, a device may hear of what it knows. On the grain's scheduler.</remarks>
-internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet)
+internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWebhookOutlet? webhooks = null)
 {
+    /// <summary>Connects a subscriber's commits to the outlets of the silo.</summary>
+    /// <returns><see langword="null"/> if the silo sends no notifications.</returns>
+    public static PushHints? Attach(SubscriberId subscriber, SubscriberChanges changes, IServiceProvider silo)
+    {
+        if (silo.GetService<IPushOutlet>() is not { } outlet)
+            return null;
+        var webhooks = silo.GetService<IWebhookOutlet>();
+        var hints = new PushHints(subscriber, outlet, webhooks);
+        changes.OnCommitted = hints.Give;
+        if (webhooks is not null)
+            (changes.OnDeciding, changes.OnUnconfirmed) = (webhooks.Expect, (state, now) => UnconfirmedChange.Report(webhooks, subscriber, state, now));
+        return hints;
+    }
+
     /// <summary>An entry is committed.</summary>
     /// <param name="before">What it was decided against.</param>
     /// <param name="after">What is committed now.</param>
@@ -24,8 +40,20 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet)
             Send(after, id => SequenceOf(before, id) != SequenceOf(after, id), omission, now);
         }
 
+        if (webhooks is not null && ChangeNotice.FindKinds(before, after) is not ChangeKinds.None and var kinds)
+        {
+            var isByDevice = after.Requests.Find(requestId)?.Result.Kind == RequestKind.Change && after.FindDevice(author) is not null;
+
+            // A new epoch may reuse sequence numbers.
+            webhooks.Send(new ChangeNotice(subscriber, kinds, now)
+            {
+                Position = before.Sequence == 0 || before.Stored.Epoch == after.Stored.Epoch ? after.Sequence : null,
+                Device = isByDevice ? author : null,
+            });
+        }
+
         if (before.Stored.Grants.Count > 0)
-            Forward(before, after);
+            Forward(before, after, now);
     }
 
     /// <summary>What a link leads to has changed.</summary>
@@ -37,7 +65,7 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet)
             outlet.Send(subscriber, registration);
     }
 
-    private void Forward(SubscriberState before, SubscriberState after)
+    private void Forward(SubscriberState before, SubscriberState after, DateTimeOffset now)
     {
         foreach (var grant in before.Stored.Grants.Where(one => one.State == (int)ShareState.Accepted))
         {
@@ -45,6 +73,9 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet)
                 continue;
             var holder = SubscriberId.Parse(grant.With);
             outlet.Forward(holder, new LinkHint(StoredShares.ToId(grant.Id).AddressIn(grant.Key.ToId().Kind), after.Sequence, AnnouncedBy(holder)));
+
+            // Not by way of the recipient's grain, because that hint may be dropped.
+            webhooks?.Send(new ChangeNotice(holder, ChangeNotice.KindOf(grant.Key.ToId()), now) { Device = AnnouncedBy(holder)?.Device });
         }
     }
 

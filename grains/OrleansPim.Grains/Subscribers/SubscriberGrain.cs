@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Concurrency;
 using Orleans.Placement;
-using OrleansPim.Contracts.Push;
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Capacity;
@@ -65,8 +64,7 @@ internal sealed partial class SubscriberGrain
             context.ActivationServices.GetService<HoldRegister>())
     {
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
-        _hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
-        _changes.OnCommitted = _hints is null ? null : _hints.Give;
+        _hints = PushHints.Attach(_ledger.Id, _changes, context.ActivationServices);
         SchedulingOutlet = context.ActivationServices.GetService<ISchedulingOutlet>();
         FindSubscriber = other => GrainFactory.GetGrain<ISubscriberGrain>(other.Value);
     }

@@ -9,7 +9,7 @@ namespace OrleansPim.Silo.AdminApi;
 /// <summary>Lets operators test the mail settings of this process.</summary>
 internal static class MailEndpoint
 {
-    private const string Subject = "OrleansPim test mail";
+    private const string Subject = "Test mail";
     private const string Text = "An operator sent this mail with 'pim mail test'. It shows that the service can send mail. No action is needed.";
 
     public static void MapMail(this IEndpointRouteBuilder routes) => routes.MapPost("/mail/test", TestAsync).NeedsToAct(OperatorRole.Operator);

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
 using OrleansPim.Portal;
 using OrleansPim.Silo.Monitoring.Health;
@@ -44,6 +45,20 @@ internal static class GatewayHosting
         }).AddPimPortal().AddPimHeicThumbnails(typeof(GatewayHosting).Assembly).AddPeriodicJob<TrafficJob>();
         if (settings.Node.Role == NodeRole.All && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey))
             services.AddOptions<GatewayOptions>().PostConfigure<SyncTokenKeyFile>((gateway, file) => gateway.SyncTokenKey = file.Key);
+    }
+
+    /// <summary>Maps the web portal, which reads the brand's images.</summary>
+    /// <exception cref="StartRefusedException">An image cannot be used.</exception>
+    public static void MapPortal(this WebApplication application)
+    {
+        try
+        {
+            application.MapPimPortal();
+        }
+        catch (OptionsValidationException exception)
+        {
+            throw new StartRefusedException(NodeExitCode.WrongSetting, exception.Message, exception);
+        }
     }
 
     /// <summary>Adds a gateway that knows no regions. It listens before it has found a silo, and says 503 until then.</summary>

@@ -19,6 +19,7 @@ using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Subscribers.Scheduling;
+using OrleansPim.Silo.Subscribers.Webhooks;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting;
@@ -85,7 +86,7 @@ internal static class NodeBuilder
         services.AddVault(settings);
         services.AddWitness(settings.Node);
         if (role is NodeRole.All or NodeRole.Silo)
-            builder.AddSilo(settings);
+            builder.AddSiloWithWebhooks(settings);
         else if (role is NodeRole.Gateway)
             builder.AddOrleansClient(settings);
         else if (role is NodeRole.Restore or NodeRole.Vault)
@@ -103,6 +104,13 @@ internal static class NodeBuilder
         services.AddCapacity(settings);
         services.AddGarbageJobs(settings);
         services.AddVaultContact(settings);
+    }
+
+    private static void AddSiloWithWebhooks(this WebApplicationBuilder builder, NodeSettings settings)
+    {
+        builder.Services.AddWebhooks(settings);
+        builder.AddSilo(settings);
+        builder.Services.AddWebhookCatchUp(settings);
     }
 
     // A process of a cluster that is told all its secrets keeps nothing, and may run on a disk that it cannot write.

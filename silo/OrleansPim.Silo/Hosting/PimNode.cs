@@ -77,7 +77,7 @@ internal sealed class PimNode : IAsyncDisposable
         if (settings.Node.Role.ServesPhones())
         {
             application.MapPimGateway();
-            application.MapPimPortal();
+            application.MapPortal();
         }
 
         return new PimNode(application, settings, console);

@@ -1,10 +1,12 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Clustering.Membership;
 using OrleansPim.Gateway;
+using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Gateway.Webhooks;
 
 namespace OrleansPim.Silo.Settings;
 
@@ -27,6 +29,8 @@ internal static class NodeOptionsServiceCollectionExtensions
         services.AddPimMail().AddBound<MailOptions>(configuration, MailOptions.Section);
         services.AddBound<OutboundOptions>(configuration, OutboundOptions.Section);
         services.AddBound<PushOptions>(configuration, PushOptions.Section);
+        services.AddChecked<WebhookOptions, WebhookOptionsValidator>(configuration, WebhookOptions.Section);
+        services.AddBound<BrandOptions>(configuration, BrandOptions.Section);
         services.AddBound<SchedulingOptions>(configuration, SchedulingOptions.Section);
         services.AddChecked<AdministrationOptions, AdministrationOptionsValidator>(configuration, AdministrationOptions.Section);
         services.AddChecked<OpenIdOptions, OpenIdOptionsValidator>(configuration, OpenIdOptions.Section);

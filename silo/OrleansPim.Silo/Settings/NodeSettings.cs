@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
+using OrleansPim.Gateway.Webhooks;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings.Certificates;
@@ -38,6 +39,9 @@ internal sealed record NodeSettings(
     /// <summary>Which faults may be injected.</summary>
     public FaultOptions Faults { get; init; } = new();
 
+    /// <summary>Where change notifications go.</summary>
+    public WebhookOptions Webhook { get; init; } = new();
+
     /// <summary>The version that this process reports and writes into ledger entries.</summary>
     public string Version =>
         Faults.Release == ReleaseDefect.None ? new PimGrainsOptions().WriterRelease : $"drill+{Faults.Release.ToString().ToLowerInvariant()}";
@@ -62,6 +66,7 @@ internal sealed record NodeSettings(
         {
             Ignored = unknown.Ignored,
             Faults = Get<FaultOptions>(services),
+            Webhook = Get<WebhookOptions>(services),
         };
         if (settings.KeepsVault && settings.Vault.IsFolder)
             VaultPath.Of(settings.Node, settings.Vault);

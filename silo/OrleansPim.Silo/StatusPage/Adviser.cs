@@ -19,6 +19,7 @@ internal static class Adviser
 
     private static readonly TimeSpan LongLag = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LongStart = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan LateWebhook = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan BurnWindow = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan StuckRepair = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan LongSilence = TimeSpan.FromMinutes(15);
@@ -246,6 +247,8 @@ internal static class Adviser
             yield return FailedCheck.Report(failed);
         if (view.Rollout is { Problems: [var problem, ..] })
             yield return RolloutUnprotected.Report(problem);
+        if (view.Webhook is { } webhook && webhook.Delay > LateWebhook)
+            yield return WebhookBehind.Report($"The webhook receiver is {Ages.Duration(webhook.Delay)} behind: {webhook.Error ?? "it is too slow"}.");
         if (view.CrashLoop is { } loop)
             yield return ProcessRestarting.Report(loop);
         if (view.Cluster is { IsComplete: false } cluster)

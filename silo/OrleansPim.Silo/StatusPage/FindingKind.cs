@@ -42,6 +42,8 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
         "commit-budget-fast-burn", Now, "PimErrorBudgetFastBurn", "Fix the failing region, or roll back a new version. The finding ends five minutes later.");
     public static readonly FindingKind CredentialEnds = new("credential-ends", Warning, "PimCredentialEnds", "Put a valid certificate in the same files.");
     public static readonly FindingKind RoomShort = new("room-short", Warning, "PimRoomShort", PlaceReport.Step);
+    public static readonly FindingKind WebhookBehind = new(
+        "webhook-behind", Warning, "PimDeliveryFailing", "Fix the receiver, or the way to it. The service then sends what is missing.");
 
     // Subscribers and operators.
     public static readonly FindingKind Recovering = new(

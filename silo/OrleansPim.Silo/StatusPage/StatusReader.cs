@@ -17,6 +17,7 @@ using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Vault;
+using OrleansPim.Silo.Webhooks;
 
 namespace OrleansPim.Silo.StatusPage;
 
@@ -49,6 +50,7 @@ internal sealed class StatusReader(
     MassDeletionWatch? deletions = null,
     RestartHistory? restarts = null,
     GarbageWatch? garbage = null,
+    WebhookDelivery? webhooks = null,
     FolderCompaction? folders = null)
 {
     /// <summary>Replaces facts, so that tests can inject faults that take days or need other machines.</summary>
@@ -130,6 +132,7 @@ internal sealed class StatusReader(
                 vault is null ? elsewhere?.Answer.Report.Locked : vault.RecoveryKey is not null),
             PlaintextRegions = plaintext,
             Collection = garbage?.Cursor,
+            Webhook = webhooks?.Status,
             Rollout = rollouts?.Report() is { } rollout and ({ State: RolloutState.Running or RolloutState.Stopped } or { Problems.Count: > 0 })
                 ? rollout
                 : null,

@@ -3,6 +3,7 @@ using OrleansPim.Grains.Verification;
 using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Vault;
+using OrleansPim.Silo.Webhooks;
 
 namespace OrleansPim.Silo.StatusPage;
 
@@ -91,6 +92,9 @@ internal sealed record StatusView(
 
     /// <summary>The cluster's rollout, if it is running, was stopped, or has a problem.</summary>
     public RolloutReport? Rollout { get; init; }
+
+    /// <summary>How far the webhook receiver is behind; <see langword="null"/> in all but silos that have one.</summary>
+    public WebhookStatus? Webhook { get; init; }
 
     /// <summary>Who may do what; <see langword="null"/> where it is not known.</summary>
     public PeopleView? People { get; init; }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Clustering.Documents;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
@@ -13,6 +14,7 @@ using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Webhooks;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
@@ -23,7 +25,8 @@ namespace OrleansPim.Silo.Vault;
 /// <summary>Brings one subscriber of a running cluster back, by a process that alone can read the vault and write the regions.</summary>
 /// <remarks>The ledger fences the silo's activation, which goes on after it: within seconds, phones receive everything as changes.</remarks>
 internal sealed class DirectRestoreRun(
-    PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, DirectOrder order)
+    PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, LedgerSettings settings, GrainInstruments instruments,
+    ILedgerWitness witness, MembershipWatch silos, DirectOrder order, DocumentPool documents)
 {
     /// <summary>Does it, and tells what was done.</summary>
     /// <exception cref="StartRefusedException">It was not done; the message says why.</exception>
@@ -38,8 +41,11 @@ internal sealed class DirectRestoreRun(
         var scheduler = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
         try
         {
+            var began = settings.Time.GetUtcNow();
             var (to, result, leftOut) = await scheduler.StartNew(() => RestoreAsync(console, cancellationToken), cancellationToken).Unwrap();
             await console.WriteLineAsync(Describe(to, result));
+            if (!options.DryRun)
+                await WebhookJournal.RequestCatchUpAsync(documents, began, cancellationToken);
             if (leftOut is not null && options.FromFork)
                 throw new StartRefusedException(NodeExitCode.Incomplete, leftOut);
             if (leftOut is not null)

@@ -3,6 +3,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
+using OrleansPim.Grains.Push;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
@@ -15,7 +16,8 @@ namespace OrleansPim.Silo.Vault;
 
 /// <summary>An activation beside the subscriber's own, which that one goes on after: the ledger fences whoever is behind.</summary>
 internal sealed class VaultRestoreGrain(
-    VaultCatalog vault, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos) : Grain, IVaultRestoreGrain
+    VaultCatalog vault, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos,
+    IWebhookOutlet? webhooks = null) : Grain, IVaultRestoreGrain
 {
     /// <inheritdoc/>
     public async Task<(long To, RestoreResult Result, string? LeftOut)> RestoreAsync(
@@ -25,6 +27,7 @@ internal sealed class VaultRestoreGrain(
         {
             await using var subscriber = new SubscriberLedger(SubscriberId.Parse(this.GetPrimaryKeyString()), settings, instruments, witness, silos);
             var history = await vault.FindAsync(this.GetPrimaryKeyString(), cancellationToken);
+            using var change = UnconfirmedChange.Begin(isDryRun ? null : webhooks, subscriber);
             var done = await new VaultRestore(subscriber, vault.Store)
                 .RunAsync(history, new VaultRestoreRequest(new HistoryMoment(sequence, time), onlyMissing, isDryRun, fromFork), cancellationToken);
             if (!isDryRun)

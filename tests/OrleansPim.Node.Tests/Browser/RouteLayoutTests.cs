@@ -83,7 +83,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
     [
         "/.well-known/caldav", "/.well-known/carddav", "/dav/{**path}", "/principals/{**path}", "/feed/{**path}", "/collections/{kind}/{name}/export",
         "/pages.css", "/desk/_pages.css", "/news.js", "/pim.mobileconfig", "/photo/{**path}", "/contacts/{collection}/{item}/portrait", "/settings/export",
-        "/events", "/account", "/signed-in", "/scripts/{name}", "/agenda.css", "/import/progress",
+        "/events", "/account", "/signed-in", "/scripts/{name}", "/agenda.css", "/import/progress", "/brand/{name}",
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

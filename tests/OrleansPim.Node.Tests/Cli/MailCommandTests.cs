@@ -18,7 +18,7 @@ public sealed class MailCommandTests(DeskNode desk) : IClassFixture<DeskNode>
         var invalid = await CommandLine.RunAsync(desk.Node, "mail", "test", "sre");
 
         Assert.Equal((0, 1, 1, 2), (sent.ExitCode, refused.ExitCode, busy.ExitCode, invalid.ExitCode));
-        Assert.Equal("OrleansPim test mail", (await desk.ReadMailAsync("sre+test@example.org")).Subject);
+        Assert.Equal("Test mail", (await desk.ReadMailAsync("sre+test@example.org")).Subject);
         Assert.Matches("(?s)550.*known", refused.Output);
         Assert.Contains("451", busy.Output, StringComparison.Ordinal);
         var metrics = await http.GetStringAsync(new Uri("/metrics", UriKind.Relative), TestContext.Current.CancellationToken);

@@ -8,6 +8,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway;
+using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
@@ -31,6 +32,9 @@ public sealed class AccountHost : IAsyncLifetime
     /// <summary>Whether invitations are delivered, also by mail.</summary>
     internal bool Schedules { get; init; }
 
+    /// <summary>Sets the operator's brand.</summary>
+    internal Action<BrandOptions> Brand { get; init; } = _ => { };
+
     internal MailServer Mail { get; private set; } = null!;
 
     internal IServiceProvider Services => _proxy.Services;
@@ -51,6 +55,7 @@ public sealed class AccountHost : IAsyncLifetime
                 .AddSingleton<IStartupFilter>(_proxy)
                 .AddSingleton<IIncomingGrainCallFilter>(new CallFilter(this))
                 .Configure<MailOptions>(Mail.Configure)
+                .Configure(Brand)
                 .Configure<GatewayOptions>(gateway => (gateway.MassDeletionPause, gateway.DenialWindow) = (TimeSpan.Zero, TimeSpan.FromHours(1))),
         };
         await Gateway.InitializeAsync();

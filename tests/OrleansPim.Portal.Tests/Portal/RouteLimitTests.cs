@@ -126,6 +126,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /api/v1/subscribers/{id}/items
           GET /api/v1/subscribers/{id}/orders
           GET /api/v1/subscribers/{id}/shares
+          GET /brand/{name}
           GET /collections
           GET /collections/{kind}/{name}
           GET /collections/{kind}/{name}/export

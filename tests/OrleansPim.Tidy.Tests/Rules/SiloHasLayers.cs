@@ -4,8 +4,8 @@ namespace OrleansPim.Tests.Tidy.Rules;
 internal sealed class SiloHasLayers() : LayerRule(
     Project,
     [
-        "Runtime", "Settings", "Regions", "Diagnoses", "Security", "Vault", "Processes", "Rollouts", "Cluster", "Monitoring", "Faults", "StatusPage",
-        "Subscribers", "AdminApi", "Desk", "Hosting", "",
+        "Runtime", "Settings", "Regions", "Diagnoses", "Security", "Webhooks", "Vault", "Processes", "Rollouts", "Cluster", "Monitoring", "Faults",
+        "StatusPage", "Subscribers", "AdminApi", "Desk", "Hosting", "",
     ])
 {
     private const string Project = "silo/OrleansPim.Silo/";

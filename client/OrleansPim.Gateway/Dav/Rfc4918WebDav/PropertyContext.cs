@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
@@ -17,6 +18,9 @@ namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 internal sealed record PropertyContext(
     SubscriberId Subscriber, SubscriberInfo? Info, GatewayOptions Options, SyncTokenCodec Tokens, IReadOnlyList<ActiveLock> Locks, DateTimeOffset Now)
 {
+    /// <summary>The display name of the root.</summary>
+    public string ProductName { get; init; } = BrandOptions.DefaultName;
+
     /// <summary>Where the items of the request come from; <see langword="null"/> if they are the subscriber's own.</summary>
     public ICollectionSource? Source { get; init; }
 
@@ -27,7 +31,7 @@ internal sealed record PropertyContext(
 /// <summary>Makes what the properties of one request are made from.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class PropertyContextSource(
-    IOptions<GatewayOptions> options, SyncTokenCodec tokens, LockTable locks, SchedulingSupport scheduling, TimeProvider time)
+    IOptions<GatewayOptions> options, SyncTokenCodec tokens, LockTable locks, SchedulingSupport scheduling, IOptions<BrandOptions> brand, TimeProvider time)
 {
     /// <param name="call">The request.</param>
     /// <param name="info">The subscriber's figures; <see langword="null"/> where only items are answered.</param>
@@ -35,6 +39,10 @@ internal sealed class PropertyContextSource(
     {
         if (info is not null)
             scheduling.Observe(info);
-        return new(call.Subscriber.Id, info, options.Value, tokens, locks.Of(call.Subscriber.Id), time.GetUtcNow()) { Source = call.Subscriber.Source };
+        return new(call.Subscriber.Id, info, options.Value, tokens, locks.Of(call.Subscriber.Id), time.GetUtcNow())
+        {
+            Source = call.Subscriber.Source,
+            ProductName = brand.Value.ProductName,
+        };
     }
 }

@@ -75,6 +75,6 @@ internal static class WebDavProperties
         else if (resource.Kind != DavPathKind.Root)
             output.Text(context.Subscriber.Value);
         else
-            output.Text(Hrefs.Folders.Contains(resource.BaseHref) ? resource.BaseHref[Hrefs.Root.Length..^1] : "OrleansPim");
+            output.Text(Hrefs.Folders.Contains(resource.BaseHref) ? resource.BaseHref[Hrefs.Root.Length..^1] : context.ProductName);
     }
 }

@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
+using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
@@ -20,7 +21,8 @@ namespace OrleansPim.Silo.Rollouts.Repair;
 /// subscriber's activation may still be on a new silo. That is safe like any second activation (rule B5). It may run any number of times for one receipt.
 /// Thread-safe; each call stays on its caller's scheduler.
 /// </remarks>
-internal sealed class RequestRepair(LedgerSettings ledgers, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos)
+internal sealed class RequestRepair(
+    LedgerSettings ledgers, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, IWebhookOutlet? webhooks = null)
 {
     /// <summary>How long a repair waits for another gateway's receipt: of a lost change that is its precondition, or of a later entry.</summary>
     public static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(30);
@@ -36,6 +38,7 @@ internal sealed class RequestRepair(LedgerSettings ledgers, GrainInstruments ins
         RecentEdits edits, IReadOnlyList<ChangeReceipt> receipts, IReadOnlyList<ChangeReceipt> faulty, CancellationToken cancellationToken)
     {
         await using var subscriber = new SubscriberLedger(SubscriberId.Parse(receipts[0].Subscriber), ledgers, instruments, witness, silos);
+        using var change = UnconfirmedChange.Begin(webhooks, subscriber);
         var (isFinished, isLossy) = (true, false);
         foreach (var receipt in receipts.OrderBy(receipt => receipt.SentAt))
         {

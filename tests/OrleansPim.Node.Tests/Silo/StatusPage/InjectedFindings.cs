@@ -30,6 +30,7 @@ internal sealed record InjectedFindings(string Kind, string Urgency, Func<Status
         new("nothing-commits", "now", view => view with { History = [new NodeSample(view.Now, 0, 1, null, null, 0, 0)] }),
         new("commit-budget-fast-burn", "now", view => view with { History = [new NodeSample(view.Now, 100, 2, null, null, 0, 0)] }),
         new("credential-ends", "warning", view => view with { Certificates = ["The certificate expires tomorrow."] }),
+        new("webhook-behind", "warning", view => view with { Webhook = new(TimeSpan.FromMinutes(6), "status 500") }),
         new("room-short", "warning", view => view with { Room = new RoomReport([new PlaceReport("vault", 9, 1) { IsShort = true }]) }, IsInVault: true),
         new("recovering", "now", view => view with { RecoveringSince = view.Now }),
         new("restoring", "wait", view => view with { Restoring = new RestoreProgress(1, 2) }),

@@ -114,7 +114,7 @@ public sealed class InvitationWriterTests
 
     private static byte[] Write(InvitationMail mail)
     {
-        using var message = new InvitationWriter(Service, WithMailbox).TryWrite(mail)!;
+        using var message = new InvitationWriter(Service, WithMailbox, new()).TryWrite(mail)!;
         using var stream = new MemoryStream();
         var format = FormatOptions.Default.Clone();
         format.NewLineFormat = NewLineFormat.Dos;

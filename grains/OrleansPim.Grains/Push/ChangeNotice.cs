@@ -1,0 +1,68 @@
+using OrleansPim.Grains.State;
+
+namespace OrleansPim.Grains.Push;
+
+/// <summary>Says that data which a subscriber sees has changed, and nothing about its content.</summary>
+/// <param name="Subscriber">The subscriber whose devices should sync.</param>
+/// <param name="Kinds">What may have changed.</param>
+/// <param name="Since">The time of the oldest change that the notice stands for.</param>
+internal sealed record ChangeNotice(SubscriberId Subscriber, ChangeKinds Kinds, DateTimeOffset Since)
+{
+    /// <summary>A sequence number of the subscriber's ledger that includes all these changes; <see langword="null"/> if none is known.</summary>
+    public long? Position { get; init; }
+
+    /// <summary>The device that made all these changes, and so needs no sync.</summary>
+    public DeviceId? Device { get; init; }
+
+    public static ChangeKinds KindOf(CollectionId collection) => collection.Kind switch
+    {
+        CollectionKind.AddressBook => ChangeKinds.AddressBook,
+        CollectionKind.Calendar => ChangeKinds.Calendar,
+        CollectionKind.Photos => ChangeKinds.Photos,
+        _ => ChangeKinds.All,
+    };
+
+    /// <summary>Compares two states. Bookkeeping, such as a device's last use or a push registration, is no change.</summary>
+    public static ChangeKinds FindKinds(SubscriberState before, SubscriberState after)
+    {
+        if (before.Stored.Epoch != after.Stored.Epoch || before.IsDeleted != after.IsDeleted || Resyncs.SequenceOf(before) != Resyncs.SequenceOf(after))
+            return ChangeKinds.All;
+        var kinds = ChangeKinds.None;
+        foreach (var (id, collection) in after.Collections)
+        {
+            if (before.FindCollection(id)?.Stored.Sequence != collection.Stored.Sequence)
+                kinds |= KindOf(id);
+        }
+
+        foreach (var (id, _) in before.Collections)
+        {
+            if (!after.Collections.ContainsKey(id))
+                kinds |= KindOf(id);
+        }
+
+        var hasSameDevices = ReferenceEquals(before.Devices, after.Devices) || before.Devices.Keys.SequenceEqual(after.Devices.Keys);
+        return hasSameDevices && before.Stored.ShareLinks.Equals(after.Stored.ShareLinks) ? kinds : kinds | ChangeKinds.Account;
+    }
+
+    /// <summary>Returns one notice that stands for this one and for another of the same subscriber.</summary>
+    public ChangeNotice Merge(ChangeNotice other) => new(Subscriber, Kinds | other.Kinds, Since < other.Since ? Since : other.Since)
+    {
+        Position = Position is { } own && other.Position is { } theirs ? Math.Max(own, theirs) : null,
+        Device = Device == other.Device ? Device : null,
+    };
+}
+
+/// <summary>The kinds of data in a <see cref="ChangeNotice"/>.</summary>
+[Flags]
+internal enum ChangeKinds
+{
+    None = 0,
+    AddressBook = 1,
+    Calendar = 2,
+    Photos = 4,
+
+    /// <summary>The list of devices or of received shares, or the account as a whole.</summary>
+    Account = 8,
+
+    All = AddressBook | Calendar | Photos | Account,
+}
