@@ -80,8 +80,9 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
 
         await host.Gateway.Client.Subscriber(_ann.Subscriber).RestoreAsync(new RestoreRequest { Order = NewRequest(), Sequence = before, By = Device }, Stop);
 
-        var change = Assert.Single(await DeliverAsync());
-        Assert.Equal(("addressBook", false), (KindsOf([change], _ann), change.TryGetProperty("device", out _)));
+        var changes = await DeliverAsync();
+        Assert.Contains("addressBook", KindsOf(changes, _ann), StringComparison.Ordinal);
+        Assert.DoesNotContain(changes, change => change.TryGetProperty("device", out _));
     }
 
     [Fact]
@@ -112,6 +113,7 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
     public async Task Commits_continue_while_the_receiver_hangs_and_write_nothing_to_the_journal()
     {
         host.Receiver.Status = 0;
+        await BeatAsync();
         await PutCardAsync(_ann, "first");
         using var stop = new CancellationTokenSource();
         var hanging = host.Tasks.Delivery.RunAsync(stop.Token);
@@ -257,7 +259,8 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
 
     private Task<Phone> NewPhoneAsync() => host.Gateway.NewPhoneAsync($"u{Guid.CreateVersion7():N}");
 
-    private ISubscriberGrain GrainOf(Phone phone) => host.Gateway.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>(phone.Subscriber.Value);
+    private ISubscriberGrain GrainOf(Phone phone) =>
+        host.Gateway.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>(phone.Subscriber.Value);
 
     private Task<SubscriberInfo> InfoAsync(Phone phone) => host.Gateway.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop);
 

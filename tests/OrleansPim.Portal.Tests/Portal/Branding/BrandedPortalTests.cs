@@ -16,6 +16,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Branding;
 
 /// <summary>Goal: subscribers see the operator's brand everywhere, and never ours. Method: a whole gateway, a mail server and Chromium.</summary>
+[Trait("Category", "Integration")]
 public sealed partial class BrandedPortalTests(BrandedHost host, SharedChromium chromium) : IClassFixture<BrandedHost>, IClassFixture<SharedChromium>
 {
     private static int _addresses;
@@ -93,7 +94,6 @@ public sealed partial class BrandedPortalTests(BrandedHost host, SharedChromium 
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
     public async Task Branded_pages_are_accessible_on_a_phone_and_a_desktop()
     {
         var phone = await Gateway.NewPhoneAsync();
