@@ -1,7 +1,6 @@
 using OpenTelemetry.Metrics;
 using OrleansPim.Gateway;
 using OrleansPim.Grains.Subscribers;
-using OrleansPim.Portal;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Hosting.Demo;
 using OrleansPim.Silo.Monitoring.Capacity;
@@ -77,7 +76,7 @@ internal sealed class PimNode : IAsyncDisposable
         if (settings.Node.Role.ServesPhones())
         {
             application.MapPimGateway();
-            application.MapPimPortal();
+            application.MapPortal();
         }
 
         return new PimNode(application, settings, console);
