@@ -13,6 +13,8 @@ namespace OrleansPim.Client.Testing;
 /// </remarks>
 public sealed class InMemoryPim : IAsyncDisposable
 {
+    private const string Key = "the key of the in-memory service";
+
     private readonly InjectedFailures _failures = new();
     private readonly ConcurrentDictionary<string, MemorySubscriber> _subscribers = new(StringComparer.Ordinal);
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
@@ -26,7 +28,7 @@ public sealed class InMemoryPim : IAsyncDisposable
     public InMemoryPim(TimeProvider? time = null, Action<PimClientOptions>? configure = null)
     {
         time ??= TimeProvider.System;
-        var options = new PimClientOptions { MaximumAttempts = 1, PositionKey = "the key of the in-memory service" };
+        var options = new PimClientOptions { MaximumAttempts = 1, PositionKey = Key, SessionKey = Key };
         configure?.Invoke(options);
         var meters = _services.GetRequiredService<IMeterFactory>();
         _regions = new MemoryRegions(time, meters);
@@ -34,10 +36,14 @@ public sealed class InMemoryPim : IAsyncDisposable
         ((MemoryGrainFactory)(object)grains).Find = Find;
         var chosen = Options.Create(options);
         Client = new PimClient(grains, new CallPolicy(chosen, new SiloLosses(), time), new RequestIdSource(), new ChangeInstruments(meters, time), chosen);
+        Operator = new PimOperatorClient(Client);
     }
 
     /// <summary>Gets the client to pass to the code under test. It cannot list admin actions.</summary>
     public PimClient Client { get; }
+
+    /// <summary>Gets the client with which a test provisions subscribers and revokes devices.</summary>
+    public PimOperatorClient Operator { get; }
 
     /// <summary>Makes the next change, provisioning or device operation fail. Several injected failures apply in order. Reads are not affected.</summary>
     public void Answer(NextAnswer next) => _failures.Answers.Enqueue(next);
@@ -64,6 +70,10 @@ public sealed class InMemoryPim : IAsyncDisposable
     /// <summary>Lifts a hold, as an operator would. Items and sync positions remain valid.</summary>
     /// <exception cref="InvalidException">The subscriber is not on hold.</exception>
     public Task LiftHoldAsync(SubscriberId subscriber, CancellationToken cancellationToken) => Find(subscriber.Value).LiftHoldAsync(cancellationToken);
+
+    /// <summary>Declares a total loss: the devices of subscribers who are provisioned from now on are on hold, until a person dismisses the notice.</summary>
+    /// <remarks>The person signs in with <see cref="IPimClient.SignInPersonAsync"/>, and calls <see cref="SubscriberAccess.DismissRollbackAsync"/>.</remarks>
+    public void DeclareTotalLoss() => _regions.Regions.IsAfterTotalLoss = true;
 
     /// <summary>Expires all sync positions issued so far for a subscriber's collections, as when the service discards old deletions.</summary>
     /// <exception cref="InvalidException">The subscriber does not exist.</exception>

@@ -34,6 +34,8 @@ internal sealed class MemoryRegions
         _instruments = new GrainInstruments(meters);
     }
 
+    public RegionSet Regions => _settings.Regions;
+
     public SubscriberGrain NewGrain(SubscriberId id, Func<SubscriberId, ISubscriberGrain> findSubscriber) =>
         new(id, _settings, _instruments, new NoWitness(), new MembershipWatch(_time)) { FindSubscriber = findSubscriber };
 

@@ -24,6 +24,9 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     /// <summary>The connection that starts in the background, or <see langword="null"/> if the host connects before it serves.</summary>
     internal SiloConnection? Connection { get; init; }
 
+    /// <summary>Who makes the calls, or <see langword="null"/> if they have the credential of the caller's flow, as before 0.6.0.</summary>
+    internal CallerBinding? Binding { get; private set; }
+
     private readonly PimClientOptions _options = options.Value;
     private readonly AttemptRace _race = new(options.Value.AnswerPatience, options.Value.RetryDelay, losses, time);
 
@@ -69,6 +72,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     internal async Task<TResult> ExecuteWaitingAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, TimeSpan wait, CancellationToken cancellationToken)
     {
+        Binding?.Enter();
         await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, losses.Next);
         Task<TResult>? answer = null;
@@ -110,8 +114,17 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     internal async Task<TResult> ExecuteOnceConnectedAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, CancellationToken cancellationToken)
     {
+        Binding?.Enter();
         await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
         return await ExecuteOnceAsync(state, call, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns a policy whose calls are all made by one caller. Every client that is built on it is thus bound to that caller.</summary>
+    internal CallPolicy For(CallerBinding binding)
+    {
+        var bound = (CallPolicy)MemberwiseClone();
+        bound.Binding = binding;
+        return bound;
     }
 
     /// <summary>Refuses a call before the first connection. Nothing was sent, so even a change has a known outcome.</summary>
@@ -121,6 +134,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     private async Task<TResult> ExecuteAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, bool isAlone, CancellationToken cancellationToken)
     {
+        Binding?.Enter();
         await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
         var start = time.GetTimestamp();
         var heard = start;

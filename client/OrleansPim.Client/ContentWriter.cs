@@ -21,7 +21,7 @@ internal static class ContentWriter
                 throw new InvalidException(InvalidReason.TooLarge, $"Content is limited to {ContentReference.MaximumLength} bytes.");
             whole.AppendData(buffer, 0, read);
             if (chunks.Count > 0)
-                new UploadPosition(chunks[0], length - read).Announce();
+                (CallContext.Current with { Upload = new UploadPosition(chunks[0], length - read) }).Enter();
 
             // A grain in the same process receives this very array, so each chunk has one of its own.
             chunks.Add(await subscriber.WriteChunkAsync(buffer.AsSpan(0, read).ToArray(), cancellationToken).ConfigureAwait(false));

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace OrleansPim.Client;
@@ -60,7 +61,7 @@ public interface ISubscriberClient
 
     /// <summary>
     /// Yields the changes since a position, and then further changes as they happen. It waits out outages and holds, and ends only by cancellation or an
-    /// exception.
+    /// exception, such as the revocation of a signed-in device.
     /// </summary>
     /// <inheritdoc cref="CatchUpAsync"/>
     IAsyncEnumerable<ChangePage> FollowAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
@@ -72,7 +73,8 @@ public interface ISubscriberClient
     /// <inheritdoc cref="SubscriberClient.ProvisionAsync(RequestId, DeviceId, CancellationToken)"/>
     Task<ProvisionResult> ProvisionAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken);
 
-    /// <inheritdoc cref="SubscriberClient.AuthenticateAsync"/>
+    /// <summary>Checks a password, and binds no client to it. Use <see cref="IPimClient.SignInAsync"/> instead.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="SubscriberClient.GetProfileAsync"/>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Options;
 using OrleansPim.Client.Sharing;
+using OrleansPim.Client.SignIn;
 
 namespace OrleansPim.Client;
 
-/// <summary>The entry point of the client library: typed calls on subscribers, with request ids and retries.</summary>
+/// <summary>The entry point of the client library. A sign-in returns a client for typed calls, with request ids and retries.</summary>
 /// <remarks>Thread-safe. Use one instance per process.</remarks>
 public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestIdSource requestIds, ChangeInstruments instruments, IOptions<PimClientOptions> options) : IPimClient
 {
@@ -12,20 +14,53 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     /// <summary>Filters the calendars that are shared for reading.</summary>
     internal ReaderFilter ReaderFilter { get; } = new();
 
+    /// <summary>Gets the client for the calls that the service makes in its own name.</summary>
+    internal PimOperatorClient Operator => field ??= new PimOperatorClient(this);
+
+    /// <summary>Gets the policy that is bound to no caller.</summary>
+    internal CallPolicy Policy => policy;
+
+    /// <inheritdoc/>
+    public Task<ISignedInClient?> SignInAsync(SubscriberId id, string password, CancellationToken cancellationToken) =>
+        new SignIns(this).ByPasswordAsync(id, password, isForPerson: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<ISignedInClient?> SignInPersonAsync(SubscriberId id, string password, CancellationToken cancellationToken) =>
+        new SignIns(this).ByPasswordAsync(id, password, isForPerson: true, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<ISignedInClient?> SignInByLinkAsync(string token, RequestId attempt, CancellationToken cancellationToken) =>
+        new SignIns(this).ByLinkAsync(token, attempt, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<Redemption> RedeemAsync(SubscriberId id, string secret, RequestId attempt, CancellationToken cancellationToken) =>
+        new SignIns(this).RedeemAsync(id, secret, attempt, cancellationToken);
+
+    /// <inheritdoc/>
+    public ISignedInClient? ResumeSession(string session) =>
+        new SessionTokens(policy).Read(session) is { Credential: { } credential } caller ? Bind(credential, caller.IsForPerson) : null;
+
     /// <summary>Returns a client for one subscriber, which need not exist yet. Makes no remote call.</summary>
-    public SubscriberClient Subscriber(SubscriberId id) =>
-        new(id, GrainOf(id), policy, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);
+    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public SubscriberClient Subscriber(SubscriberId id) => Create(id, policy);
 
     /// <summary>Returns a client for the collections shared by and with a subscriber. Makes no remote call.</summary>
+    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public SubscriberShares Shares(SubscriberId id) => SharesOf(Subscriber(id));
 
     /// <summary>Returns a client for a subscriber's invitations. Makes no remote call.</summary>
-    public SubscriberScheduling Scheduling(SubscriberId id) => new(Subscriber(id), GrainOf(id), policy, requestIds);
+    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public SubscriberScheduling Scheduling(SubscriberId id) => SchedulingOf(Subscriber(id));
 
     ISubscriberClient IPimClient.Subscriber(SubscriberId id) => Subscriber(id);
 
     /// <summary>Gets the admin actions performed on a subscriber's account, oldest first.</summary>
     /// <exception cref="PimException">The actions cannot be read now.</exception>
+    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public async Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(SubscriberId id, CancellationToken cancellationToken)
     {
         await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
@@ -42,11 +77,17 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         return await policy.ExecuteAsync(grain, static (one, token) => one.GetAsync(token), isChange: false, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Finds the organizer who issued a token, and the invitation. Send the guest's response through <see cref="Scheduling"/>.</summary>
+    /// <summary>Finds the organizer who issued a token, and the invitation. Send the guest's response with <see cref="RespondAsync"/>.</summary>
     /// <returns><see langword="null"/> if no subscriber is known to have issued the token.</returns>
     /// <exception cref="PimException">The directory or a possible organizer is unavailable.</exception>
     public Task<FoundInvitation?> FindInvitationAsync(GuestToken token, CancellationToken cancellationToken) =>
         FindInvitationAsync(token, age: null, cancellationToken);
+
+    /// <summary>Records the response of a guest who was invited by mail. The token is the guest's only proof.</summary>
+    /// <exception cref="PimException">The organizer is unavailable.</exception>
+    public Task<GuestResponseOutcome> RespondAsync(
+        SubscriberId organizer, RequestId requestId, GuestToken token, GuestResponse response, CancellationToken cancellationToken) =>
+        Operator.Scheduling(organizer).RespondAsync(requestId, token, response, cancellationToken);
 
     /// <inheritdoc cref="FindInvitationAsync(GuestToken, CancellationToken)"/>
     /// <remarks><see cref="IEmailDirectoryGrain.FindByTokenAsync"/> explains the age.</remarks>
@@ -69,7 +110,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         {
             try
             {
-                if (await Scheduling(candidate).OpenInvitationAsync(token, cancellationToken).ConfigureAwait(false) is { } invitation)
+                if (await Operator.Scheduling(candidate).OpenInvitationAsync(token, cancellationToken).ConfigureAwait(false) is { } invitation)
                     return new FoundInvitation(candidate, invitation);
             }
             catch (PimException exception)
@@ -82,7 +123,30 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         return failure is null ? null : throw failure;
     }
 
-    /// <summary>Returns the shares of a client's subscriber. Its observer sees their calls too.</summary>
+    /// <summary>Returns the client of a credential that the caller has authenticated. Makes no remote call.</summary>
+    internal SignedInClient Bind(CallerCredential credential, bool isForPerson) => new(
+        this, credential, GrainOf(credential.Subscriber), policy.For(new CallerBinding(credential, isForPerson)), requestIds, instruments, options.Value);
+
+    /// <summary>Returns a client for a subscriber, whose caller is that of a policy.</summary>
+    internal SubscriberClient Create(SubscriberId id, CallPolicy calls) =>
+        new(id, GrainOf(id), calls, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);
+
+    /// <inheritdoc cref="ISubscriberGrain.AuthenticateAsync"/>
+    internal Task<AuthenticationResult> CheckPasswordAsync(SubscriberId id, string password, bool isForPerson, CancellationToken cancellationToken) =>
+        Create(id, policy.For(new CallerBinding(null, isForPerson))).AuthenticateAsync(password, cancellationToken);
+
+    /// <summary>Gets the admin actions on the account of a client's subscriber. Their grain knows no credentials, so the subscriber's checks it.</summary>
+    internal async Task<IReadOnlyList<AccountOrder>> OrdersOfAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
+    {
+        await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        return await GetOrdersAsync(subscriber.Id, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the invitations of a client's subscriber or of a share's owner, with that client's rights.</summary>
+    internal SubscriberScheduling SchedulingOf(SubscriberClient caller, SubscriberId? owner = null) =>
+        new(Create(owner ?? caller.Id, caller.Policy), GrainOf(owner ?? caller.Id), caller.Policy, requestIds);
+
+    /// <summary>Returns the shares of a client's subscriber, with that client's rights. Its observer sees their calls too.</summary>
     internal SubscriberShares SharesOf(SubscriberClient subscriber) => new(this, subscriber, requestIds, policy.Time);
 
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>

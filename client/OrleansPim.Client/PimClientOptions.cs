@@ -62,6 +62,13 @@ public sealed class PimClientOptions
     /// </summary>
     [MinLength(32)]
     public string? PositionKey { get; set; }
+
+    /// <summary>
+    /// Gets or sets the secret that signs sessions: at least 32 characters. Only <see cref="ISignedInClient.CreateSession"/> and
+    /// <see cref="IPimClient.ResumeSession"/> need it. Whoever knows it can sign in to any account. A new key ends all sessions, but no sync position.
+    /// </summary>
+    [MinLength(32)]
+    public string? SessionKey { get; set; }
 }
 
 /// <summary>Checks <see cref="PimClientOptions"/> at start.</summary>

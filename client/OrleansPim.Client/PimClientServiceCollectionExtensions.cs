@@ -9,8 +9,8 @@ namespace OrleansPim.Client;
 public static class PimClientServiceCollectionExtensions
 {
     /// <summary>
-    /// Registers <see cref="PimClient"/>, also as <see cref="IPimClient"/>. It uses the <see cref="IGrainFactory"/> of the Orleans client or silo in the same
-    /// container. An application without either calls <c>AddOrleansPim</c> instead.
+    /// Registers <see cref="PimClient"/>, also as <see cref="IPimClient"/>, and <see cref="PimOperatorClient"/>. They use the <see cref="IGrainFactory"/> of
+    /// the Orleans client or silo in the same container. An application without either calls <c>AddOrleansPim</c> instead.
     /// </summary>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Configures the options, which are validated at startup.</param>
@@ -31,6 +31,7 @@ public static class PimClientServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IClusterConnectionStatusObserver, SiloLosses>(provider => provider.GetRequiredService<SiloLosses>()));
         services.TryAddSingleton<CallPolicy>();
         services.TryAddSingleton<PimClient>();
+        services.TryAddSingleton<PimOperatorClient>();
         services.TryAddSingleton<IPimClient>(provider => provider.GetRequiredService<PimClient>());
         return services;
     }

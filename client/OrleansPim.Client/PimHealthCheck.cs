@@ -14,7 +14,7 @@ public sealed class PimHealthCheck(PimClient client) : IHealthCheck
         ArgumentNullException.ThrowIfNull(context);
         try
         {
-            await client.Subscriber(Nobody).AuthenticateAsync(Nobody.Value, cancellationToken).ConfigureAwait(false);
+            await client.Operator.Subscriber(Nobody).AuthenticateAsync(Nobody.Value, cancellationToken).ConfigureAwait(false);
             return HealthCheckResult.Healthy("A quorum of regions responds.");
         }
         catch (PimException exception)

@@ -3,7 +3,7 @@ using OrleansPim.Client.Checks;
 namespace OrleansPim.Client;
 
 /// <summary>Whole items of any size, and sync by position strings.</summary>
-public sealed partial class SubscriberClient
+public partial class SubscriberClient
 {
     /// <inheritdoc/>
     public async Task<ChangeResult> WriteItemAsync(ItemWrite write, byte[] body, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using OrleansPim.Client.Checks;
 namespace OrleansPim.Client;
 
 /// <summary>Support for collections outside the subscriber's ledger, and the calls that shares are built on.</summary>
-public sealed partial class SubscriberClient
+public partial class SubscriberClient
 {
     /// <summary>Gets the source that <see cref="With"/> added to the home, or <see langword="null"/> if all collections are the subscriber's own.</summary>
     public ICollectionSource? Source => _view?.Source;

@@ -10,7 +10,7 @@ namespace OrleansPim.Client;
 /// <see cref="PimClientOptions"/>. To retry a change after that, resend the same request with <see cref="ChangeRequest.IsRepeated"/> set. For methods without a
 /// request object, pass the <see cref="UnknownOutcomeException.RequestId"/>.
 /// </remarks>
-public sealed partial class SubscriberClient : ISubscriberClient
+public partial class SubscriberClient : ISubscriberClient
 {
     // Far below what Orleans waits for an answer.
     private static readonly TimeSpan RestorePatience = TimeSpan.FromSeconds(10);
@@ -25,16 +25,12 @@ public sealed partial class SubscriberClient : ISubscriberClient
     private ChangeBatch? _batch;
 
     internal SubscriberClient(
-        SubscriberId id, ISubscriberGrain grain, CallPolicy policy, RequestIdSource requestIds, ChangeInstruments instruments, long? quota, bool checksItems = false)
-    {
-        _checksItems = checksItems;
-        _instruments = instruments;
-        _quota = quota;
-        Id = id;
-        _grain = grain;
-        _policy = policy;
-        _requestIds = requestIds;
-    }
+        SubscriberId id, ISubscriberGrain grain, CallPolicy policy, RequestIdSource requestIds, ChangeInstruments instruments, long? quota,
+        bool checksItems = false) =>
+        (Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) = (id, grain, policy, requestIds, instruments, quota, checksItems);
+
+    /// <summary>Gets the policy, which binds this client and its parts to their caller.</summary>
+    internal CallPolicy Policy => _policy;
 
     /// <summary>Gets the subscriber id.</summary>
     public SubscriberId Id { get; }

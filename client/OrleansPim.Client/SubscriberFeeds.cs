@@ -26,5 +26,9 @@ public sealed class SubscriberFeeds
     public Task<LinkedCalendar?> OpenLinkAsync(string hash, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.OpenCalendarLinkAsync(hash, token), isChange: false, cancellationToken);
 
+    /// <summary>Records what the service has fetched. That is the service's change, whichever device asked for the calendar.</summary>
+    internal Task RecordReadingAsync(PutFeed reading, CancellationToken cancellationToken) =>
+        new SubscriberFeeds(_grain, _policy.For(CallerBinding.Operator), _requestIds).ChangeAsync(DeviceId.Administration, reading, cancellationToken);
+
     private TracedCalls Calls([CallerMemberName] string method = "") => new(_policy, method);
 }

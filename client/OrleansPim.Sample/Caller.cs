@@ -6,27 +6,27 @@ using OrleansPim.Contracts.Identity;
 
 namespace OrleansPim.Sample;
 
-/// <summary>The device behind a request, authenticated by the subscriber id and the device's password (HTTP Basic).</summary>
-internal sealed record Caller(ISubscriberClient Subscriber, DeviceId Device)
+/// <summary>The device behind a request: signed in with the subscriber id and its password (HTTP Basic), or with a session (Bearer).</summary>
+internal sealed record Caller(ISignedInClient Client, bool HasPassword)
 {
-    private string Password { get; init; } = string.Empty;
-
     public static async ValueTask<Caller?> BindAsync(HttpContext http)
     {
-        if (!AuthenticationHeaderValue.TryParse(http.Request.Headers.Authorization, out var header)
-            || header is not { Scheme: "Basic", Parameter: { } login } || !Base64.IsValid(login)
-            || Encoding.UTF8.GetString(Convert.FromBase64String(login)).Split(':', 2) is not [var user, var password]
-            || !SubscriberId.TryParse(user, out var id))
+        var pim = http.RequestServices.GetRequiredService<IPimClient>();
+        var header = AuthenticationHeaderValue.TryParse(http.Request.Headers.Authorization, out var parsed) ? parsed : null;
+        var client = header switch
         {
-            throw new UnauthorizedAccessException("Sign in with a subscriber id and a device's password.");
-        }
-
-        var subscriber = http.RequestServices.GetRequiredService<IPimClient>().Subscriber(id);
-        var result = await subscriber.AuthenticateAsync(password, http.RequestAborted);
-        var device = result.Device ?? throw new UnauthorizedAccessException("The subscriber id or the password is wrong.");
-        return new Caller(subscriber, device) { Password = password };
+            { Scheme: "Basic", Parameter: { } login } => await SignInAsync(pim, login, http.RequestAborted),
+            { Scheme: "Bearer", Parameter: { } session } => pim.ResumeSession(session),
+            _ => null,
+        };
+        return client is null
+            ? throw new UnauthorizedAccessException("Sign in with a subscriber id and a device's password.")
+            : new Caller(client, HasPassword: header!.Scheme == "Basic");
     }
 
-    /// <summary>Checks the password again, because the device may be revoked during a long request.</summary>
-    public async ValueTask<bool> IsSignedInAsync(CancellationToken stop) => (await Subscriber.AuthenticateAsync(Password, stop)).Device == Device;
+    private static async Task<ISignedInClient?> SignInAsync(IPimClient pim, string login, CancellationToken stop) =>
+        Base64.IsValid(login) && Encoding.UTF8.GetString(Convert.FromBase64String(login)).Split(':', 2) is [var user, var password]
+        && SubscriberId.TryParse(user, out var id)
+            ? await pim.SignInAsync(id, password, stop)
+            : null;
 }

@@ -9,13 +9,14 @@ using OrleansPim.Contracts.Identity;
 
 namespace OrleansPim.Sample;
 
-/// <summary>A small HTTP front end for phones. Every route takes a collection, such as <c>?collection=addressBook/contacts</c>.</summary>
+/// <summary>A small HTTP front end for phones. Every route for data takes a collection, such as <c>?collection=addressBook/contacts</c>.</summary>
 public static class FrontEnd
 {
     /// <summary>Maps the routes, which need an <see cref="IPimClient"/> among the services.</summary>
     public static void MapFrontEnd(this WebApplication app)
     {
         app.Use(ReportFailuresAsync);
+        app.MapPost("/session", CreateSession);
         app.MapPut("/items/{name}", PutAsync).WithMetadata(new DisableRequestSizeLimitAttribute());
         app.MapGet("/items/{name}", GetAsync);
         app.MapDelete("/items/{name}", DeleteAsync);
@@ -23,21 +24,25 @@ public static class FrontEnd
         app.MapGet("/events", FollowAsync);
     }
 
+    // A session cannot prolong itself.
+    private static string CreateSession(Caller caller) =>
+        caller.HasPassword ? caller.Client.CreateSession(TimeSpan.FromHours(12)) : throw new UnauthorizedAccessException("A session needs a password.");
+
     private static async Task<IResult> PutAsync(Caller caller, CollectionId collection, ItemName name, HttpRequest request, CancellationToken stop)
     {
-        var write = new ItemWrite(collection, name, caller.Device)
+        var write = new ItemWrite(collection, name, caller.Client.Device)
         {
             IfMatch = IfMatchOf(request),
             MustNotExist = request.Headers.IfNoneMatch == "*",
             Length = request.ContentLength,
             ContentType = request.ContentType,
         };
-        return Answer(await caller.Subscriber.WriteItemAsync(write, request.Body, stop));
+        return Answer(await caller.Client.WriteItemAsync(write, request.Body, stop));
     }
 
     private static async Task<IResult> GetAsync(Caller caller, CollectionId collection, ItemName name, CancellationToken stop)
     {
-        if (await caller.Subscriber.OpenItemAsync(collection, name, stop) is not { } item)
+        if (await caller.Client.OpenItemAsync(collection, name, stop) is not { } item)
             return Results.NotFound();
         var tag = new EntityTagHeaderValue($"\"{item.Info.FormatETag()}\"");
         return Results.Stream(item, item.Info.ContentType, name.Value, entityTag: tag, enableRangeProcessing: true);
@@ -46,19 +51,25 @@ public static class FrontEnd
     private static async Task<IResult> DeleteAsync(Caller caller, CollectionId collection, ItemName name, HttpRequest request, CancellationToken stop)
     {
         var delete = new DeleteItem { Collection = collection, Name = name, IfMatch = IfMatchOf(request) };
-        return Answer(await caller.Subscriber.ChangeAsync(caller.Device, [delete], stop));
+        return Answer(await caller.Client.ChangeAsync(caller.Client.Device, [delete], stop));
     }
 
     // One page per request. The phone asks again with the page's position while it has more.
     private static async Task<ChangePage> CatchUpAsync(Caller caller, CollectionId collection, string? position, CancellationToken stop) =>
-        await caller.Subscriber.CatchUpAsync(collection, position, caller.Device, stop).FirstAsync(stop);
+        await caller.Client.CatchUpAsync(collection, position, caller.Client.Device, stop).FirstAsync(stop);
 
     private static async Task FollowAsync(Caller caller, CollectionId collection, string? position, HttpContext http, IHostApplicationLifetime host)
     {
         using var stopping = host.ApplicationStopping.Register(http.Abort);
-        var pages = caller.Subscriber.FollowAsync(collection, position, caller.Device, http.RequestAborted)
-            .TakeWhile((_, stop) => caller.IsSignedInAsync(stop));
-        await TypedResults.ServerSentEvents(pages.Select(page => new SseItem<ChangePage>(page))).ExecuteAsync(http);
+        var pages = caller.Client.FollowAsync(collection, position, caller.Client.Device, http.RequestAborted);
+        try
+        {
+            await TypedResults.ServerSentEvents(pages.Select(page => new SseItem<ChangePage>(page))).ExecuteAsync(http);
+        }
+        catch (InvalidException) when (http.Response.HasStarted)
+        {
+            // The stream ends, for example after a revocation. The phone learns the reason from its next request.
+        }
     }
 
     private static ETag? IfMatchOf(HttpRequest request) => request.Headers.IfMatch.Count > 0 ? ETag.Parse(request.Headers.IfMatch.ToString()) : null;
@@ -80,7 +91,8 @@ public static class FrontEnd
         {
             var status = failure switch
             {
-                UnauthorizedAccessException or InvalidException { Reason: InvalidReason.AccountDeleted } => 401,
+                UnauthorizedAccessException or InvalidException { Reason: InvalidReason.CredentialRevoked } => 401,
+                InvalidException { Reason: InvalidReason.NotAuthorized } => 403,
                 InvalidException { Reason: InvalidReason.PositionExpired } => 410,
                 InvalidException { Reason: InvalidReason.TooLarge } => 413,
                 InvalidException => 400,

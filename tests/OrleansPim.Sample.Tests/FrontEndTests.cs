@@ -6,6 +6,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
@@ -40,7 +41,7 @@ public sealed class FrontEndTests : IAsyncLifetime
         _app.MapFrontEnd();
         await _app.StartAsync(Stop);
         _phone.BaseAddress = new Uri(_app.Urls.Single());
-        SignIn((await _pim.Client.Subscriber(Ann).ProvisionAsync(Phone, Stop)).Credential!.Password);
+        SignIn((await _pim.Operator.Subscriber(Ann).ProvisionAsync(Phone, Stop)).Credential!.Password);
     }
 
     [Fact]
@@ -76,9 +77,42 @@ public sealed class FrontEndTests : IAsyncLifetime
     public async Task Upload_to_an_account_that_is_deleted_meanwhile_gets_401()
     {
         _phone.DefaultRequestHeaders.ExpectContinue = true;
-        using var body = new LateContent(Card("a", ""), () => _pim.Client.Subscriber(Ann).DeleteAccountAsync(Stop));
+        using var body = new LateContent(Card("a", ""), () => _pim.Operator.Subscriber(Ann).DeleteAccountAsync(Stop));
 
         Assert.Equal(HttpStatusCode.Unauthorized, (await _phone.PutAsync($"/items/a.vcf?{Contacts}", body, Stop)).StatusCode);
+    }
+
+    [Fact]
+    public async Task Upload_that_a_phone_began_before_its_revocation_is_not_stored()
+    {
+        var ann = _pim.Operator.Subscriber(Ann);
+        _phone.DefaultRequestHeaders.ExpectContinue = true;
+        using var body = new LateContent(Card("late", ""), () => ann.RevokeDeviceAsync(Phone, Stop));
+
+        Assert.Equal(HttpStatusCode.Unauthorized, (await _phone.PutAsync($"/items/late.vcf?{Contacts}", body, Stop)).StatusCode);
+        Assert.Null(await ann.GetItemAsync(CollectionId.Contacts, new ItemName("late.vcf"), Stop));
+    }
+
+    /// <summary>Resuming a session makes no call, so only the credential of the route's own calls can refuse these requests.</summary>
+    [Fact]
+    public async Task Every_route_refuses_the_session_of_a_revoked_phone()
+    {
+        var session = await (await _phone.PostAsync("/session", null, Stop)).Content.ReadAsStringAsync(Stop);
+        _phone.DefaultRequestHeaders.Authorization = new("Bearer", session);
+        Assert.Equal(HttpStatusCode.OK, (await PutAsync("a")).StatusCode);
+
+        await _pim.Operator.Subscriber(Ann).RevokeDeviceAsync(Phone, Stop);
+
+        var routes = _app.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>().ToList();
+        Assert.NotEmpty(routes);
+        foreach (var route in routes)
+        {
+            var method = new HttpMethod(route.Metadata.GetMetadata<IHttpMethodMetadata>()!.HttpMethods[0]);
+            var path = route.RoutePattern.RawText!.Replace("{name}", "a.vcf", StringComparison.Ordinal);
+            using var request = new HttpRequestMessage(method, $"{path}?{Contacts}") { Content = new ByteArrayContent(Card("a", "")) };
+            using var response = await _phone.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Stop);
+            Assert.Equal((route.DisplayName, HttpStatusCode.Unauthorized), (route.DisplayName, response.StatusCode));
+        }
     }
 
     [Fact]
@@ -152,7 +186,7 @@ public sealed class FrontEndTests : IAsyncLifetime
     public async Task Phone_misses_nothing_after_its_position_expired()
     {
         const string Work = "collection=addressBook/work";
-        var (ann, book) = (_pim.Client.Subscriber(Ann), CollectionId.Parse("addressBook/work"));
+        var (ann, book) = (_pim.Operator.Subscriber(Ann), CollectionId.Parse("addressBook/work"));
         await ann.ChangeAsync(Phone, [new CreateCollection { Collection = book }], Stop);
         await PutAsync("a", collection: Work);
         var kept = (await CatchUpAsync(null, Work)).Position;
@@ -184,7 +218,7 @@ public sealed class FrontEndTests : IAsyncLifetime
     [Fact]
     public async Task Revoked_device_follows_no_further_change()
     {
-        var ann = _pim.Client.Subscriber(Ann);
+        var ann = _pim.Operator.Subscriber(Ann);
         await PutAsync("a");
         await using var stream = await _phone.GetStreamAsync($"/events?{Contacts}", Stop);
         await using var events = SseParser.Create(stream).EnumerateAsync(Stop).GetAsyncEnumerator(Stop);

@@ -42,10 +42,10 @@ public sealed class SubscriberShares
             return result.Refusal;
 
         // The grant is committed, so its invitation follows even if the credential is revoked now.
-        CallerCredential.Withdraw();
+        var recipient = _client.Operator.Subscriber(share.With);
         try
         {
-            await _client.Subscriber(share.With).ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), new OfferLink(offer), cancellationToken).ConfigureAwait(false);
+            await recipient.ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), new OfferLink(offer), cancellationToken).ConfigureAwait(false);
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
         {
@@ -136,7 +136,7 @@ public sealed class SubscriberShares
             : new NoCollection(address);
 
     /// <summary>Returns the subscriber's own changes in a received share.</summary>
-    internal IUndoableHistory HistoryOf(ShareLink link) => new SharedHistory(_client.Subscriber(link.Owner), link, _own.Id, _client.ReaderFilter);
+    internal IUndoableHistory HistoryOf(ShareLink link) => new SharedHistory(AtOwner(link), link, _own.Id, _client.ReaderFilter);
 
     private async Task<ShareResult> GrantAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {
@@ -155,12 +155,15 @@ public sealed class SubscriberShares
         }
     }
 
-    private SubscriberClient OwnerOf(ShareLink link) => _client.Subscriber(link.Owner).ObservedBy(_own.Observer);
+    // The owner's grain gets the recipient's credential.
+    private SubscriberClient AtOwner(ShareLink link) => _client.Create(link.Owner, _own.Policy);
+
+    private SubscriberClient OwnerOf(ShareLink link) => AtOwner(link).ObservedBy(_own.Observer);
 
     private bool IsOver(ShareLink link) => link.State is ShareState.Declined or ShareState.Left && link.ChangedAt + ShareLink.Grace < _time.GetUtcNow();
 
     private async Task<bool> TellAsync(ShareLink link, ShareChange change, CancellationToken cancellationToken) =>
-        (await _client.Subscriber(link.Owner).ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), change, cancellationToken).ConfigureAwait(false)).Refusal is null;
+        (await AtOwner(link).ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), change, cancellationToken).ConfigureAwait(false)).Refusal is null;
 
     private async Task<ReceivedShare?> FindAsync(ShareLink link, string? language, CancellationToken cancellationToken)
     {

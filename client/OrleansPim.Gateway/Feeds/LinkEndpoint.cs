@@ -46,7 +46,8 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         }
 
         var secret = LinkSecret.Find(http.Request.Path.Value ?? string.Empty) ?? throw HttpRefusal.NotFound();
-        var linked = await client.Subscriber(secret.Subscriber).Feeds.OpenLinkAsync(secret.Hash, http.RequestAborted) ?? throw HttpRefusal.NotFound();
+        var linked = await client.Operator.Subscriber(secret.Subscriber).Feeds.OpenLinkAsync(secret.Hash, http.RequestAborted)
+            ?? throw HttpRefusal.NotFound();
         if (!limit.TryTake(secret.Hash))
         {
             http.Response.Headers.RetryAfter = "60";
@@ -79,7 +80,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
             var head = PublishedCalendar.Begin(name, TextOf(linked.Calendar, FeedSource.Colour), TextOf(linked.Calendar, TimeZone));
             await file.WriteAsync(head, http.RequestAborted);
             var published = new PublishedCalendar(linked.ShowsDetails, Encoding.UTF8.GetBytes(secret.Secret), since);
-            await WriteEventsAsync(http, file, disk, client.Subscriber(secret.Subscriber), linked.Calendar, published);
+            await WriteEventsAsync(http, file, disk, client.Operator.Subscriber(secret.Subscriber), linked.Calendar, published);
             await file.WriteAsync(published.Finish(TextOf(linked.Calendar, TimeZone)), http.RequestAborted);
 
             var disposition = new ContentDispositionHeaderValue("inline");
@@ -95,7 +96,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
     // A link that shows only busy times names its owner by the user name, which its address reveals anyway.
     private async Task<string> DefaultNameAsync(SubscriberId owner, LinkedCalendar linked, CancellationToken cancellationToken)
     {
-        var profile = (await client.Subscriber(owner).GetInfoAsync(ReadConsistency.Bounded, cancellationToken)).Profile;
+        var profile = (await client.Operator.Subscriber(owner).GetInfoAsync(ReadConsistency.Bounded, cancellationToken)).Profile;
         return SharedNames.OfUnnamed(linked.Calendar.Id, (linked.ShowsDetails ? profile?.Name : null) ?? owner.Value, profile?.Language);
     }
 

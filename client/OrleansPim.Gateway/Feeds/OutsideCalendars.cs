@@ -104,10 +104,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     {
         if (copy is not { IsEmpty: false } || (feed.Reading is { } known && copy.ReadAt - known.At <= (copy.Calendar.Tag == known.Tag ? Longest : pause)))
             return;
-
-        // The service records what it fetched, whichever device asked for the calendar.
-        CallerCredential.Withdraw();
         var put = new PutFeed { Id = feed.Id, Reading = new FeedReading(copy.Calendar.Tag, copy.ReadAt) };
-        await subscriber.Feeds.ChangeAsync(DeviceId.Administration, put, cancellationToken);
+        await subscriber.Feeds.RecordReadingAsync(put, cancellationToken);
     }
 }

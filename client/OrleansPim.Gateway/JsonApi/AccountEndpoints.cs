@@ -33,7 +33,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
     public async Task<Ok<IReadOnlyList<AccountOrderModel>>> OrdersAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
-        var orders = await client.GetOrdersAsync(call.Subscriber.Id, call.Cancellation);
+        var orders = await client.OrdersOfAsync(call.Subscriber, call.Cancellation);
         return TypedResults.Ok<IReadOnlyList<AccountOrderModel>>([.. orders.Select(order => new AccountOrderModel(order.At, order.What, order.Role))]);
     }
 

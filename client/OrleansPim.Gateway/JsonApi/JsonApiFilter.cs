@@ -6,8 +6,7 @@ using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Lets a device of the subscriber through, and nobody else. All that can go wrong becomes a problem document here.</summary>
-internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCredentials credentials, PimClient client, ProblemAnswer problems)
-    : IEndpointFilter
+internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCredentials credentials, ProblemAnswer problems) : IEndpointFilter
 {
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
@@ -16,20 +15,18 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
         var isImport = http.Request.Path.Value!.EndsWith("/import", StringComparison.Ordinal);
         if (isImport || IsPhotoUpload(http.Request))
             BodyReader.LiftServerLimit(http);
-        if (isImport && HttpMethods.IsPost(http.Request.Method))
-            ImportSignIn.Announce();
+        var isForPerson = isImport && HttpMethods.IsPost(http.Request.Method);
         RequestPurpose.Announce(http.Request);
         try
         {
             OtherSites.Refuse(http.Request);
-            if (await authenticator.AuthenticateAsync(http) is not { } device)
+            if (await authenticator.AuthenticateAsync(http, isForPerson) is not { } device)
                 return ProblemAnswer.Of(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
 
             // The same words whether that subscriber exists or not.
             if (http.GetRouteValue("id") as string != device.Subscriber.Value)
                 return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "You do not have access to this URL.");
-            credentials.Attach(http, device.ToCredential());
-            var call = new JsonCall(http, client.Subscriber(device.Subscriber).ObservedBy(CheckedRequest.Of(http)), device.Device);
+            var call = new JsonCall(http, credentials.Bind(http, device.ToCredential(), isForPerson).ObservedBy(CheckedRequest.Of(http)), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
             RequestBudget.Of(http).SignIn(device.Subscriber);

@@ -18,7 +18,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
     {
         var call = JsonCall.Of(http);
         var (grants, links) = SubscriberShares.Of(await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation));
-        var received = await client.Shares(call.Subscriber.Id).ListAsync(links, call.Cancellation);
+        var received = await client.SharesOf(call.Subscriber).ListAsync(links, call.Cancellation);
         return TypedResults.Ok(new SharesModel([.. grants.Select(ModelOf)], [.. received.Select(ModelOf)]));
     }
 
@@ -33,7 +33,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
             ReadWriteExceptPrivate => ShareAccess.ReadWriteExceptPrivate,
             _ => throw HttpRefusal.BadRequest($"The access must be {Read}, {ReadWriteExceptPrivate} or {ReadWrite}."),
         });
-        return await client.Shares(call.Subscriber.Id).GiveAsync(requestIds.Next(), call.Device, share, call.Cancellation) is { } refusal
+        return await client.SharesOf(call.Subscriber).GiveAsync(requestIds.Next(), call.Device, share, call.Cancellation) is { } refusal
             ? throw ShareRefusals.Translate(refusal)
             : await ListAsync(http);
     }
@@ -42,7 +42,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
     {
         var call = JsonCall.Of(http);
         var share = new EndShare(CollectionAddress.Read(kind, collection), ShareRefusals.ReadPerson(with));
-        await client.Shares(call.Subscriber.Id).EndAsync(requestIds.Next(), call.Device, share, call.Cancellation);
+        await client.SharesOf(call.Subscriber).EndAsync(requestIds.Next(), call.Device, share, call.Cancellation);
         return await ListAsync(http);
     }
 
@@ -58,7 +58,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
             "left" => ShareState.Left,
             _ => throw HttpRefusal.BadRequest("The state must be accepted, declined or left."),
         };
-        var (shares, id) = (client.Shares(call.Subscriber.Id), ShareId.Read(share) ?? throw HttpRefusal.NotFound());
+        var (shares, id) = (client.SharesOf(call.Subscriber), ShareId.Read(share) ?? throw HttpRefusal.NotFound());
         var isThere = (model.Reminders is not { } isOn || await shares.SwitchRemindersAsync(id, isOn, call.Cancellation))
             && (state is null || await shares.AnswerAsync(requestIds.Next(), call.Device, id, state.Value, call.Cancellation));
         return isThere ? await ListAsync(http) : throw HttpRefusal.NotFound();

@@ -1,22 +1,26 @@
 namespace OrleansPim.Gateway.Requests;
 
 /// <summary>Binds a request to the credential that it was authenticated with, so that the request ends when the credential does. Thread-safe.</summary>
-/// <remarks>The grain checks the credential of each change. A read has no such check, so the credential is checked again while a slow body arrives.</remarks>
+/// <remarks>The grain checks the credential of each call. A request makes no call while it waits for a slow body, so that is checked separately.</remarks>
 internal sealed class RequestCredentials(PimClient client, TimeProvider time)
 {
     /// <summary>How old the last check may be when a part of the body is handed to the request.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Attaches a credential to all later grain calls of the calling <see langword="async"/> method, and to the request's body.</summary>
-    /// <remarks>Reading the body then throws <see cref="InvalidException"/> with <see cref="InvalidReason.CredentialRevoked"/> after a revocation.</remarks>
-    public void Attach(HttpContext http, CallerCredential credential)
+    /// <summary>Returns the client with which a request makes all its calls, and binds the request's body to it.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="credential">The credential that it was authenticated with.</param>
+    /// <param name="isForPerson">See <see cref="CallContext.IsForPerson"/>.</param>
+    public SubscriberClient Bind(HttpContext http, CallerCredential credential, bool isForPerson = false)
     {
-        credential.Announce();
+        var subscriber = client.Bind(credential, isForPerson);
         if (http.Request.ContentLength != 0 && !HttpMethods.IsGet(http.Request.Method))
-            http.Request.Body = new CheckedBody(http.Request.Body, credential, client, time);
+            http.Request.Body = new CheckedBody(http.Request.Body, credential, subscriber, time);
+        return subscriber;
     }
 
-    private sealed class CheckedBody(Stream body, CallerCredential credential, PimClient client, TimeProvider time) : ForwardStream
+    // Throws InvalidException after a revocation.
+    private sealed class CheckedBody(Stream body, CallerCredential credential, SubscriberClient subscriber, TimeProvider time) : ForwardStream
     {
         private long _checkedAt = time.GetTimestamp();
 
@@ -25,8 +29,10 @@ internal sealed class RequestCredentials(PimClient client, TimeProvider time)
             var read = await body.ReadAsync(buffer, cancellationToken);
             if (time.GetElapsedTime(_checkedAt) < CheckInterval)
                 return read;
-            var info = await client.Subscriber(credential.Subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+            var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
             _checkedAt = time.GetTimestamp();
+
+            // A silo before 0.6.0 answers without a check.
             return credential.IsValidIn(info) ? read : throw CallerCredential.Revoked();
         }
     }

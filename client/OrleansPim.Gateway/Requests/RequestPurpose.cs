@@ -12,5 +12,5 @@ internal static class RequestPurpose
     };
 
     /// <summary>Attaches the purpose to all later grain calls of the calling <see langword="async"/> method. Call it before the password check.</summary>
-    public static void Announce(HttpRequest request) => CallPurposes.Announce(Of(request));
+    public static void Announce(HttpRequest request) => CallContext.RaisePurpose(Of(request));
 }

@@ -16,7 +16,7 @@ internal static class DeviceViews
     /// <summary>The link whose token is in the request's path; <see langword="null"/> if it does not work.</summary>
     public static async Task<OpenLink?> FindLinkAsync(this PimClient client, Guest guest) =>
         OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret)
-        && await client.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation) is { } link
+        && await client.Operator.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation) is { } link
             ? new OpenLink(subscriber, link)
             : null;
 

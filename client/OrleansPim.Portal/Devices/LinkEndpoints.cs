@@ -27,7 +27,7 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
         if (await client.FindLinkAsync(guest) is not { Link.Purpose: LinkPurpose.Phone or LinkPurpose.Account } open)
             return Over(guest);
         var isWelcome = open.Link.Purpose == LinkPurpose.Account
-            && await client.Subscriber(open.Subscriber).Access.GetAsync(guest.Cancellation) is { Devices.Count: 0, SignedOut.Count: 0 };
+            && await client.Operator.Subscriber(open.Subscriber).Access.GetAsync(guest.Cancellation) is { Devices.Count: 0, SignedOut.Count: 0 };
         return guest.Show<LinkPage>(open with { IsWelcome = isWelcome });
     }
 

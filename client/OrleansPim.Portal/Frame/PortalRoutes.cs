@@ -37,7 +37,7 @@ internal sealed class PortalRoutes(
     /// <summary>A form that revokes a credential. It needs a password, and is served also by an overloaded silo.</summary>
     public void PostRevocation(string pattern, Func<Visit, Task<IResult>> answer) => MapPost(pattern, Form, async guest =>
     {
-        CallPurposes.Announce(CallPurpose.Revocation);
+        CallContext.RaisePurpose(CallPurpose.Revocation);
         return await SignedIn(Need.Password, answer)(guest);
     });
 
@@ -85,7 +85,7 @@ internal sealed class PortalRoutes(
     {
         traffic.Admit(visit.Subscriber.Id, visit.DeviceInfo.Id);
         RequestBudget.Of(visit.Http).SignIn(visit.Subscriber.Id);
-        await visit.FindSharedAsync(client.Shares(visit.Subscriber.Id));
+        await visit.FindSharedAsync(client.SharesOf(visit.Subscriber));
         visit.Outside = await feeds.FindAsync(visit);
         return await answer(visit);
     }

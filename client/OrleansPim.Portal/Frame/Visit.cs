@@ -100,7 +100,7 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
 
     /// <summary>The calls on the invitations of the subscriber, or of a share's owner.</summary>
     public SubscriberScheduling SchedulingOf(SubscriberId? owner = null) =>
-        Http.RequestServices.GetRequiredService<PimClient>().Scheduling(owner ?? subscriber.Id);
+        Http.RequestServices.GetRequiredService<PimClient>().SchedulingOf(subscriber, owner);
 
     /// <summary>The history that has an author's changes: the subscriber's own, or a share's.</summary>
     /// <exception cref="HttpRefusal">404: the share has ended.</exception>

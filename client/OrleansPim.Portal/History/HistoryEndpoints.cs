@@ -88,7 +88,7 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
         if (request.OnlyRemovals || request.Text is not null || (request.Author is { } author && author != DeviceId.Administration))
             return [];
         var (after, until) = await FindPeriodAsync(visit, request, page);
-        return [.. (await client.GetOrdersAsync(visit.Subscriber.Id, visit.Cancellation)).Where(order => order.At > after && !(order.At > until))];
+        return [.. (await client.OrdersOfAsync(visit.Subscriber, visit.Cancellation)).Where(order => order.At > after && !(order.At > until))];
     }
 
     /// <summary>The time that a page covers. The first page has no end, and the last no beginning.</summary>

@@ -105,7 +105,7 @@ internal sealed class MailedInvitationEndpoints(PimClient client, PageSupplies s
         if (message is null || Describe(guest, invited, request, message) is not { } invitation)
             return Refuse(guest, StatusCodes.Status422UnprocessableEntity, "mailed.unreadable");
         return HttpMethods.IsPost(guest.Http.Request.Method)
-            ? await AnswerAsync(guest, client.Scheduling(found.Organizer), token, invitation)
+            ? await AnswerAsync(guest, client.Operator.Scheduling(found.Organizer), token, invitation)
             : guest.Show<MailedInvitationPage>(invitation);
     }
 }

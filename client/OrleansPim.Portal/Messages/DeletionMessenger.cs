@@ -74,7 +74,7 @@ internal sealed partial class DeletionMessenger(
 
     private async Task TellAsync(Errand errand, CancellationToken cancellationToken)
     {
-        var subscriber = client.Subscriber(errand.Subscriber);
+        var subscriber = client.Operator.Subscriber(errand.Subscriber);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         var compose = errand.Device is null
             ? await ClaimRollbackAsync(errand, subscriber, info, cancellationToken)

@@ -7,7 +7,7 @@ namespace OrleansPim.Portal.Messages;
 
 /// <summary>Creates a sign-in link or a confirmation link, and mails it to the profile's address. Thread-safe.</summary>
 /// <remarks>The link starts with the configured URL. A request's <c>Host</c> header could name an attacker's server.</remarks>
-internal sealed class LinkMail(PimClient client, AccountMail mail, IOptions<MailOptions> options)
+internal sealed class LinkMail(AccountMail mail, IOptions<MailOptions> options)
 {
     /// <summary>The paths of the links, which their tokens follow.</summary>
     public const string SignInPath = "/sign-in/link/", ConfirmationPath = "/settings/confirm/";
@@ -22,10 +22,12 @@ internal sealed class LinkMail(PimClient client, AccountMail mail, IOptions<Mail
 
     /// <returns>Why the grain refused the link; <see langword="null"/> if the mail was sent or queued.</returns>
     /// <exception cref="MailException">The mail was neither sent nor queued.</exception>
-    public async Task<RefusalReason?> SendAsync(SubscriberId id, LinkPurpose purpose, DeviceId by, string to, Words words, CancellationToken cancellationToken)
+    public async Task<RefusalReason?> SendAsync(
+        SubscriberClient subscriber, LinkPurpose purpose, DeviceId by, string to, Words words, CancellationToken cancellationToken)
     {
+        var id = subscriber.Id;
         var request = new LinkRequest(purpose, by) { Email = to, Lifetime = TimeSpan.FromMinutes(LifetimeMinutes) };
-        var result = await client.Subscriber(id).Access.MakeLinkAsync(request, cancellationToken);
+        var result = await subscriber.Access.MakeLinkAsync(request, cancellationToken);
         if (result.Link is not { } link)
             return result.Refusal;
         var (kind, key, path) = purpose == LinkPurpose.SignIn

@@ -28,7 +28,7 @@ internal sealed partial class EmailEndpoints(PimClient client, LinkMail mail, IL
             return null;
         try
         {
-            return await mail.SendAsync(visit.Subscriber.Id, LinkPurpose.ConfirmEmail, visit.Device, to, words, visit.Cancellation) switch
+            return await mail.SendAsync(visit.Subscriber, LinkPurpose.ConfirmEmail, visit.Device, to, words, visit.Cancellation) switch
             {
                 null => (true, words["confirm.sent.text", to, LinkMail.LifetimeMinutes]),
                 RefusalReason.LimitReached => (false, words["confirm.too-often", LinkMail.LifetimeMinutes]),

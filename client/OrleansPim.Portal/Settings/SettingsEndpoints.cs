@@ -51,22 +51,22 @@ internal sealed class SettingsEndpoints(
             return prompt;
         await visit.EditProfileAsync(ItemWriter.IntentionOf(visit), before, profile);
 
+        // A new address ends a browser that was remembered by a sign-in link. The password that was just entered is still valid.
+        var after = profile.Email == before.Email ? visit : sessions.WithoutBrowser(visit);
+
         // The very same words were saved and taken back before, and are not saved twice.
-        if (profile != before && await visit.Subscriber.GetProfileAsync(CancellationToken.None) == before)
+        if (profile != before && await after.Subscriber.GetProfileAsync(CancellationToken.None) == before)
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before");
         var isForgotten = profile.Email != before.Email && sessions.DetachMailBrowser(visit);
         if (profile.Email != before.Email)
         {
             var (id, former) = (visit.Subscriber.Id, AccountMail.FindAddress(visit.Info));
             await mail.NotifyAsync(id, former, visit.Words["page.address-changed"], visit.Words["page.address-changed.text", id]);
-
-            // The change has ended a browser that was remembered by a sign-in link. The password that was just entered still asks for the confirmation.
-            (visit.Session.ToCredential() with { Browser = null }).Announce();
         }
 
         var undo = new Undo(Address, ProfileForm.Of(before).ToFields().Concat(ProfileForm.Of(profile).ToFormerFields()).ToDictionary());
         var words = visit.Session.WordsOf(visit, profile);
-        var mailed = profile.Email == before.Email ? null : await email.SendAsync(visit, profile.Email, words);
+        var mailed = profile.Email == before.Email ? null : await email.SendAsync(after, profile.Email, words);
         var (back, text) = (SeeOther.Local(visit.Field("back"), Address), mailed?.Text);
         text = isForgotten ? $"{text} {words["settings.browser-forgotten"]}".TrimStart() : text;
 

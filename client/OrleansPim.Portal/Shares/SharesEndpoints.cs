@@ -166,7 +166,7 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
         _ => "shares.wrong.gone",
     });
 
-    private SubscriberShares SharesOf(Visit visit) => client.Shares(visit.Subscriber.Id);
+    private SubscriberShares SharesOf(Visit visit) => client.SharesOf(visit.Subscriber);
 
     private static IResult Withdrawn(Visit visit) => visit.Tell(Page, new Notice(visit.Words["shares.withdrawn"], null, null) { Kind = "wrong" });
 

@@ -42,21 +42,22 @@ internal sealed class MailSignInEndpoints(PimClient client, Sessions sessions, L
     private async Task<IResult> SignInAsync(Guest guest)
     {
         if (!OneTimeLink.TryParse(guest.Route("token"), out var id, out var secret)
-            || await client.Subscriber(id).Access.SignInByLinkAsync(secret, guest.Request, guest.Cancellation) is not { } signIn)
+            || await client.Operator.Subscriber(id).Access.SignInByLinkAsync(secret, guest.Request, guest.Cancellation) is not { } signIn)
         {
             return Over(guest);
         }
 
+        var subscriber = client.Operator.Subscriber(id);
         if (signIn.Owner is { } owner)
         {
-            new CallerCredential(id, owner.Id, owner.Stamp) { MailStamp = signIn.MailStamp }.Announce();
+            subscriber = client.Bind(new CallerCredential(id, owner.Id, owner.Stamp) { MailStamp = signIn.MailStamp }, isForPerson: true);
             if (guest.Field("renew").Length == 0)
                 return await sessions.BeginAsync(guest, id, owner, signIn.MailStamp) is { } visit ? SignInEndpoints.GoOn(visit) : Over(guest);
         }
 
         // A silo before 0.5.0 may name no owner. There is then no password to bind a session to, so the subscriber gets a new one too.
         var request = new LinkRequest(LinkPurpose.Account, signIn.Owner?.Id ?? DeviceId.Administration);
-        return (await client.Subscriber(id).Access.MakeLinkAsync(request, guest.Cancellation)).Link is { } link
+        return (await subscriber.Access.MakeLinkAsync(request, guest.Cancellation)).Link is { } link
             ? LinkEndpoints.Open(guest, link, remembers: guest.Field(Sessions.RememberField).Length > 0)
             : Over(guest);
     }

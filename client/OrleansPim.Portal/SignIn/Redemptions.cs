@@ -10,7 +10,7 @@ internal sealed class Redemptions(PimClient client, Sessions sessions, AccountMa
     public async Task<AddDeviceResult> RedeemAsync(Guest guest, SubscriberId id, string secret)
     {
         // An aborted request must not replace the password without the notice.
-        var result = await client.Subscriber(id).Access.RedeemAsync(secret, guest.Request, CancellationToken.None);
+        var result = await client.Operator.Subscriber(id).Access.RedeemAsync(secret, guest.Request, CancellationToken.None);
         await mail.NotifyAsync(id, result.NoticeEmail, guest.Words["message.password"], guest.Words["message.password.text", id]);
         return result;
     }

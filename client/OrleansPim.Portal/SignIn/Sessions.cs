@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using NodaTime;
+using OrleansPim.Client.SignIn;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
@@ -30,10 +31,8 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
     public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, string password, bool isTyped = true)
     {
         // The devices first: one that is made again in between must not lend its stamp to the password of the one before.
-        var subscriber = client.Subscriber(id);
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation);
-        ImportSignIn.Announce();
-        var label = (await subscriber.AuthenticateAsync(password, guest.Cancellation)).Device;
+        var info = await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation);
+        var label = (await client.CheckPasswordAsync(id, password, isForPerson: true, guest.Cancellation)).Device;
 
         // A device with that label would act with the rights of staff.
         return label != DeviceId.Administration && info.Devices.FirstOrDefault(one => one.Id == label) is { } device
@@ -45,7 +44,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
     /// <returns><see langword="null"/> if the device has ended since.</returns>
     public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, DeviceInfo owner, long mailStamp)
     {
-        var info = await client.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, guest.Cancellation);
+        var info = await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, guest.Cancellation);
         return info.Devices.Any(device => device.Id == owner.Id && device.Stamp == owner.Stamp)
             ? await BeginAsync(guest, info, owner, isTyped: true, mailStamp)
             : null;
@@ -60,8 +59,8 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         if ((Read(guest, BrowserCookie) ?? Read(guest, SessionCookie)) is not { Browser: { } browser } session)
             return;
 
-        // A second click aborts this request after the cookies are gone.
-        var subscriber = client.Subscriber(SubscriberId.Parse(session.Subscriber));
+        // A second click aborts this request after the cookies are gone. The service revokes, because the account may refuse the credential for now.
+        var subscriber = client.Operator.Subscriber(SubscriberId.Parse(session.Subscriber));
         if ((await FindInfoAsync(subscriber, CancellationToken.None))?.SignIn is not null)
             await subscriber.Access.ForgetBrowserAsync(new RequestId(browser), new DeviceId(session.Device), CancellationToken.None);
     }
@@ -77,6 +76,9 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         return true;
     }
 
+    /// <summary>The same visit with the credential of the session's password alone, which outlives its remembered browser.</summary>
+    public Visit WithoutBrowser(Visit visit) => new(visit, ClientOf(visit.Session with { Browser = null }), visit.Session, visit.Info);
+
     /// <summary>What the cookies say, whether or not they still count.</summary>
     public Session? Read(Guest guest) => Read(guest, SessionCookie) ?? Read(guest, BrowserCookie);
 
@@ -90,11 +92,15 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         {
             if (ReadUnexpired(guest, cookie) is not { } session)
                 continue;
-            var subscriber = client.Subscriber(SubscriberId.Parse(session.Subscriber));
-            if (await FindInfoAsync(subscriber, guest.Cancellation) is not { } info)
-                continue;
-            if (Stands(cookie, session, info))
+            var subscriber = ClientOf(session);
+            var info = await FindInfoAsync(subscriber, guest.Cancellation);
+            if (info is not null && Stands(cookie, session, info))
                 return (new Visit(guest, subscriber, session, info), SessionEnd.Other);
+
+            // A revoked credential reads nothing, so the service looks up the reason.
+            info ??= await FindInfoAsync(client.Operator.Subscriber(subscriber.Id), guest.Cancellation);
+            if (info is null)
+                continue;
             if (info.DeletedAt is not null)
                 end = SessionEnd.AccountDeleted;
             else if (end == SessionEnd.Other && info.SignIn?.HasMailStamp(session.MailStamp) is false)
@@ -115,7 +121,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         {
             return await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         }
-        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        catch (InvalidException exception) when (exception.Reason is InvalidReason.UnknownSubscriber or InvalidReason.CredentialRevoked)
         {
             return null;
         }
@@ -123,7 +129,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
 
     private async Task<Visit?> BeginAsync(Guest guest, SubscriberInfo info, DeviceInfo device, bool isTyped, long mailStamp = 0)
     {
-        var subscriber = client.Subscriber(info.Id);
+        var subscriber = client.Bind(new CallerCredential(info.Id, device.Id, device.Stamp) { MailStamp = mailStamp }, isForPerson: true);
         var remembered = ReadUnexpired(guest, BrowserCookie);
         var session = new Session(info.Id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, isTyped)
         {
@@ -150,8 +156,10 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         }
 
         Write(guest, SessionCookie, session);
-        return new Visit(guest, subscriber, session, info);
+        return new Visit(guest, ClientOf(session), session, info);
     }
+
+    private SignedInClient ClientOf(Session session) => client.Bind(session.ToCredential(), isForPerson: true);
 
     private Session? Read(Guest guest, Cookie cookie) => supplies.Envelope.Open<Session>(cookie.Purpose, guest.Http.Request.Cookies[cookie.NameIn(guest.Http)]);
 

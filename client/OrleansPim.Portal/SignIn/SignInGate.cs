@@ -94,7 +94,7 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
 
     private async Task<IResult> AnswerAsync(Visit visit, Func<Visit, Task<IResult>> answer)
     {
-        credentials.Attach(visit.Http, visit.Session.ToCredential());
+        credentials.Bind(visit.Http, visit.Session.ToCredential(), isForPerson: true);
         return await answer(visit);
     }
 

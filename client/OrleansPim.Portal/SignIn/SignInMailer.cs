@@ -106,11 +106,12 @@ internal sealed partial class SignInMailer(PimClient client, LinkMail mail, Page
     // The directory may be outdated, and so may this read. The grain issues the link only if the address is still the confirmed one.
     private async Task SendAsync(SubscriberId id, string? onlyTo, Language language, CancellationToken cancellationToken)
     {
-        var info = await client.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        var subscriber = client.Operator.Subscriber(id);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         if (info is not { SignIn.IsEmailConfirmed: true, Profile.Email: { } to } || onlyTo?.Equals(to, StringComparison.OrdinalIgnoreCase) == false)
             return;
         var words = supplies.Vocabulary.For(Language.Find(info.Profile.Language) ?? language, DateTimeZone.Utc, supplies.Time.GetUtcNow());
-        await mail.SendAsync(id, LinkPurpose.SignIn, DeviceId.Administration, to, words, cancellationToken);
+        await mail.SendAsync(subscriber, LinkPurpose.SignIn, DeviceId.Administration, to, words, cancellationToken);
     }
 
     private async Task LogFailureAsync(Task work, CancellationToken cancellationToken)

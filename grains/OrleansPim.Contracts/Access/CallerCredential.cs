@@ -1,10 +1,11 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>The credential that a front end has authenticated for a request. The grain refuses a change if this credential is revoked by then.</summary>
+/// <summary>The credential that a front end has authenticated for a request. The grain refuses a call if this credential is revoked by then.</summary>
 /// <remarks>
-/// The credential is sent as text in the request context, so a silo before 0.5.0 ignores it. A call without a credential has an operator's rights.
+/// It is sent in the <see cref="CallContext"/>. A silo of version 0.5.0 checks it only for changes, and an older one ignores it.
 /// The credential is no secret, and does not protect a silo from its clients. Thread-safe.
 /// </remarks>
 /// <param name="Subscriber">The authenticated subscriber. For a change through a share, this is the recipient.</param>
@@ -12,13 +13,10 @@ namespace OrleansPim.Contracts.Access;
 /// <param name="Stamp">The <see cref="AuthenticationResult.Stamp"/> of that check. With 0, any device with the same label is accepted.</param>
 public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, long Stamp)
 {
-    private const string Key = "pim.credential";
-
-    /// <summary>Gets the credential of the current flow, or <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets the <see cref="CallContext.Credential"/> of the current flow, or <see langword="null"/> if there is none.</summary>
     /// <exception cref="InvalidException">The request context holds a malformed credential (<see cref="InvalidReason.Argument"/>).</exception>
-    public static CallerCredential? Announced => RequestContext.Get(Key) is { } value
-        ? Parse(value as string) ?? throw new InvalidException(InvalidReason.Argument, "The credential in the request context is malformed.")
-        : null;
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static CallerCredential? Announced => CallContext.Current.Credential;
 
     /// <summary>Gets the <see cref="RememberedBrowser.Id"/> whose revocation also ends this credential, or <see langword="null"/>.</summary>
     public RequestId? Browser { get; init; }
@@ -30,17 +28,20 @@ public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, 
     public long MailStamp { get; init; }
 
     /// <summary>Gets a value indicating whether the current flow has a credential.</summary>
-    public static bool IsAnnounced => RequestContext.Get(Key) is not null;
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static bool IsAnnounced => Announced is not null;
 
     /// <summary>Removes the credential from all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
-    public static void Withdraw() => RequestContext.Remove(Key);
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static void Withdraw() => CallContext.DropCredential();
 
     /// <summary>Creates the exception for a credential that has been revoked.</summary>
     public static InvalidException Revoked() => new(InvalidReason.CredentialRevoked, "This device or browser has been signed out. Sign in again.");
 
     /// <summary>Attaches the credential to all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
-    public void Announce() => RequestContext.Set(
-        Key, string.Create(CultureInfo.InvariantCulture, $"{Subscriber.Value}\n{Device.Value}\n{Stamp}\n{Browser?.Value:N}\n{MailStamp}"));
+    /// <remarks>For programs written before 0.6.0. A client that is returned by a sign-in sends its credential by itself.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public void Announce() => (CallContext.Current with { Credential = this }).Enter();
 
     /// <summary>Determines whether this is the credential of a device, and not of an earlier device with the same label.</summary>
     public bool IsOf(DeviceInfo device) => device.Id == Device && (device.Stamp == Stamp || Stamp == 0 || device.Stamp == 0);
@@ -50,8 +51,11 @@ public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, 
         && info.SignIn?.HasMailStamp(MailStamp) is not false
         && (Browser is null || info.SignIn is null || info.SignIn.Browsers.Any(browser => browser.Id == Browser));
 
+    internal string Format() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Subscriber.Value}\n{Device.Value}\n{Stamp}\n{Browser?.Value:N}\n{MailStamp}");
+
     // A later version may append fields.
-    private static CallerCredential? Parse(string? text)
+    internal static CallerCredential? Parse(string? text)
     {
         if (text?.Split('\n') is not [var name, var device, var number, var browser, .. var rest] || !SubscriberId.TryParse(name, out var subscriber)
             || !long.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var stamp)

@@ -9,4 +9,8 @@ public sealed class InvalidException(InvalidReason reason, string message) : Pim
     /// <summary>Gets the rule that the request violates.</summary>
     [Id(0)]
     public InvalidReason Reason { get; } = reason;
+
+    /// <summary>Gets a value indicating whether a <see cref="InvalidReason.CredentialRevoked"/> is due to the deletion of the account.</summary>
+    [Id(1)]
+    public bool IsAccountDeleted { get; init; }
 }

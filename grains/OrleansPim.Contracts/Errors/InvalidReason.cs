@@ -101,7 +101,7 @@ public enum InvalidReason
     /// <summary>The call's <see cref="CallerCredential"/> has been revoked. Authenticate again.</summary>
     CredentialRevoked = 80,
 
-    /// <summary>The call's <see cref="CallerCredential"/> is valid, but lacks the right to make this change.</summary>
+    /// <summary>The call's <see cref="CallerCredential"/> is valid, but lacks the right to make this call.</summary>
     NotAuthorized = 81,
 
     /// <summary>

@@ -18,7 +18,7 @@ public sealed record AuthenticationResult([property: Id(0)] DeviceId? Device)
     [Id(46)]
     public long Stamp { get; init; }
 
-    /// <summary>Gets a value indicating whether the password was accepted only because of <see cref="ImportSignIn"/>. Do not cache the result.</summary>
+    /// <summary>Gets a value indicating whether the password was accepted only because of <see cref="CallContext.IsForPerson"/>. Do not cache it.</summary>
     [Id(47)]
     public bool IsOnHold { get; init; }
 }

@@ -1,18 +1,14 @@
+using System.ComponentModel;
+
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Gives the reads that prepare a change, such as its password check, the priority of that change.</summary>
-/// <remarks>The purpose is sent in the request context, so a silo before 0.5.0 ignores it. It grants no rights. Thread-safe.</remarks>
+/// <summary>Reads and raises <see cref="CallContext.Purpose"/>, for programs written before 0.6.0. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CallPurposes
 {
-    private const string Key = "pim.purpose";
-
     /// <summary>Gets the purpose of the current flow; <see cref="CallPurpose.Read"/> if none was announced.</summary>
-    public static CallPurpose Announced => RequestContext.Get(Key) is int value ? (CallPurpose)value : CallPurpose.Read;
+    public static CallPurpose Announced => CallContext.Current.Purpose;
 
-    /// <summary>Raises the purpose of all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
-    public static void Announce(CallPurpose purpose)
-    {
-        if (purpose > Announced)
-            RequestContext.Set(Key, (int)purpose);
-    }
+    /// <inheritdoc cref="CallContext.RaisePurpose"/>
+    public static void Announce(CallPurpose purpose) => CallContext.RaisePurpose(purpose);
 }

@@ -12,7 +12,7 @@ namespace OrleansPim.Contracts.Subscribers;
 /// If the subscriber was never provisioned, every method except <see cref="ProvisionAsync"/>, <see cref="AuthenticateAsync"/>, <see cref="FindLinkAsync"/>,
 /// <see cref="RedeemAsync"/> and <see cref="GetStandingAsync"/> throws <see cref="InvalidException"/> with <see cref="InvalidReason.UnknownSubscriber"/>.
 /// Methods that write may also throw <see cref="UnknownOutcomeException"/> (retry with the same request id) and <see cref="ConflictException"/> (nothing
-/// changed, because another activation took over). With a <see cref="CallerCredential"/>, they may throw <see cref="InvalidException"/> with
+/// changed, because another activation took over). With a <see cref="CallerCredential"/>, any call may throw <see cref="InvalidException"/> with
 /// <see cref="InvalidReason.CredentialRevoked"/> or <see cref="InvalidReason.NotAuthorized"/>. Reads and changes of a deleted account throw
 /// <see cref="InvalidReason.AccountDeleted"/>, or return their own refusal. .NET gateways use the client library, which adds request ids and retries.
 /// </remarks>

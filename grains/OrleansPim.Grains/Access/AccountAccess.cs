@@ -13,7 +13,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
 
     public SignInFailures Failures { get; } = new(subscriber, changes);
 
-    private static long CallerMailStamp => CallerCredential.Announced?.MailStamp ?? 0;
+    private static long CallerMailStamp => CallContext.Current.Credential?.MailStamp ?? 0;
 
     private DateTimeOffset Now => subscriber.Settings.Time.GetUtcNow();
 
@@ -55,6 +55,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="ISubscriberGrain.FindLinkAsync"/>
     public async Task<LinkInfo?> FindLinkAsync(string secret, CancellationToken cancellationToken)
     {
+        // The secret is the proof here.
+        CallContext.DropCredential();
         if (await subscriber.TryOpenAsync(cancellationToken) is null)
             return null;
         var state = await subscriber.ReadAsync(ReadConsistency.Linearizable, cancellationToken);
@@ -150,7 +152,12 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
         RequestId requestId, DeviceId by, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide, CancellationToken cancellationToken)
     {
         ChangeRules.Check(requestId, by);
-        return changes.RunAsync(requestId, by, decide, cancellationToken);
+        var caller = CallContext.Current.Credential?.Device ?? by;
+        return changes.RunAsync(requestId, by, Decide, cancellationToken);
+
+        // The deciders grant the rights of the device that the call names, so a phone must not name another one.
+        Decision<TResult> Decide(SubscriberState state, DateTimeOffset time) =>
+            caller != by && state.Devices.ContainsKey(by.Value) ? decide(state, time) with { NeedsOwner = true } : decide(state, time);
     }
 
     private RequestId NewRequest() => new(subscriber.Settings.Ids.NextId());

@@ -57,7 +57,8 @@ internal static class DeviceDecider
     }
 
     /// <summary>Adds a device.</summary>
-    public static Decision<AddDeviceResult> Decide(SubscriberState state, RequestId requestId, DeviceId device, AppPassword password, bool isByStaff = false)
+    public static Decision<AddDeviceResult> Decide(
+        SubscriberState state, RequestId requestId, DeviceId device, AppPassword password, bool isByStaff = false, DeviceKind kind = DeviceKind.First)
     {
         var isRetry = state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.AddDevice) is not null;
         if (state.IsDeleted)
@@ -67,7 +68,7 @@ internal static class DeviceDecider
         if (!state.Devices.ContainsKey(device.Value) && state.Devices.Count >= SubscriberLimits.Devices)
             return Decision<AddDeviceResult>.Nothing(new AddDeviceResult(null, RefusalReason.LimitReached));
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.AddDevice } };
-        content.Mutations.Add(Add(device, password, isByStaff));
+        content.Mutations.Add(Add(device, password, isByStaff, kind));
         var result = new AddDeviceResult(new DeviceCredential(device, password.Text), null);
         return Decision<AddDeviceResult>.Commit(content, _ => result);
     }
@@ -117,7 +118,7 @@ internal static class DeviceDecider
     };
 
     /// <summary>A device with a new password, in place of any of its label.</summary>
-    public static Mutation Add(DeviceId device, AppPassword password, bool isByStaff = false)
+    public static Mutation Add(DeviceId device, AppPassword password, bool isByStaff = false, DeviceKind kind = DeviceKind.First)
     {
         var (salt, hash) = password.Protect();
         var stored = new StoredDevice
@@ -126,6 +127,7 @@ internal static class DeviceDecider
             Salt = UnsafeByteOperations.UnsafeWrap(salt),
             Hash = UnsafeByteOperations.UnsafeWrap(hash),
             IsByStaff = isByStaff,
+            Kind = (int)kind,
         };
         return new Mutation { DeviceAdded = new DeviceAdded { Device = stored } };
     }

@@ -18,6 +18,8 @@ internal sealed class AccountDevices(
     /// <inheritdoc cref="ISubscriberGrain.AuthenticateAsync"/>
     public async Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken)
     {
+        // The password is the proof here.
+        CallContext.DropCredential();
         if (await subscriber.TryReadOutlineAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return AuthenticationResult.Denied;
         var device = AppPassword.Find(state.Devices.Values, password);
@@ -27,7 +29,7 @@ internal sealed class AccountDevices(
             return AuthenticationResult.Denied;
         }
 
-        if (TotalLossHold.IsSet(state) && !ImportSignIn.IsAnnounced)
+        if (TotalLossHold.IsSet(state) && !CallContext.Current.IsForPerson)
             throw TotalLossHold.Refusal();
         var id = new DeviceId(device.Id);
         logins.Note(id);
@@ -46,9 +48,12 @@ internal sealed class AccountDevices(
     public Task<AddDeviceResult> AddAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
     {
         ChangeRules.CheckNew(requestId, device);
-        var (password, isByStaff) = (AppPassword.Generate(subscriber.Settings.Ids), DeviceOrigin.IsStaff);
+        var (password, context) = (AppPassword.Generate(subscriber.Settings.Ids), CallContext.Current);
+
+        // Programs of earlier versions rely on a password that owns the account. One that staff know never does.
+        var (isByStaff, kind) = (context.IsByStaff, context is { IsBound: true, IsByStaff: false } ? DeviceKind.Phone : DeviceKind.First);
         return changes.RunAsync(
-            requestId, DeviceId.Administration, (state, _) => DeviceDecider.Decide(state, requestId, device, password, isByStaff), cancellationToken);
+            requestId, DeviceId.Administration, (state, _) => DeviceDecider.Decide(state, requestId, device, password, isByStaff, kind), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.RevokeDeviceAsync"/>
@@ -61,7 +66,7 @@ internal sealed class AccountDevices(
                 requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideRevocation(state, requestId, device, time), cancellationToken);
         }
         catch (Exception exception) when (exception is UnavailableException or CorruptReplicasException
-            && subscriber is { Hold: { } hold, Revocations: { } revocations } && !CallerCredential.IsAnnounced)
+            && subscriber is { Hold: { } hold, Revocations: { } revocations } && CallContext.Current.Credential is null)
         {
             // A state on hold can vouch for no credential, and may lack a device that returns with the lost data.
             await revocations.AddAsync(device, hold, cancellationToken);

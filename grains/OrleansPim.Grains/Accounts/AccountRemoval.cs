@@ -15,8 +15,6 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     /// <summary>How long it can be brought back: as long as every state can be restored.</summary>
     public static readonly TimeSpan Grace = SubscriberGarbage.DefaultRetention;
 
-    private const string CompletionKey = "pim.completes-deletion";
-
     private readonly ProfileChanges _profile = new(subscriber, changes);
     private int _deletions;
 
@@ -24,7 +22,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     /// <remarks>The caller saw the account as deleted, but an operator may have returned it since.</remarks>
     public static async Task CompleteAsync(Func<Task> deleteAsync)
     {
-        RequestContext.Set(CompletionKey, true);
+        (CallContext.Current with { OnlyCompletesDeletion = true }).Enter();
         try
         {
             await deleteAsync();
@@ -75,14 +73,14 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
 
     private async Task<AccountDeletion> RemoveAsync(CancellationToken cancellationToken)
     {
-        CallPurposes.Announce(CallPurpose.Deletion);
-        Func<SubscriberState, DateTimeOffset, Decision<DateTimeOffset>> decide = RequestContext.Get(CompletionKey) is true
+        CallContext.RaisePurpose(CallPurpose.Deletion);
+        Func<SubscriberState, DateTimeOffset, Decision<DateTimeOffset>> decide = CallContext.Current.OnlyCompletesDeletion
             ? DecideCompletion
             : AccountDecider.DecideDeletion;
         var at = await changes.RunAsync(NewRequest(), DeviceId.Administration, decide, cancellationToken);
 
         // That entry has revoked the caller's own credential, and the service completes the deletion.
-        CallerCredential.Withdraw();
+        CallContext.DropCredential();
         await _profile.FollowAsync(cancellationToken);
         var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
         var scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true) { NeedsDeletedAccount = true };

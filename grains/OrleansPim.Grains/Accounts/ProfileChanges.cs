@@ -39,6 +39,8 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
     /// <exception cref="OutcomeUnknownException">It may not have followed: nobody may be told that nothing was done.</exception>
     public async Task FollowAsync(CancellationToken cancellationToken)
     {
+        // A new address may have ended the caller's credential.
+        CallContext.DropCredential();
         try
         {
             await PublishAsync(cancellationToken);

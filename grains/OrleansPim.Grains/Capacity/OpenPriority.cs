@@ -23,7 +23,7 @@ internal enum OpenPriority
 internal static class OpenPriorities
 {
     /// <summary>Raises a priority to that of the request which the call is part of. Background work keeps its priority.</summary>
-    public static OpenPriority ForCaller(this OpenPriority priority) => priority == OpenPriority.Background ? priority : CallPurposes.Announced switch
+    public static OpenPriority ForCaller(this OpenPriority priority) => priority == OpenPriority.Background ? priority : CallContext.Current.Purpose switch
     {
         CallPurpose.Revocation => OpenPriority.Revocation,
         CallPurpose.Deletion when priority < OpenPriority.Deletion => OpenPriority.Deletion,

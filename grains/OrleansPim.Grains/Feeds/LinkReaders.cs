@@ -15,6 +15,8 @@ internal sealed class LinkReaders(SubscriberLedger subscriber, SubscriberChanges
     /// <inheritdoc cref="ISubscriberGrain.OpenCalendarLinkAsync"/>
     public async Task<LinkedCalendar?> OpenAsync(string hash, CancellationToken cancellationToken)
     {
+        // The secret is the proof here.
+        CallContext.DropCredential();
         if (await subscriber.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return null;
         if (state.Stored.CalendarLinks.FirstOrDefault(one => one.Hash == hash) is not { } link || StoredFeeds.Open(state, link) is not { } calendar)

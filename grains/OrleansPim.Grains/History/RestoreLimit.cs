@@ -12,8 +12,12 @@ internal static class RestoreLimit
         SubscriberState now, SubscriberState past, RestoreScope scope, SiloCapacity? capacity, CancellationToken cancellationToken)
     {
         // An operator can raise the budget, and so may restore anything.
-        if (!CallerCredential.IsAnnounced || capacity?.MaximumRestoredLength is not { } maximum || now.StoredLength + past.Size.StoredLength <= maximum)
+        if (CallContext.Current.Credential is null || capacity?.MaximumRestoredLength is not { } maximum
+            || now.StoredLength + past.Size.StoredLength <= maximum)
+        {
             return;
+        }
+
         long growth = 0;
         var differences = await new RestoreWork(past, scope).CompareAsync(now, cancellationToken);
         await Slices.ForEachAsync(differences, difference => growth += GrowthOf(now, past, difference), cancellationToken);

@@ -25,6 +25,8 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
     public async Task<RestoreResult> RunAsync(
         RestoreIdentity identity, TimeSpan? patience, Func<CancellationToken, Task<RestoreResult>> restoreAsync, CancellationToken cancellationToken)
     {
+        await AuthorizeAsync(identity, cancellationToken);
+        subscriber.Readers.LeaveToDecision();
         var time = subscriber.Settings.Time;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var over = DelayAsync(patience ?? Timeout.InfiniteTimeSpan, stop.Token);
@@ -64,6 +66,24 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
 
     /// <inheritdoc/>
     public void Dispose() => _end.Dispose();
+
+    // The result describes the data even if no entry is decided, so the credential is checked as for a read.
+    private async Task AuthorizeAsync(RestoreIdentity identity, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await subscriber.Readers.RequireAsync(cancellationToken);
+        }
+        catch (InvalidException refusal) when (refusal.Reason == InvalidReason.CredentialRevoked)
+        {
+            // The refusal would tell the caller that nothing changed.
+            CallContext.DropCredential();
+            var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
+            if (ledger.Decided.Requests.Find(identity.Id) is not null)
+                throw new UnknownOutcomeException("The request was committed in part or in whole, and its credential no longer allows more.");
+            throw;
+        }
+    }
 
     // A cancelled delay would continue Task.WhenAny on the thread pool, which a seeded simulation cannot repeat.
     private async Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => await Task.Delay(delay, subscriber.Settings.Time, cancellationToken);

@@ -31,6 +31,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var result = await restores.RunAsync(identity, request.Patience, stop => BringBackAsync(request, identity, stop), cancellationToken);
         if (result.UnderWay is { } underWay)
             return new UndoResult([], 0, Span: null) { UnderWay = underWay };
+        subscriber.Readers.LeaveToDecision();
         var told = _newest is { Result: { } planned } && _newest.Order == request.Order
             ? planned
             : await DescribeAsync(

@@ -6,7 +6,7 @@ namespace OrleansPim.Grains.Holds;
 /// <summary>The hold of an account that was added after a total loss (rule L8). Pure.</summary>
 /// <remarks>
 /// The devices have the last copies, and one without sync tokens cannot prove that. So the first entry sets the hold, and only a person lifts it. Unlike
-/// other holds, it is stored in the ledger and refuses only the password checks of devices: the state is sound, and the subscriber can import into it.
+/// other holds, it is stored in the ledger and refuses only devices: the state is sound, and the subscriber can import into it.
 /// </remarks>
 internal static class TotalLossHold
 {

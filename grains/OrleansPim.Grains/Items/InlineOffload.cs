@@ -40,7 +40,7 @@ internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChang
     private async Task RunAsync()
     {
         // The service makes these changes, not the caller whose request caused them.
-        CallerCredential.Withdraw();
+        CallContext.DropCredential();
         try
         {
             while (!_isEnded)

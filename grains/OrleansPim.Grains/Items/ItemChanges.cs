@@ -33,7 +33,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         var (original, arrivedAt) = (amendment?.Original ?? request, amendment?.ArrivedAt ?? subscriber.Settings.Time.GetTimestamp());
         var isDeletion = request.Changes.All(change => change is DeleteItem or DeleteCollection);
         if (isDeletion)
-            CallPurposes.Announce(CallPurpose.Deletion);
+            CallContext.RaisePurpose(CallPurpose.Deletion);
         var ledger = await changes.OpenAsync(arrivedAt, cancellationToken);
         if (!isDeletion && subscriber.Residency is { } residency)
             await residency.ReserveAsync(request.Changes.Sum(change => BytesPerChange + ((change as PutItem)?.Body?.Length ?? 0)));
@@ -53,7 +53,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         long stored = 0;
         var result = await changes.RunAsync(request.RequestId, request.Device, Decide, arrivedAt, condemnationsSeen, cancellationToken);
         _allowance.Spend(request.Device, request.Quota, stored);
-        if (stored > 0 && result.IsCommitted && condemnationsSeen is not null && CallerCredential.Announced is { } sender)
+        if (stored > 0 && result.IsCommitted && condemnationsSeen is not null && CallContext.Current.Credential is { } sender)
             Capacity?.Uploads.Release(sender, [.. request.Changes.OfType<PutItem>().Select(put => put.Content).OfType<ContentReference>()]);
         return result;
 
@@ -79,16 +79,18 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     /// <inheritdoc cref="ISubscriberGrain.WriteChunkAsync"/>
     public async Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken)
     {
-        CallPurposes.Announce(CallPurpose.Change);
+        CallContext.RaisePurpose(CallPurpose.Change);
+        subscriber.Readers.AllowRecipient(CallBasis.WritableGrant);
+        await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         var ledger = await subscriber.OpenAsync(cancellationToken);
-        CountUpload(chunk.Value?.Length ?? 0, UploadPosition.Announced);
+        CountUpload(chunk.Value?.Length ?? 0, CallContext.Current.Upload);
         return await chunks.WriteAsync(chunk.Value!, ledger.Condemnations, cancellationToken);
     }
 
     // A call without a credential is an operator's, and has no allowance.
     private void CountUpload(long length, UploadPosition? position)
     {
-        if (CallerCredential.Announced is { } sender && Capacity?.Uploads.TryTake(sender, length, position) is false)
+        if (CallContext.Current.Credential is { } sender && Capacity?.Uploads.TryTake(sender, length, position) is false)
             throw UploadAllowance.Refuse();
     }
 }

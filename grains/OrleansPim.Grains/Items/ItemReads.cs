@@ -61,6 +61,8 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     /// <inheritdoc cref="ISubscriberGrain.ReadChunkAsync"/>
     public async Task<Immutable<byte[]>?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken)
     {
+        subscriber.Readers.AllowRecipient(CallBasis.Grant);
+        await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         await subscriber.OpenAsync(cancellationToken);
         return await chunks.ReadAsync(chunk, cancellationToken) is { } content ? new Immutable<byte[]>(content) : null;
     }

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Ledger;
@@ -21,31 +22,37 @@ internal readonly struct ChangeAuthorization
     // Null unless the credential is another subscriber's.
     private readonly bool? _isValidElsewhere;
 
-    private ChangeAuthorization(CallerCredential? credential, bool? isValidElsewhere) => (_credential, _isValidElsewhere) = (credential, isValidElsewhere);
+    private readonly bool _isForPerson;
+
+    private ChangeAuthorization(CallContext context, bool? isValidElsewhere) =>
+        (_credential, _isForPerson, _isValidElsewhere) = (context.Credential, context.IsForPerson, isValidElsewhere);
 
     /// <summary>Reads the credential of the current call. The credential of another subscriber is checked at that subscriber's grain.</summary>
     /// <param name="own">The subscriber whose ledger is changed.</param>
     /// <param name="findSubscriber">Returns another subscriber's grain; <see langword="null"/> if none can be reached.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="UnavailableException">The other subscriber's ledger cannot be read.</exception>
+    /// <exception cref="InvalidException">The credential is of another subscriber, and the call is not one of a share's recipient.</exception>
     public static async ValueTask<ChangeAuthorization> ReadAsync(
         SubscriberId own, Func<SubscriberId, ISubscriberGrain>? findSubscriber, CancellationToken cancellationToken)
     {
-        var credential = CallerCredential.Announced;
-        if (credential is null || credential.Subscriber == own)
-            return new ChangeAuthorization(credential, null);
+        var context = CallContext.Current;
+        if (context.Credential is not { } credential || credential.Subscriber == own)
+            return new ChangeAuthorization(context, null);
+        if (ReadAuthorization.BasisAt(own) != CallBasis.Pass)
+            throw ReadAuthorization.Stranger();
         var other = findSubscriber?.Invoke(credential.Subscriber) ?? throw new UnavailableException("The credential of another subscriber cannot be checked.");
 
         // The service asks. With the credential, a deleted account would refuse the read, and a retry would not get its first result.
-        CallerCredential.Withdraw();
-        return new ChangeAuthorization(credential, credential.IsValidIn(await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)));
+        CallContext.DropCredential();
+        return new ChangeAuthorization(context, credential.IsValidIn(await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)));
     }
 
     /// <summary>Refuses every credential. Call it first in a change that only an operator may make.</summary>
     /// <exception cref="InvalidException">The call has a credential.</exception>
     public static void RequireOperator()
     {
-        if (CallerCredential.IsAnnounced)
+        if (CallContext.Current.Credential is not null)
             throw new InvalidException(InvalidReason.NotAuthorized, "Only an operator can make this change.");
     }
 
@@ -63,7 +70,9 @@ internal readonly struct ChangeAuthorization
         var device = _isValidElsewhere is null ? state.FindDevice(credential) : null;
         var isValid = _isValidElsewhere ?? device is not null;
         if (!isValid && state.Requests.Find(requestId) is null)
-            return Refuse<TResult>(CallerCredential.Revoked());
+            return Refuse<TResult>(_isValidElsewhere is null ? DeletedAccount.Revoked(state) : CallerCredential.Revoked());
+        if (device is not null && !_isForPerson && TotalLossHold.IsSet(state) && state.Requests.Find(requestId) is null)
+            return Refuse<TResult>(TotalLossHold.Refusal());
         var decision = decide(state, time);
         if (isValid && HasRight(credential, device, author, decision.NeedsOwner))
             return decision;

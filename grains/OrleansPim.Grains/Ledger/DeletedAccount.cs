@@ -30,8 +30,14 @@ internal static class DeletedAccount
     }
 
     /// <summary>Whether the current call has a credential of this subscriber.</summary>
-    public static bool IsOwnCall(SubscriberId id) => CallerCredential.Announced?.Subscriber == id;
+    public static bool IsOwnCall(SubscriberId id) => CallContext.Current.Credential?.Subscriber == id;
+
+    /// <summary>Creates the error for one of the subscriber's credentials that is not valid in a state.</summary>
+    public static InvalidException Revoked(SubscriberState state) => state.IsDeleted ? RevokedByDeletion() : CallerCredential.Revoked();
+
+    private static InvalidException RevokedByDeletion() =>
+        new(InvalidReason.CredentialRevoked, "The account is deleted, which has signed out all its devices.") { IsAccountDeleted = true };
 
     // Gateways answer a revoked credential with 401, at which a phone keeps its data. Version 0.5.0 answers the other reason with 400.
-    private static InvalidException Refusal(SubscriberId id) => IsOwnCall(id) ? CallerCredential.Revoked() : AccountDeletion.Refusal();
+    private static InvalidException Refusal(SubscriberId id) => IsOwnCall(id) ? RevokedByDeletion() : AccountDeletion.Refusal();
 }

@@ -57,8 +57,8 @@ internal sealed class HeldRevocations(
     private async Task CommitAsync(PendingRevocation revocation, CancellationToken cancellationToken)
     {
         // The operator makes this change, not the caller whose request is waiting.
-        CallerCredential.Withdraw();
-        CallPurposes.Announce(CallPurpose.Revocation);
+        CallContext.DropCredential();
+        CallContext.RaisePurpose(CallPurpose.Revocation);
         var (id, device) = (new RequestId(Guid.Parse(revocation.RequestId)), new DeviceId(revocation.Device));
         var decidedOn = SubscriberState.Empty;
         _committing.Add(id);

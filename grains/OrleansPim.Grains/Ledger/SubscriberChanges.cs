@@ -101,7 +101,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         async Task CommitLaterAsync()
         {
             // The service makes this change, not the caller whose request caused it.
-            CallerCredential.Withdraw();
+            CallContext.DropCredential();
             try
             {
                 await subscriber.OpenForChangeAsync(OpenPriority.Background, CancellationToken.None);
@@ -164,7 +164,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             throw new InvalidOperationException("An entry may only refer to content that was just checked: older content may have been garbage-collected.");
 
         // The work that a commit starts, such as push messages, is the service's own.
-        CallerCredential.Withdraw();
+        CallContext.DropCredential();
         var start = time.GetTimestamp();
         try
         {
@@ -198,7 +198,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         }
     }
 
-    // Cases 2 and 3 of SubscriberLedger.TryOpenFreshAsync, with the same order of clock readings. Case 2 also requires that no entry is pending.
+    // Cases 2 and 3 of SubscriberLedger.TryOpenUncheckedAsync, with the same order of clock readings. Case 2 also requires that no entry is pending.
     private async Task ConfirmAsync(Ledger<SubscriberState> ledger, long arrivedAt, CancellationToken cancellationToken)
     {
         var isCommitted = !ledger.IsDropped && ReferenceEquals(ledger.Decided, ledger.Committed);

@@ -35,6 +35,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>How far a bounded read may lag behind a commit of another activation.</summary>
     public static readonly TimeSpan MaximumStaleness = TimeSpan.FromSeconds(5);
 
+    private const ReadConsistency Confirmed = ReadConsistency.Linearizable;
+
     private readonly MembershipWatch _silos;
 
     /// <summary>Reads nothing yet: the first call that needs the ledger opens it.</summary>
@@ -79,6 +81,9 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>Reads the summary in the head.</summary>
     public HeadSummaries Summaries => field ??= new HeadSummaries(this, _silos);
 
+    /// <summary>Checks the caller's credential in each state that a method of this class returns, except <see cref="OpenForChangeAsync"/>.</summary>
+    public ReadAuthorization Readers => field ??= new ReadAuthorization(this);
+
     /// <summary>Raised after a commit of this activation, an opening, a summary at a new position, or a hint from a share's owner.</summary>
     public ChangeSignal Changed { get; } = new();
 
@@ -121,10 +126,13 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         await TryOpenEvenIfDeletedAsync(cancellationToken) is { Committed.IsDeleted: false } ledger ? ledger : null;
 
     /// <summary>Like <see cref="TryOpenAsync"/>, but it returns a deleted account. That state is as fresh as a bounded read, so a return is seen.</summary>
+    /// <remarks>So is any state in which a credential is checked, so that a revocation in another cluster is seen.</remarks>
     public async ValueTask<Ledger<SubscriberState>?> TryOpenEvenIfDeletedAsync(CancellationToken cancellationToken)
     {
         var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Read, cancellationToken);
-        return ledger is { Committed.IsDeleted: true } ? await TryOpenFreshAsync(ReadConsistency.Bounded, needsBodies: true, cancellationToken) : ledger;
+        return ledger is not null && (ledger.Committed.IsDeleted || ReadAuthorization.AppliesAt(Id))
+            ? await TryOpenFreshAsync(ReadConsistency.Bounded, needsBodies: true, cancellationToken)
+            : ledger;
     }
 
     /// <summary>Returns the ledger with all bodies. Its state may be stale.</summary>
@@ -214,6 +222,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
     public async Task<SubscriberStanding> ExamineAsync(CancellationToken cancellationToken)
     {
+        await Readers.RequireAsync(cancellationToken);
         try
         {
             var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Background, cancellationToken);
@@ -262,9 +271,15 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         if (Revocations is not null)
             await Revocations.ApplyAsync(null, cancellationToken);
         if (await Summaries.TryReadAsync(consistency, needsProperties, cancellationToken) is { } summary)
-            return summary;
+            return Readers.Admits(summary.State, consistency) ? summary : await TryReadWithoutItemsAsync(Confirmed, needsProperties, cancellationToken);
         var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
         return ledger is null ? null : new SummaryRead(ledger.Committed, ledger.Head);
+    }
+
+    private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
+    {
+        var ledger = await TryOpenUncheckedAsync(consistency, needsBodies, cancellationToken);
+        return ledger is null || Readers.Admits(ledger.Committed, consistency) ? ledger : await TryOpenFreshAsync(Confirmed, needsBodies, cancellationToken);
     }
 
     // Proof of rule L1. ledger.Age counts from the start of the last exchange in which a quorum confirmed the state. So the state includes every commit
@@ -273,7 +288,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     // 2. The last exchange began after this call. Without this case, a busy writer in another cluster could fence the read forever.
     // 3. A quorum confirms the state now.
     // If the confirmation is fenced (rule B5), the ledger is opened again, and case 2 returns it unless an older one was adopted meanwhile.
-    private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
+    private async ValueTask<Ledger<SubscriberState>?> TryOpenUncheckedAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
         if (Revocations is not null)
             await Revocations.ApplyAsync(null, cancellationToken);

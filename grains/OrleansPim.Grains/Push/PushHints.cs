@@ -50,7 +50,7 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet)
 
     private static long SequenceOf(SubscriberState state, CollectionId id) => state.FindCollection(id) is { } found ? Resyncs.SequenceOf(state, found) : 0;
 
-    private static PushOmission? AnnouncedBy(SubscriberId who) => PushOmission.Announced is { } omission && omission.Subscriber == who ? omission : null;
+    private static PushOmission? AnnouncedBy(SubscriberId who) => CallContext.Current.Omission is { } omission && omission.Subscriber == who ? omission : null;
 
     /// <summary>The newest entry that has changed what the other person is shown; 0 if that is nothing.</summary>
     private static long ViewOf(SubscriberState state, StoredGrant? grant) => grant is not null && StoredShares.Judge(state, grant) == ShareStanding.Open

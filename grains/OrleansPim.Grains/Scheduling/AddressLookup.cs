@@ -1,4 +1,5 @@
 using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Scheduling;
@@ -7,8 +8,18 @@ namespace OrleansPim.Grains.Scheduling;
 internal sealed class AddressLookup(SchedulingContext context)
 {
     /// <inheritdoc cref="ISchedulingGrain.GetSchedulingAsync"/>
-    public async Task<SchedulingInfo> DescribeAsync(CancellationToken cancellationToken) =>
-        Describe(context, await context.Subscriber.ReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: false, cancellationToken));
+    public async Task<SchedulingInfo> DescribeAsync(CancellationToken cancellationToken)
+    {
+        // A 0.5.0 silo passes its caller's context on to the candidates of a lookup.
+        var readers = context.Subscriber.Readers;
+        if (readers.ServesVersion5 && CallContext.Current.Credential?.Subscriber != context.Subscriber.Id)
+            CallContext.DropCredential();
+
+        // A share's recipient sends invitations in the owner's name.
+        readers.AllowRecipient(CallBasis.Grant);
+        await readers.RequireRecipientAsync(cancellationToken);
+        return Describe(context, await context.Subscriber.ReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: false, cancellationToken));
+    }
 
     /// <summary>Describes a state, which may be a summary.</summary>
     public static SchedulingInfo Describe(SchedulingContext context, SubscriberState state)
@@ -29,7 +40,14 @@ internal sealed class AddressLookup(SchedulingContext context)
 
     /// <inheritdoc cref="ISchedulingGrain.FindByAddressAsync"/>
     /// <remarks>The directory only proposes candidates. Each candidate's own ledger decides, and one that cannot be read fails the lookup.</remarks>
-    public Task<SubscriberId?> FindAsync(string address, CancellationToken cancellationToken) => FindAsync(address, age: null, cancellationToken);
+    public async Task<SubscriberId?> FindAsync(string address, CancellationToken cancellationToken)
+    {
+        await context.Subscriber.Readers.RequireAsync(cancellationToken);
+
+        // The service asks the candidates.
+        CallContext.DropCredential();
+        return await FindAsync(address, age: null, cancellationToken);
+    }
 
     /// <summary>Finds the recipient of a message of this age. It fails rather than miss a subscriber who had the address before the message.</summary>
     public Task<SubscriberId?> FindAsync(string address, TimeSpan? age, CancellationToken cancellationToken) => FindAsync(address, age, [], cancellationToken);

@@ -24,7 +24,7 @@ internal sealed class GuestNotification(SchedulingContext context, OutboxJobs jo
     // Null if nothing may be sent. A revoked credential is refused by the decision, and must store nothing before it.
     private CalendarUser? FindSender(SubscriberState state) =>
         context.IsEnabled && state.Scheduling.Options is not { SendsNothing: true }
-        && (CallerCredential.Announced is not { } caller || (caller.Subscriber == context.Subscriber.Id && state.FindDevice(caller) is not null))
+        && (CallContext.Current.Credential is not { } caller || (caller.Subscriber == context.Subscriber.Id && state.FindDevice(caller) is not null))
             ? OwnAddress.Find(state, context.Subscriber.Id)
             : null;
 

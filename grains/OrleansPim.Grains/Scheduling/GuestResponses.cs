@@ -16,6 +16,8 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
     /// <inheritdoc cref="ISchedulingGrain.OpenInvitationAsync"/>
     public async Task<GuestInvitation?> OpenAsync(GuestToken token, CancellationToken cancellationToken)
     {
+        // The token is the proof here.
+        CallContext.DropCredential();
         if (!await IsIssuedAsync(token, ReadConsistency.Bounded, cancellationToken))
             return null;
         var state = await context.Subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);

@@ -59,7 +59,7 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
     {
         // The change is answered before any delivery, and the service makes these calls, not that change's caller.
         await Task.Yield();
-        RequestContext.Clear();
+        CallContext.Clear();
         try
         {
             while (_isRequested && context is { IsEnabled: true, IsStopping: false })

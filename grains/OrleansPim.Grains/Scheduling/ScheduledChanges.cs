@@ -24,6 +24,7 @@ internal sealed class ScheduledChanges(SchedulingContext context, ItemChanges it
     private async Task<ChangeResult> RunMarkedAsync(
         ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken)
     {
+        context.Subscriber.Readers.LeaveToDecision();
         var (arrivedAt, prepared, firstSequence) = (context.Time.GetTimestamp(), new PreparedRequest(request, Premise.None, []), (long?)null);
         for (var attempt = 0; attempt <= SchedulingContext.MaximumPreparations; attempt++)
         {

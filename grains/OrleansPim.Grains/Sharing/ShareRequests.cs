@@ -20,6 +20,8 @@ internal sealed class ShareRequests(
     {
         ChangeRules.Check(requestId, device);
         ShareDecider.Check(subscriber.Id, change);
+        if (ShareDecider.SenderOf(change) is { } holder)
+            subscriber.Readers.AllowRecipient(CallBasis.Pass, holder);
         var fresh = new ShareId(subscriber.Settings.Ids.NextId());
         return await changes.RunAsync(requestId, device, Decide, cancellationToken);
 
@@ -38,6 +40,8 @@ internal sealed class ShareRequests(
     public async Task<SharedAnswer> ReadAsync(SharedRead read, CancellationToken cancellationToken)
     {
         ItemReads.CheckLimit(read.List?.Limit ?? Math.Max(1, read.Names?.Count ?? 0), ListRequest.MaximumLimit);
+        subscriber.Readers.AllowRecipient(CallBasis.Pass, read.Pass.Holder);
+        await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         if (read.Trial is not null || read.UploadLength > 0)
             return await AdmitUploadAsync(read, cancellationToken);
         if (read.History is not null || read.Details is not null || read.UndoPreview is not null)
@@ -47,6 +51,10 @@ internal sealed class ShareRequests(
         SyncAnswers.Check(request);
         SharedAnswer? last = null;
         await wait.RunAsync(request, async (next, stop) => (last = await reads.GiveAsync(read with { Sync = next }, stop)).Sync, cancellationToken);
+
+        // The recipient's device may have been revoked during the wait.
+        if (request.Wait > TimeSpan.Zero)
+            await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         return last!;
     }
 
@@ -54,6 +62,7 @@ internal sealed class ShareRequests(
     public async Task<ChangeResult> ChangeAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken)
     {
         ChangeRules.Check(request.RequestId, request.Device);
+        subscriber.Readers.AllowRecipient(CallBasis.Pass, pass.Holder);
         await reads.CatchUpAsync(pass, cancellationToken);
         var result = await scheduled.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state, pass, request), cancellationToken);
         if (result.IsCommitted)
@@ -65,6 +74,7 @@ internal sealed class ShareRequests(
     public async Task<UndoResult> UndoAsync(SharePass pass, UndoRequest request, CancellationToken cancellationToken)
     {
         ChangeRules.Check(request.Order, request.By);
+        subscriber.Readers.AllowRecipient(CallBasis.Pass, pass.Holder);
         await reads.CatchUpAsync(pass, cancellationToken);
         return RateLimit.TryTake(pass.Holder, ShareRateLimit.Undos, 1)
             ? await history.UndoAsync(pass, request, cancellationToken)

@@ -106,7 +106,7 @@ internal sealed partial class SubscriberGrain
     internal Func<SubscriberId, ISubscriberGrain>? FindSubscriber
     {
         get => _changes.FindSubscriber;
-        set => _changes.FindSubscriber = value;
+        set => _changes.FindSubscriber = _ledger.Readers.FindSubscriber = value;
     }
 
     private protected override SubscriberScheduler Scheduler { get; }
@@ -210,7 +210,7 @@ internal sealed partial class SubscriberGrain
 
     private static async Task<T> RunRevocationAsync<T>(Func<Task<T>> call)
     {
-        CallPurposes.Announce(CallPurpose.Revocation);
+        CallContext.RaisePurpose(CallPurpose.Revocation);
         return await call();
     }
 

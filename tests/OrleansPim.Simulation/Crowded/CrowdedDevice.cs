@@ -77,9 +77,15 @@ internal sealed class CrowdedDevice(CrowdedBook book, SimulatedProcess process, 
         var login = _logins[history.Index];
         if (login is { Stamp: { } stamp })
             new CallerCredential(history.Id, login.Device, stamp).Announce();
+        var settled = World.Scheduler.Now - SubscriberLedger.MaximumStaleness;
         try
         {
-            return await _operator.CallAsync(history, call);
+            var result = await _operator.CallAsync(history, call);
+
+            // Rule L9. A change is left out, because the retry of a committed one gets its first result.
+            return result is not ChangeResult && login is { Stamp: not null } && login.RevokedAt <= settled
+                ? throw new Violation("authorization", $"{history.Id} answered a read of {login.Device}, revoked at {login.RevokedAt}.")
+                : result;
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.CredentialRevoked)
         {

@@ -13,7 +13,9 @@ internal sealed class ClassesAreSealed : ISourceRule
         new("silo/OrleansPim.Silo/One.cs", "public record One(int Value);"),
     ];
 
-    public bool Covers(SourceFile file) => file.IsProduct;
+    // SignedInClient derives from SubscriberClient, so that it has every operation. The constructor is internal, so no other assembly can.
+    public bool Covers(SourceFile file) =>
+        file.IsProduct && !file.Path.StartsWith("client/OrleansPim.Client/SubscriberClient.", StringComparison.Ordinal);
 
     public IEnumerable<Finding> Check(SourceFile file) =>
         from type in file.Nodes<TypeDeclarationSyntax>()

@@ -56,7 +56,6 @@ internal sealed class DavEndpoint(
                 return;
             }
             RequestBudget.Of(http).SignIn(device.Subscriber);
-            credentials.Attach(http, device.ToCredential());
             call = await NewCallAsync(http, device);
             await (call.Path.Kind switch
             {
@@ -112,7 +111,7 @@ internal sealed class DavEndpoint(
         // The same words whether that subscriber exists or not.
         if (path.Kind != DavPathKind.Root && path.Owner != device.Subscriber && (path.Kind, http.Request.Method) != (DavPathKind.Principal, "PROPFIND"))
             throw HttpRefusal.Forbidden("You do not have access to this URL.");
-        var subscriber = client.Subscriber(device.Subscriber).ObservedBy(CheckedRequest.Of(http));
+        var subscriber = credentials.Bind(http, device.ToCredential()).ObservedBy(CheckedRequest.Of(http));
         if (path.Kind is DavPathKind.Collection or DavPathKind.Item)
         {
             subscriber = SchedulingBoxes.Named(path.Collection) is null

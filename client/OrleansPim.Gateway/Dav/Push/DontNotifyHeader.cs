@@ -16,6 +16,7 @@ internal static class DontNotifyHeader
             return;
         var values = call.Http.Request.Headers.GetCommaSeparatedValues(Name);
         var ids = values.Select(address => PushId.Read(address[(address.LastIndexOf('/') + 1)..])).OfType<PushId>().Take(PushRegistration.Maximum);
-        new PushOmission(call.Subscriber.Id, call.Device, values.Contains(PushOmission.All) ? PushOmission.All : string.Join(' ', ids)).Announce();
+        var omission = new PushOmission(call.Subscriber.Id, call.Device, values.Contains(PushOmission.All) ? PushOmission.All : string.Join(' ', ids));
+        (CallContext.Current with { Omission = omission }).Enter();
     }
 }

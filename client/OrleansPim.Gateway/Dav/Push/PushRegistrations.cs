@@ -58,9 +58,8 @@ internal sealed class PushRegistrations(
         {
             if (await authenticator.AuthenticateAsync(http) is not { } who)
                 throw new HttpRefusal(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
-            who.ToCredential().Announce();
             if (PushId.Read(http.GetRouteValue("id") as string) is not { } id
-                || !await client.Subscriber(who.Subscriber).Push.UnregisterAsync(id, who.Device, http.RequestAborted))
+                || !await client.Bind(who.ToCredential(), isForPerson: false).Push.UnregisterAsync(id, who.Device, http.RequestAborted))
             {
                 throw HttpRefusal.NotFound();
             }

@@ -14,7 +14,7 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
     public async ValueTask<bool?> TryAsync(DavCall call, Destination destination, bool isCopy)
     {
         var (source, target) = (call.Path, destination.Path);
-        var receiver = await directory.OpenAsync(client.Subscriber(source.Owner), target.Collection, call.Cancellation);
+        var receiver = await directory.OpenAsync(client.Create(source.Owner, call.Subscriber.Policy), target.Collection, call.Cancellation);
         if (call.Subscriber.Source is null && receiver.Source is null)
             return null;
         if (call.Subscriber.Source is not null && !isCopy)

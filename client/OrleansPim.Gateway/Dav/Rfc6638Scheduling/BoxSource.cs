@@ -17,7 +17,7 @@ internal sealed class BoxSource(SubscriberClient own, SubscriberScheduling sched
         // The view keeps this information, so the later check for a fresh read would not reach the grain.
         await FreshRead.EnsureAsync(http.Request, own, http.RequestAborted);
         var info = await own.GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
-        return SchedulingBoxes.AreOffered(info) ? own.With(info, new BoxSource(own, client.Scheduling(own.Id), SchedulingBoxes.Describe(info, id))) : own;
+        return SchedulingBoxes.AreOffered(info) ? own.With(info, new BoxSource(own, client.SchedulingOf(own), SchedulingBoxes.Describe(info, id))) : own;
     }
 
     public Task<CollectionInfo?> DescribeAsync(ReadConsistency consistency, CancellationToken cancellationToken) => Task.FromResult<CollectionInfo?>(box);

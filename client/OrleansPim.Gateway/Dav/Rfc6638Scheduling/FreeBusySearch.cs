@@ -32,9 +32,11 @@ internal sealed class FreeBusySearch(PimClient client, DavCall call, FreeBusyReq
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Cancellation, timeout.Token);
         try
         {
-            if (await client.Scheduling(call.Subscriber.Id).FindByAddressAsync(attendee.Key, stop.Token) is not { } id)
+            if (await client.SchedulingOf(call.Subscriber).FindByAddressAsync(attendee.Key, stop.Token) is not { } id)
                 return FreeBusyResult.Unknown;
-            var person = new DavCall(call.Http, call.Path, client.Subscriber(id), call.Device) { Cancellation = stop.Token };
+
+            // The service reads the events, and reveals only the busy time that the person shares.
+            var person = new DavCall(call.Http, call.Path, client.Operator.Subscriber(id), call.Device) { Cancellation = stop.Token };
             var info = await person.Subscriber.GetInfoAsync(ReadConsistency.Bounded, stop.Token);
             return FindVisible(info, call.Subscriber.Id) is { } visible ? await ReadAsync(person, info, visible, attendee) : FreeBusyResult.Unknown;
         }

@@ -109,7 +109,9 @@ internal sealed class SchedulingSupport(PimClient client, ISchedulingOutlet? out
             return null;
         try
         {
-            var info = await client.Subscriber(sender).GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
+            // A recipient may not read the owner's account, and learns only whether scheduling is offered.
+            var reader = sender == call.Subscriber.Id ? client.Create(sender, call.Subscriber.Policy) : client.Operator.Subscriber(sender);
+            var info = await reader.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
             Observe(info);
             return info;
         }

@@ -22,7 +22,7 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
                 "POST requires an XML body that shares a calendar, replies to an invitation or registers for push.");
         OtherSites.Refuse(call.Http.Request);
         var body = await call.ReadXmlAsync();
-        var shares = client.Shares(call.Subscriber.Id);
+        var shares = client.SharesOf(call.Subscriber);
         if (body?.Name == PushRegistrations.Request)
             await registrations.RegisterAsync(call, body);
         else if (body?.Name == Named("share") && call.Path is { Kind: DavPathKind.Collection, Collection.Kind: CollectionKind.Calendar })

@@ -56,7 +56,7 @@ internal sealed class ShareResources(PimClient client)
                 await ShareXml.SendAsync(call, one.Document);
                 break;
             case "DELETE" when one is not null:
-                await client.Shares(call.Subscriber.Id).DismissAsync(call.Device, one.Share, call.Cancellation);
+                await client.SharesOf(call.Subscriber).DismissAsync(call.Device, one.Share, call.Cancellation);
                 call.Answer(StatusCodes.Status204NoContent);
                 break;
             default:
@@ -69,7 +69,7 @@ internal sealed class ShareResources(PimClient client)
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var (grants, links) = SubscriberShares.Of(info);
         var waiting = links.Where(link => link is { State: ShareState.Invited, IsDismissed: false, Collection.Kind: CollectionKind.Calendar });
-        var invitations = await client.Shares(info.Id).ListAsync(waiting, call.Cancellation);
+        var invitations = await client.SharesOf(call.Subscriber).ListAsync(waiting, call.Cancellation);
         return
         [
             .. invitations.Select(share => new Notification(share.Link.Id, IsInvitation: true, ShareXml.Invitation(info.Id, Named(share.Link)))),

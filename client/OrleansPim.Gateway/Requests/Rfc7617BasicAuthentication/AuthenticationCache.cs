@@ -8,8 +8,8 @@ namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 /// <summary>Remembers which credentials were right: so that guessing locks out nobody, and for a while without asking the grain, if that is wanted.</summary>
 /// <remarks>
-/// Thread-safe. Only successes are remembered. A revoked password can therefore read for at most
-/// <see cref="GatewayOptions.AuthenticationCacheDuration"/> more.
+/// Thread-safe. Only successes are remembered. The grain still checks the credential of each call, so a revoked password reads for
+/// <see cref="GatewayOptions.AuthenticationCacheDuration"/> only on a silo before 0.6.0.
 /// </remarks>
 internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time)
 {

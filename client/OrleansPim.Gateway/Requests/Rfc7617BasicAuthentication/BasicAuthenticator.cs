@@ -16,10 +16,12 @@ internal sealed partial class BasicAuthenticator(
     private const string ChallengeText = "Basic realm=\"OrleansPim\", charset=\"UTF-8\"";
 
     /// <summary>Checks the request's app password.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="isForPerson">See <see cref="CallContext.IsForPerson"/>.</param>
     /// <returns>Who it is; <see langword="null"/> when denied, with the challenge already in the answer's headers.</returns>
     /// <exception cref="PimException">The subscriber's state cannot be read now: never taken for a wrong password.</exception>
     /// <exception cref="HttpRefusal">Too many denials, or <see cref="DeviceTraffic"/> refuses the device.</exception>
-    public async ValueTask<AuthenticatedDevice?> AuthenticateAsync(HttpContext http)
+    public async ValueTask<AuthenticatedDevice?> AuthenticateAsync(HttpContext http, bool isForPerson = false)
     {
         string? header = http.Request.Headers.Authorization;
         // Clients ask without a credential first, to see whether one is wanted: no denial yet.
@@ -36,16 +38,15 @@ internal sealed partial class BasicAuthenticator(
 
         if (!BasicCredentials.TryParse(header, out var credentials))
             return Deny(http, "a malformed credential");
-        return await ConfirmAsync(http, credentials, fingerprint) ?? Challenge(http);
+        return await ConfirmAsync(http, credentials, fingerprint, isForPerson) ?? Challenge(http);
     }
 
     /// <summary>Checks what was typed into a form, under the same throttle; no challenge is made.</summary>
     /// <inheritdoc cref="AuthenticateAsync"/>
     public async Task<AuthenticatedDevice?> CheckAsync(HttpContext http, BasicCredentials credentials)
     {
-        ImportSignIn.Announce();
         return credentials.ToHeader() is { Length: <= BasicCredentials.MaximumLength } header
-            ? await ConfirmAsync(http, credentials, CredentialFingerprint.Of(header))
+            ? await ConfirmAsync(http, credentials, CredentialFingerprint.Of(header), isForPerson: true)
             : Refuse(http, "a credential that is too long");
     }
 
@@ -59,7 +60,7 @@ internal sealed partial class BasicAuthenticator(
             Challenge(http);
     }
 
-    private async Task<AuthenticatedDevice?> ConfirmAsync(HttpContext http, BasicCredentials credentials, CredentialFingerprint fingerprint)
+    private async Task<AuthenticatedDevice?> ConfirmAsync(HttpContext http, BasicCredentials credentials, CredentialFingerprint fingerprint, bool isForPerson)
     {
         // Phones capitalise the first letter, and iOS percent-encodes the name. Ids have neither capitals nor '%', so no other subscriber can be meant.
         // The throttle counts this form, so a different spelling gets no further attempts.
@@ -85,7 +86,7 @@ internal sealed partial class BasicAuthenticator(
 
         // Changes, and devices in the middle of a sync, are left to the silo.
         var isNewPoll = RequestPurpose.Of(http.Request) == CallPurpose.Read && !cache.IsActive(fingerprint);
-        var result = await AskAsync(subscriber, credentials.Password, isNewPoll, http.RequestAborted);
+        var result = await AskAsync(subscriber, credentials.Password, isForPerson, isNewPoll, http.RequestAborted);
         if (result.Device is not { } device)
         {
             cache.Remove(fingerprint);
@@ -103,11 +104,12 @@ internal sealed partial class BasicAuthenticator(
         return authenticated;
     }
 
-    private async Task<AuthenticationResult> AskAsync(SubscriberId subscriber, string password, bool isNewPoll, CancellationToken cancellationToken)
+    private async Task<AuthenticationResult> AskAsync(
+        SubscriberId subscriber, string password, bool isForPerson, bool isNewPoll, CancellationToken cancellationToken)
     {
         if (isNewPoll)
             overload.Enter();
-        var answer = client.Subscriber(subscriber).AuthenticateAsync(password, cancellationToken);
+        var answer = client.CheckPasswordAsync(subscriber, password, isForPerson, cancellationToken);
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (isNewPoll)
             overload.Record(wasRefused: answer.Exception?.InnerException is { } failure && CallPolicy.RetryAfterOf(failure) is not null);

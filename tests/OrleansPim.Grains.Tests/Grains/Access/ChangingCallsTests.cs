@@ -95,13 +95,16 @@ public sealed class ChangingCallsTests
 
     public static TheoryData<string> SubscriberCalls => [.. OfOwners.Keys, .. OfDevices.Keys];
 
+    /// <summary>The methods that commit for their caller. <see cref="ReadingCallsTests"/> has the others.</summary>
+    internal static IEnumerable<string> Committing => [.. OfRecipients, .. OfGuests, .. OfOperators.Keys, .. OfOwners.Keys, .. OfDevices.Keys];
+
     private static CancellationToken Stop => CancellationToken.None;
 
     [Fact]
     public void Every_method_of_the_grain_is_read_only_or_listed() => Assert.Equal(
         typeof(ISubscriberGrain).GetInterfaces().Append(typeof(ISubscriberGrain)).SelectMany(type => type.GetMethods())
             .Where(method => !method.IsDefined(typeof(ReadOnlyAttribute))).Select(method => method.GetCustomAttribute<AliasAttribute>()!.Alias).Order(),
-        WithoutEntry.Concat(OfRecipients).Concat(OfGuests).Concat(OfOperators.Keys).Concat(OfOwners.Keys).Concat(OfDevices.Keys).Order());
+        WithoutEntry.Concat(Committing).Order());
 
     [Theory, MemberData(nameof(SubscriberCalls))]
     public Task Revoked_credential_changes_nothing(string method) => GrainScheduler.RunAsync(async () =>
@@ -111,6 +114,32 @@ public sealed class ChangingCallsTests
         await _world.Ann.RevokeDeviceAsync(_world.NewId(), phone.Device, Stop);
 
         await AssertRefusedAsync(phone, OfOwners.GetValueOrDefault(method) ?? OfDevices[method], InvalidReason.CredentialRevoked);
+    });
+
+    [Theory, MemberData(nameof(SubscriberCalls))]
+    public Task Another_subscriber_changes_nothing(string method) => GrainScheduler.RunAsync(async () =>
+    {
+        await PrepareAsync();
+
+        await AssertRefusedAsync(await AddStrangerAsync(), OfOwners.GetValueOrDefault(method) ?? OfDevices[method], InvalidReason.NotAuthorized);
+    });
+
+    [Fact]
+    public Task Another_subscriber_without_a_pass_cannot_write_in_the_own_name_either() => GrainScheduler.RunAsync(async () =>
+    {
+        await PrepareAsync();
+        var eve = await AddStrangerAsync();
+
+        await AssertRefusedAsync(
+            eve, (grain, id) => grain.ChangeAsync(Put(id) with { Device = DeviceId.OfPerson(eve.Subscriber) }, Stop), InvalidReason.NotAuthorized);
+    });
+
+    [Theory, InlineData("MakeLink"), InlineData("MakeRecoveryCodes"), InlineData("SignOut"), InlineData("RememberBrowser"), InlineData("DismissRollback")]
+    public Task Phone_gains_no_rights_by_naming_an_owner(string method) => GrainScheduler.RunAsync(async () =>
+    {
+        await PrepareAsync();
+
+        await AssertRefusedAsync(await _world.AddAsync(LinkPurpose.Phone), OfDevices[method], InvalidReason.NotAuthorized);
     });
 
     [Theory, MemberData(nameof(OwnerCalls))]
@@ -144,6 +173,13 @@ public sealed class ChangingCallsTests
         await _world.Ann.ChangeAsync(_world.NewRequest(StateWorld.NewContact("bob")), Stop);
         await _world.Ann.ChangeAsync(_world.NewRequest(new DeleteItem { Collection = CollectionId.Contacts, Name = new ItemName("bob") }), Stop);
         return owner;
+    }
+
+    private Task<CallerCredential> AddStrangerAsync()
+    {
+        var eve = _world.NewGrain(SubscriberId.Parse("eve"));
+        _world.Ann.FindSubscriber = _ => eve;
+        return _world.ProvisionAsync(eve);
     }
 
     private async Task AssertRefusedAsync(CallerCredential credential, Func<ISubscriberGrain, RequestId, Task> call, InvalidReason reason)

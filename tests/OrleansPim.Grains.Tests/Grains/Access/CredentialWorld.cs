@@ -18,13 +18,19 @@ internal sealed class CredentialWorld
 {
     private readonly SimulatedCluster _cluster = new(3, seed: 53);
 
-    public CredentialWorld() => Ann = NewGrain(AnnId);
+    public CredentialWorld()
+    {
+        _cluster.Regions.RequiresReader6 = true;
+        Ann = NewGrain(AnnId);
+    }
 
     public static SubscriberId AnnId { get; } = SubscriberId.Parse("ann");
 
     public static DeviceId First { get; } = new("first");
 
     public SubscriberGrain Ann { get; }
+
+    public SimulatedCluster Cluster => _cluster;
 
     private static CancellationToken Stop => CancellationToken.None;
 

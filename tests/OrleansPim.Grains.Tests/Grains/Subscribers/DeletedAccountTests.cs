@@ -193,7 +193,7 @@ public sealed class DeletedAccountTests
         await ThrowsAsync(InvalidReason.AccountDeleted, Throwing[method]);
         var refusal = await CredentialWorld.RefusalAsync(_credential, Throwing[method]);
 
-        Assert.Equal(method is "RevertRelease" or "Resync" ? InvalidReason.NotAuthorized : InvalidReason.CredentialRevoked, refusal);
+        Assert.Equal(method is "Resync" ? InvalidReason.NotAuthorized : InvalidReason.CredentialRevoked, refusal);
         Assert.Equal(sequence, await SequenceAsync());
     });
 

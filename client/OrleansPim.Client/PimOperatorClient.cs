@@ -1,0 +1,36 @@
+using OrleansPim.Client.Sharing;
+
+namespace OrleansPim.Client;
+
+/// <summary>Acts on any account with an operator's rights: no revocation, suspension or hold of devices stops it.</summary>
+/// <remarks>Use it for provisioning and support. Serve a subscriber's own requests with a client from a sign-in. Thread-safe.</remarks>
+/// <param name="client">The client whose connection and options it uses.</param>
+public sealed class PimOperatorClient(PimClient client)
+{
+    private readonly CallPolicy _policy = client.Policy.For(CallerBinding.Operator);
+
+    /// <summary>Returns a client for one subscriber, which need not exist yet. Makes no remote call.</summary>
+    public SubscriberClient Subscriber(SubscriberId id) => client.Create(id, _policy);
+
+    /// <summary>Returns a client for the collections shared by and with a subscriber. Makes no remote call.</summary>
+    public SubscriberShares Shares(SubscriberId id) => client.SharesOf(Subscriber(id));
+
+    /// <summary>Returns a client for a subscriber's invitations. Makes no remote call.</summary>
+    public SubscriberScheduling Scheduling(SubscriberId id) => client.SchedulingOf(Subscriber(id));
+
+    /// <summary>Gets the admin actions performed on a subscriber's account, oldest first.</summary>
+    /// <exception cref="PimException">The actions cannot be read now.</exception>
+    public Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(SubscriberId id, CancellationToken cancellationToken) =>
+        client.GetOrdersAsync(id, cancellationToken);
+
+    /// <summary>Signs a device in without its password, for a front end that has authenticated it in another way, such as by its SIM card.</summary>
+    /// <returns>The device's client, or <see langword="null"/> if the account has no such device.</returns>
+    /// <exception cref="PimException">The subscriber is unknown or cannot be read now.</exception>
+    public async Task<ISignedInClient?> SignInAsAsync(SubscriberId id, DeviceId device, CancellationToken cancellationToken)
+    {
+        var info = await Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        return info.DeletedAt is null && info.Devices.FirstOrDefault(one => one.Id == device) is { } found
+            ? client.Bind(new CallerCredential(id, device, found.Stamp), isForPerson: false)
+            : null;
+    }
+}

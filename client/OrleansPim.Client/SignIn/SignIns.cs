@@ -1,0 +1,51 @@
+namespace OrleansPim.Client.SignIn;
+
+/// <summary>Exchanges a password, a link or a recovery code for a client that is bound to its credential.</summary>
+internal readonly struct SignIns(PimClient client)
+{
+    /// <inheritdoc cref="IPimClient.SignInAsync"/>
+    public async Task<ISignedInClient?> ByPasswordAsync(SubscriberId id, string password, bool isForPerson, CancellationToken cancellationToken) =>
+        await CheckAsync(id, password, isForPerson, cancellationToken).ConfigureAwait(false) is { } credential ? client.Bind(credential, isForPerson) : null;
+
+    /// <inheritdoc cref="IPimClient.SignInByLinkAsync"/>
+    public async Task<ISignedInClient?> ByLinkAsync(string token, RequestId attempt, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(token);
+        if (!OneTimeLink.TryParse(token, out var id, out var secret))
+            return null;
+        var signIn = await client.Operator.Subscriber(id).Access.SignInByLinkAsync(secret, attempt, cancellationToken).ConfigureAwait(false);
+        return signIn is { Owner: { } owner }
+            ? client.Bind(new CallerCredential(id, owner.Id, owner.Stamp) { MailStamp = signIn.MailStamp }, isForPerson: true)
+            : null;
+    }
+
+    /// <inheritdoc cref="IPimClient.RedeemAsync"/>
+    public async Task<Redemption> RedeemAsync(SubscriberId id, string secret, RequestId attempt, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(secret);
+        var result = await client.Operator.Subscriber(id).Access.RedeemAsync(secret, attempt, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (result.Credential is not { Password: var password }
+                || await CheckAsync(id, password, isForPerson: true, cancellationToken).ConfigureAwait(false) is not { } credential)
+            {
+                return new Redemption(result, null);
+            }
+
+            var access = await client.Bind(credential, isForPerson: true).Access.GetAsync(cancellationToken).ConfigureAwait(false);
+            return new Redemption(result, client.Bind(credential, access.Devices.Any(device => credential.IsOf(device) && device.Kind == DeviceKind.Account)));
+        }
+        catch (PimException exception)
+        {
+            // Any other kind would say that the secret is unused.
+            throw new UnknownOutcomeException("The sign-in with the new password failed. Retry with the same attempt.", exception) { RequestId = attempt };
+        }
+    }
+
+    private async Task<CallerCredential?> CheckAsync(SubscriberId id, string password, bool isForPerson, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(password);
+        var result = await client.CheckPasswordAsync(id, password, isForPerson, cancellationToken).ConfigureAwait(false);
+        return result.Device is { } device ? new CallerCredential(id, device, result.Stamp) : null;
+    }
+}

@@ -1,0 +1,41 @@
+using OrleansPim.Client.Sharing;
+
+namespace OrleansPim.Client.SignIn;
+
+/// <summary>A <see cref="SubscriberClient"/> whose policy is bound to a credential.</summary>
+internal sealed class SignedInClient(
+    PimClient client, CallerCredential credential, ISubscriberGrain grain, CallPolicy policy, RequestIdSource requestIds, ChangeInstruments instruments,
+    PimClientOptions options)
+    : SubscriberClient(credential.Subscriber, grain, policy, requestIds, instruments, options.SubscriberQuota, options.ChecksItems), ISignedInClient
+{
+    public DeviceId Device => credential.Device;
+
+    SubscriberShares ISignedInClient.Shares => client.SharesOf(this);
+
+    SubscriberScheduling ISignedInClient.Scheduling => client.SchedulingOf(this);
+
+    // Rule L8: whoever has signed in, a sync makes a device delete what the account lacks.
+    private SubscriberClient ForDevice => Policy.Binding!.IsForPerson ? client.Bind(credential, isForPerson: false) : this;
+
+    public string CreateSession(TimeSpan lifetime) => new SessionTokens(Policy).Create(credential, Policy.Binding!.IsForPerson, lifetime);
+
+    public async Task<ISignedInClient> RememberBrowserAsync(RequestId browser, string name, CancellationToken cancellationToken) =>
+        await Access.RememberBrowserAsync(browser, Device, credential.Stamp, name, cancellationToken).ConfigureAwait(false)
+            ? client.Bind(credential with { Browser = browser }, Policy.Binding!.IsForPerson)
+            : throw CallerCredential.Revoked();
+
+    public Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(CancellationToken cancellationToken) => client.OrdersOfAsync(this, cancellationToken);
+
+    Task<SyncPage?> ISubscriberClient.SyncAsync(SyncRequest request, CancellationToken cancellationToken) => ForDevice.SyncAsync(request, cancellationToken);
+
+    IAsyncEnumerable<SyncPage> ISubscriberClient.WatchAsync(SyncRequest request, CancellationToken cancellationToken) =>
+        ForDevice.WatchAsync(request, cancellationToken);
+
+    IAsyncEnumerable<ChangePage> ISubscriberClient.CatchUpAsync(
+        CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
+        ForDevice.CatchUpAsync(collection, position, device, cancellationToken);
+
+    IAsyncEnumerable<ChangePage> ISubscriberClient.FollowAsync(
+        CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
+        ForDevice.FollowAsync(collection, position, device, cancellationToken);
+}

@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Gateway.EndToEnd;
+
+namespace OrleansPim.Tests.Portal;
+
+/// <summary>Goal: no route acts with an operator's rights. Method: a signed-in request to every endpoint, and the context of each grain call.</summary>
+/// <remarks>The style rule <c>FrontEndsSignIn</c> covers the branches that these requests do not reach.</remarks>
+public sealed class RouteCredentialTests
+{
+    private const string NoData = "reads no account", SignIn = "is part of a sign-in", Secret = "has a secret in its address";
+
+    private static readonly Dictionary<string, string> Anonymous = new()
+    {
+        ["* /.well-known/caldav"] = NoData,
+        ["* /.well-known/carddav"] = NoData,
+        ["* /api/{**path}"] = NoData,
+        ["GET /api/v1/openapi.json"] = NoData,
+        ["GET /agenda.css"] = NoData,
+        ["GET /pages.css"] = NoData,
+        ["GET /news.js"] = NoData,
+        ["GET /scripts/{name}"] = NoData,
+        ["GET /account"] = SignIn,
+        ["GET /sign-in"] = SignIn,
+        ["POST /sign-in"] = SignIn,
+        ["GET /signed-in"] = SignIn,
+        ["GET /sign-in/mail"] = SignIn,
+        ["POST /sign-in/mail"] = SignIn,
+        ["GET /recover"] = SignIn,
+        ["POST /recover"] = SignIn,
+        ["POST /sign-out"] = "must end a browser even if its credential is refused",
+        ["* /feed/{**path}"] = Secret,
+        ["GET /add/{token}"] = Secret,
+        ["POST /add/{token}"] = Secret,
+        ["GET /pim.mobileconfig"] = Secret,
+        ["GET /invitation/{token}"] = Secret,
+        ["POST /invitation/{token}"] = Secret,
+        ["GET /settings/confirm/{token}"] = Secret,
+        ["GET /sign-in/link/{token}"] = Secret,
+        ["POST /sign-in/link/{token}"] = Secret,
+    };
+
+    private static readonly string[] DavMethods = ["OPTIONS", "PROPFIND", "PROPPATCH", "REPORT", "GET", "PUT", "COPY", "MOVE", "LOCK", "DELETE"];
+
+    private readonly ConcurrentQueue<(string Subscriber, string Method, CallContext Context)> _calls = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Every_route_calls_the_grain_only_with_its_credential_or_is_listed_as_anonymous()
+    {
+        await using var host = new GatewayHost { Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(new Recorder(_calls)) };
+        await host.InitializeAsync();
+        var routes = host.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>()
+            .SelectMany(route => MethodsOf(route).Select(method => (Name: $"{method} {route.RoutePattern.RawText}", Method: method, route.RoutePattern)))
+            .DistinctBy(route => route.Name).ToList();
+        var faults = new List<string>();
+
+        foreach (var route in routes.Where(route => !Anonymous.ContainsKey(route.Name)))
+        {
+            foreach (var method in route.Method != "*" ? [route.Method] : route.Name == "* /dav/{**path}" ? DavMethods : ["PROPFIND"])
+                faults.AddRange((await FindFaultsAsync(host, method, route.RoutePattern)).Select(fault => $"{method} {route.RoutePattern.RawText} {fault}"));
+        }
+
+        Assert.Equal(string.Empty, string.Join('\n', faults));
+        Assert.Empty(Anonymous.Keys.Except(routes.Select(route => route.Name)));
+    }
+
+    private static IEnumerable<string> MethodsOf(RouteEndpoint route) =>
+        route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Where(method => method != "HEAD") ?? ["*"];
+
+    private static string PathOf(RoutePattern pattern, Phone phone) => pattern.RawText switch
+    {
+        "/dav/{**path}" => $"{phone.Contacts}a.vcf",
+        "/dav/push/{id}" => $"/dav/push/{Guid.AllBitsSet:N}",
+        "/principals/{**path}" => "/principals/",
+        var text => "/" + string.Join('/', pattern.PathSegments.Select(segment => segment.Parts[0] switch
+        {
+            RoutePatternLiteralPart literal => literal.Content,
+            RoutePatternParameterPart { Name: "id" } => phone.Subscriber.Value,
+            RoutePatternParameterPart { Name: "kind" } => "addressBook",
+            RoutePatternParameterPart { Name: "collection" or "name" } => "contacts",
+            RoutePatternParameterPart { Name: "span" or "entry" } => "2",
+            _ => "a.vcf",
+        })) + (text!.StartsWith("/api/", StringComparison.Ordinal) ? "?kind=addressBook&collection=contacts&name=a.vcf" : null),
+    };
+
+    // Each request has a subscriber of its own, because some of them delete or sign out.
+    private async Task<IEnumerable<string>> FindFaultsAsync(GatewayHost host, string method, RoutePattern pattern)
+    {
+        var phone = await host.NewPhoneAsync();
+        await phone.PutCardAsync("a.vcf", Samples.Card("a"));
+        using var browser = await host.SignInAsync(phone);
+        using var request = new HttpRequestMessage(new HttpMethod(method), PathOf(pattern, phone));
+        request.Headers.Authorization = Phone.Credential(phone.Subscriber.Value, phone.Password);
+        request.Headers.Add("Cache-Control", "no-cache");
+        request.Headers.Add("Destination", $"{phone.Contacts}b.vcf");
+        if (method is "POST" or "PUT")
+        {
+            request.Content = pattern.RawText!.StartsWith("/api/", StringComparison.Ordinal) ? new StringContent("{}", Encoding.UTF8, "application/json")
+                : method == "PUT" ? new StringContent(Samples.Card("a"), Encoding.UTF8, "text/vcard")
+                : new FormUrlEncodedContent([new("name", "a")]);
+        }
+
+        _calls.Clear();
+        using var response = await browser.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Stop);
+
+        var calls = _calls.Where(call => call.Subscriber == phone.Subscriber.Value && call.Method != nameof(ISubscriberGrain.AuthenticateAsync)).ToList();
+        return calls.Count == 0
+            ? [$"answered {(int)response.StatusCode} without a call. List it as anonymous, or send a request that it accepts."]
+            : calls.Where(call => call.Context is not { IsBound: true, Credential: { Stamp: not 0 } sent } || sent.Subscriber != phone.Subscriber)
+                .Select(call => $"called {call.Method} without the signed-in client.");
+    }
+
+    private sealed class Recorder(ConcurrentQueue<(string, string, CallContext)> calls) : IIncomingGrainCallFilter
+    {
+        public Task Invoke(IIncomingGrainCallContext context)
+        {
+            if (context.Grain is ISubscriberGrain)
+                calls.Enqueue((context.TargetId.Key.ToString()!, context.MethodName, CallContext.Current));
+            return context.Invoke();
+        }
+    }
+}
