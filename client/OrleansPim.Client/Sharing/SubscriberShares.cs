@@ -15,6 +15,7 @@ public sealed class SubscriberShares
     private readonly SubscriberClient _own;
     private readonly RequestIdSource _requestIds;
     private readonly TimeProvider _time;
+    private bool _wasJustChecked;
 
     internal SubscriberShares(PimClient client, SubscriberClient own, RequestIdSource requestIds, TimeProvider time) =>
         (_client, _own, _requestIds, _time) = (client, own, requestIds, time);
@@ -135,6 +136,9 @@ public sealed class SubscriberShares
             ? new SharedCollection(this, _own, OwnerOf(link), link, _client.ReaderFilter) { Language = info.Profile?.Language }
             : new NoCollection(address);
 
+    /// <summary>Returns these shares for one request that has just read the subscriber's information, which has checked its credential.</summary>
+    internal SubscriberShares AfterCheck() => new(_client, _own, _requestIds, _time) { _wasJustChecked = true };
+
     /// <summary>Returns the subscriber's own changes in a received share.</summary>
     internal IUndoableHistory HistoryOf(ShareLink link) => new SharedHistory(AtOwner(link), link, _own.Id, _client.ReaderFilter);
 
@@ -156,7 +160,8 @@ public sealed class SubscriberShares
     }
 
     // The owner's grain gets the recipient's credential.
-    private SubscriberClient AtOwner(ShareLink link) => _client.Create(link.Owner, _own.Policy);
+    private SubscriberClient AtOwner(ShareLink link) => _client.Create(
+        link.Owner, _wasJustChecked && _own.Policy.Binding is { } caller ? _own.Policy.For(caller with { WasJustChecked = true }) : _own.Policy);
 
     private SubscriberClient OwnerOf(ShareLink link) => AtOwner(link).ObservedBy(_own.Observer);
 

@@ -56,8 +56,8 @@ public sealed class GatewayOptions
     public int MaximumDeviceRequestsPerHour { get; set; } = 500_000;
 
     /// <summary>
-    /// Gets or sets how long a verified password is cached, and therefore how long a revoked password keeps working, from 0 to 60 s.
-    /// The default is 0: the grain checks every request, so a revocation applies to the next request.
+    /// Gets or sets how long a verified password is cached, from 0 to 60 s. A revoked one reads for that long only on a silo before 0.6.0.
+    /// The default is 0: the grain checks the password of every request.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan AuthenticationCacheDuration { get; set; } = TimeSpan.Zero;

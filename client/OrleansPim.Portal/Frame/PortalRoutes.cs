@@ -85,7 +85,7 @@ internal sealed class PortalRoutes(
     {
         traffic.Admit(visit.Subscriber.Id, visit.DeviceInfo.Id);
         RequestBudget.Of(visit.Http).SignIn(visit.Subscriber.Id);
-        await visit.FindSharedAsync(client.SharesOf(visit.Subscriber));
+        await visit.FindSharedAsync(client.SharesOf(visit.Subscriber).AfterCheck());
         visit.Outside = await feeds.FindAsync(visit);
         return await answer(visit);
     }

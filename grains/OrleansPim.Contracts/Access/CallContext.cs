@@ -12,7 +12,7 @@ public sealed record CallContext
 {
     private const string CredentialKey = "pim.credential", BoundKey = "pim.bound", PersonKey = "pim.person", StaffKey = "pim.by-staff";
     private const string PurposeKey = "pim.purpose", UploadKey = "pim.upload", OmissionKey = "pim.push-omission", FieldsKey = "pim.profile-fields";
-    private const string CompletionKey = "pim.completes-deletion";
+    private const string CompletionKey = "pim.completes-deletion", CheckedKey = "pim.just-checked";
 
     // A call reads its context several times, and then finds the same string.
     [ThreadStatic]
@@ -25,6 +25,7 @@ public sealed record CallContext
         Credential = RequestContext.Get(CredentialKey) is { } credential ? ReadCredential(credential as string) : null,
         IsBound = RequestContext.Get(BoundKey) is true,
         IsForPerson = RequestContext.Get(PersonKey) is true,
+        WasJustChecked = RequestContext.Get(CheckedKey) is true,
         IsByStaff = RequestContext.Get(StaffKey) is true,
         Purpose = CurrentPurpose,
         Upload = RequestContext.Get(UploadKey) is string upload ? UploadPosition.Parse(upload) : null,
@@ -44,6 +45,12 @@ public sealed record CallContext
     /// <see cref="HeldReason.TotalLoss"/> accepts a password or a credential only in such calls.
     /// </summary>
     public bool IsForPerson { get; init; }
+
+    /// <summary>
+    /// Gets a value indicating whether the credential's own grain has accepted it in the same request. The owner of a share then answers a read without asking
+    /// that grain again, unless the read waits.
+    /// </summary>
+    public bool WasJustChecked { get; init; }
 
     /// <summary>Gets a value indicating whether staff add the device, and may therefore know its password.</summary>
     public bool IsByStaff { get; init; }
@@ -84,6 +91,7 @@ public sealed record CallContext
         Write(CredentialKey, Credential?.Format());
         Write(BoundKey, IsBound ? true : null);
         Write(PersonKey, IsForPerson ? true : null);
+        Write(CheckedKey, WasJustChecked ? true : null);
         Write(StaffKey, IsByStaff ? true : null);
         Write(PurposeKey, Purpose == CallPurpose.Read ? null : (int)Purpose);
         Write(UploadKey, Upload is null ? null : string.Create(CultureInfo.InvariantCulture, $"{Upload.First.Value}\n{Upload.Offset}"));

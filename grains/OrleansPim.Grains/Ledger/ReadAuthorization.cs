@@ -3,7 +3,7 @@ using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Checks the caller's credential in each state that is given to a reader (rule L9).</summary>
+/// <summary>Checks the caller's credential in each state that is given to a reader (rule L10).</summary>
 /// <remarks>
 /// <para>
 /// <see cref="SubscriberLedger"/> passes every state through <see cref="Admits"/>, so a new read is checked without any code of its own. The check needs only
@@ -25,6 +25,9 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
 
     /// <summary>Whether a 0.5.0 process may still run. It reads other people's busy time and addresses with the credential of the person who asks.</summary>
     public bool ServesVersion5 => !subscriber.Settings.Regions.RequiresReader6;
+
+    /// <summary>Forgets the basis of any other call, whose flow a call within one process may continue.</summary>
+    public static void BeginCall() => Named.Value = null;
 
     /// <summary>The basis that the current call has named at a subscriber's grain.</summary>
     public static CallBasis BasisAt(SubscriberId id) => Named.Value is { } named && named.Of == id ? named.Basis : CallBasis.Credential;

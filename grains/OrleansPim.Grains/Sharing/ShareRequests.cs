@@ -41,7 +41,8 @@ internal sealed class ShareRequests(
     {
         ItemReads.CheckLimit(read.List?.Limit ?? Math.Max(1, read.Names?.Count ?? 0), ListRequest.MaximumLimit);
         subscriber.Readers.AllowRecipient(CallBasis.Pass, read.Pass.Holder);
-        await subscriber.Readers.RequireRecipientAsync(cancellationToken);
+        if (!CallContext.Current.WasJustChecked)
+            await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         if (read.Trial is not null || read.UploadLength > 0)
             return await AdmitUploadAsync(read, cancellationToken);
         if (read.History is not null || read.Details is not null || read.UndoPreview is not null)

@@ -125,6 +125,7 @@ internal sealed partial class SubscriberGrain
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)
     {
+        ReadAuthorization.BeginCall();
         var wasHeld = _ledger.Hold is not null;
         _calls++;
         try

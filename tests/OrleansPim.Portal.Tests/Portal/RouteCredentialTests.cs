@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Text;
+using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.Extensions.DependencyInjection;
@@ -58,17 +60,25 @@ public sealed class RouteCredentialTests
         await using var host = new GatewayHost { Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(new Recorder(_calls)) };
         await host.InitializeAsync();
         var routes = host.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>()
-            .SelectMany(route => MethodsOf(route).Select(method => (Name: $"{method} {route.RoutePattern.RawText}", Method: method, route.RoutePattern)))
+            .SelectMany(route => MethodsOf(route).Select(method => (Name: $"{method} {route.RoutePattern.RawText}", Method: method, Endpoint: route)))
             .DistinctBy(route => route.Name).ToList();
         var faults = new List<string>();
+        using var browser = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = host.Address };
+        var phone = await SignInAsync(host, browser);
 
         foreach (var route in routes.Where(route => !Anonymous.ContainsKey(route.Name)))
         {
             foreach (var method in route.Method != "*" ? [route.Method] : route.Name == "* /dav/{**path}" ? DavMethods : ["PROPFIND"])
-                faults.AddRange((await FindFaultsAsync(host, method, route.RoutePattern)).Select(fault => $"{method} {route.RoutePattern.RawText} {fault}"));
+            {
+                var found = await FindFaultsAsync(phone, browser, method, route.Endpoint);
+                faults.AddRange(found.Select(fault => $"{method} {route.Endpoint.RoutePattern.RawText} {fault}"));
+
+                // It may have deleted the contact or the account.
+                phone = method is "DELETE" or "MOVE" ? await SignInAsync(host, browser) : phone;
+            }
         }
 
-        Assert.Equal(string.Empty, string.Join('\n', faults));
+        Assert.True(faults.Count == 0, string.Join('\n', faults));
         Assert.Empty(Anonymous.Keys.Except(routes.Select(route => route.Name)));
     }
 
@@ -91,30 +101,38 @@ public sealed class RouteCredentialTests
         })) + (text!.StartsWith("/api/", StringComparison.Ordinal) ? "?kind=addressBook&collection=contacts&name=a.vcf" : null),
     };
 
-    // Each request has a subscriber of its own, because some of them delete or sign out.
-    private async Task<IEnumerable<string>> FindFaultsAsync(GatewayHost host, string method, RoutePattern pattern)
+    private static async Task<Phone> SignInAsync(GatewayHost host, HttpClient browser)
     {
         var phone = await host.NewPhoneAsync();
         await phone.PutCardAsync("a.vcf", Samples.Card("a"));
-        using var browser = await host.SignInAsync(phone);
+        using var form = new FormUrlEncodedContent([new("user", phone.Subscriber.Value), new("password", phone.Password!)]);
+        Assert.Equal(HttpStatusCode.SeeOther, (await browser.PostAsync("/sign-in", form, Stop)).StatusCode);
+        return phone;
+    }
+
+    private async Task<IEnumerable<string>> FindFaultsAsync(Phone phone, HttpClient browser, string method, RouteEndpoint route)
+    {
+        var (pattern, accepted) = (route.RoutePattern, route.Metadata.GetMetadata<IAcceptsMetadata>()?.ContentTypes);
         using var request = new HttpRequestMessage(new HttpMethod(method), PathOf(pattern, phone));
         request.Headers.Authorization = Phone.Credential(phone.Subscriber.Value, phone.Password);
         request.Headers.Add("Cache-Control", "no-cache");
         request.Headers.Add("Destination", $"{phone.Contacts}b.vcf");
         if (method is "POST" or "PUT")
         {
-            request.Content = pattern.RawText!.StartsWith("/api/", StringComparison.Ordinal) ? new StringContent("{}", Encoding.UTF8, "application/json")
+            var type = accepted?.FirstOrDefault(one => !one.Contains('*', StringComparison.Ordinal)) ?? "application/json";
+            request.Content = pattern.RawText!.StartsWith("/api/", StringComparison.Ordinal) ? new StringContent("{}", Encoding.UTF8, type)
                 : method == "PUT" ? new StringContent(Samples.Card("a"), Encoding.UTF8, "text/vcard")
                 : new FormUrlEncodedContent([new("name", "a")]);
         }
 
         _calls.Clear();
-        using var response = await browser.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Stop);
+        using var response = await browser.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Stop);
 
-        var calls = _calls.Where(call => call.Subscriber == phone.Subscriber.Value && call.Method != nameof(ISubscriberGrain.AuthenticateAsync)).ToList();
+        var calls = _calls.Where(call => call.Subscriber == phone.Subscriber.Value).ToList();
         return calls.Count == 0
             ? [$"answered {(int)response.StatusCode} without a call. List it as anonymous, or send a request that it accepts."]
-            : calls.Where(call => call.Context is not { IsBound: true, Credential: { Stamp: not 0 } sent } || sent.Subscriber != phone.Subscriber)
+            : calls.Where(call => call.Method != nameof(ISubscriberGrain.AuthenticateAsync))
+                .Where(call => call.Context is not { IsBound: true, Credential: { Stamp: not 0 } sent } || sent.Subscriber != phone.Subscriber)
                 .Select(call => $"called {call.Method} without the signed-in client.");
     }
 

@@ -82,7 +82,7 @@ internal sealed class CrowdedDevice(CrowdedBook book, SimulatedProcess process, 
         {
             var result = await _operator.CallAsync(history, call);
 
-            // Rule L9. A change is left out, because the retry of a committed one gets its first result.
+            // Rule L10. A change is left out, because the retry of a committed one gets its first result.
             return result is not ChangeResult && login is { Stamp: not null } && login.RevokedAt <= settled
                 ? throw new Violation("authorization", $"{history.Id} answered a read of {login.Device}, revoked at {login.RevokedAt}.")
                 : result;

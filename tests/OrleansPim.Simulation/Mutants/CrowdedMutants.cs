@@ -16,7 +16,7 @@ internal static class CrowdedMutants
         Of("rule L6: credential not checked again after a fenced commit", Grains + "Ledger/SubscriberChanges.cs",
             "CommitAsync(ledger, authorization, arrivedAt, ",
             "CommitAsync(ledger, MUTANT && attempt > 1 ? default : authorization, arrivedAt, "),
-        Of("rule L9: read of a revoked device is answered", Grains + "Ledger/ReadAuthorization.cs",
+        Of("rule L10: read of a revoked device is answered", Grains + "Ledger/ReadAuthorization.cs",
             "var refusal = FindRefusal(state, CallContext.Current);", "var refusal = MUTANT ? null : FindRefusal(state, CallContext.Current);"),
         Of("rule S1: summary of an earlier entry is served", "Ledger/LedgerHead.cs",
             "summary.Sequence == _record.Sequence && summary.LastHash == _record.LastHash ?",

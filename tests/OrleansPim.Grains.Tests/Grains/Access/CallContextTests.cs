@@ -24,6 +24,7 @@ public sealed class CallContextTests
         OnlyCompletesDeletion = true,
         IsBound = true,
         IsForPerson = true,
+        WasJustChecked = true,
     };
 
     // The first seven are released. A value of any other type than these three would fail on an older silo.
@@ -38,6 +39,7 @@ public sealed class CallContextTests
         ["pim.completes-deletion"] = true,
         ["pim.bound"] = true,
         ["pim.person"] = true,
+        ["pim.just-checked"] = true,
     };
 
     [Fact]

@@ -18,7 +18,7 @@ using static OrleansPim.Tests.Grains.Access.CredentialWorld;
 
 namespace OrleansPim.Tests.Grains.Access;
 
-/// <summary>Goal: a revoked device and another subscriber read nothing (rule L9). Method: every method of the grain is listed here, and called.</summary>
+/// <summary>Goal: a revoked device and another subscriber read nothing (rule L10). Method: every method of the grain is listed here, and called.</summary>
 public sealed class ReadingCallsTests
 {
     private static readonly SubscriberId BobId = SubscriberId.Parse("bob");
@@ -162,6 +162,7 @@ public sealed class ReadingCallsTests
         var (_, recipient) = await PrepareAsync();
         var request = _poll.After((await _ann.ReadSharedAsync(new SharedRead { Pass = _pass, Sync = _poll with { Epoch = null, Since = 0 } }, Stop)).Sync!);
         var read = new SharedRead { Pass = _pass, Sync = request with { Wait = SyncRequest.MaximumWait } };
+        new CallContext { WasJustChecked = true }.Enter();
         var poll = RefusalAsync(recipient, () => _ann.ReadSharedAsync(read, Stop));
 
         await _bob.RevokeDeviceAsync(_world.NewId(), First, Stop);
