@@ -104,7 +104,7 @@ internal sealed partial class SubscriberGrain
     internal Func<SubscriberId, ISubscriberGrain>? FindSubscriber
     {
         get => _changes.FindSubscriber;
-        set => _changes.FindSubscriber = value;
+        set => _changes.FindSubscriber = _ledger.Readers.FindSubscriber = value;
     }
 
     private protected override SubscriberScheduler Scheduler { get; }
@@ -123,6 +123,7 @@ internal sealed partial class SubscriberGrain
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)
     {
+        ReadAuthorization.BeginCall();
         var wasHeld = _ledger.Hold is not null;
         _calls++;
         try
@@ -208,7 +209,7 @@ internal sealed partial class SubscriberGrain
 
     private static async Task<T> RunRevocationAsync<T>(Func<Task<T>> call)
     {
-        CallPurposes.Announce(CallPurpose.Revocation);
+        CallContext.RaisePurpose(CallPurpose.Revocation);
         return await call();
     }
 
