@@ -75,6 +75,24 @@ public sealed class AccountSafeguardTests
             (await services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Suspension;
     }
 
+    [Fact, Trait("Category", "Integration")]
+    public async Task Account_on_hold_can_be_suspended_and_its_ledger_takes_the_suspension_afterwards()
+    {
+        await using var node = new RunningNode();
+        await node.InitializeAsync();
+        var (store, phone) = (node.Node.Services.GetRequiredService<SuspensionStore>(), await CommandLine.AddPhoneAsync(node, "ann"));
+        (await CommandLine.RunAsync(node, "recover", "begin")).Succeeded();
+        await Eventually.HoldsAsync("the account is on hold", async () => (await phone.SyncAsync(phone.Contacts, string.Empty)).Code == 503);
+
+        (await CommandLine.RunAsync(node, "suspension", "add", "ann")).Succeeded();
+
+        Assert.Single(await store.ReadAsync(Stop));
+        (await CommandLine.RunAsync(node, "recover", "--all")).Succeeded();
+        await node.Node.Services.GetRequiredService<AccountControl>().RunAsync(Stop);
+        await Eventually.HoldsAsync("the list is empty", async () => await store.ReadAsync(Stop) is []);
+        Assert.Matches("Suspended .* by admin.token", (await CommandLine.RunAsync(node, "subscriber", "show", "ann")).Output);
+    }
+
     [Fact, Trait("Category", "Slow")]
     public async Task Ten_thousand_suspensions_need_no_person_and_the_last_costs_no_more_than_the_first()
     {
