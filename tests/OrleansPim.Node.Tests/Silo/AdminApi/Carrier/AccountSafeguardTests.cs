@@ -93,7 +93,7 @@ public sealed class AccountSafeguardTests
         Assert.Matches("Suspended .* by admin.token", (await CommandLine.RunAsync(node, "subscriber", "show", "ann")).Output);
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Long")]
     public async Task Ten_thousand_suspensions_need_no_person_and_the_last_costs_no_more_than_the_first()
     {
         const int Count = 10_000, Part = 1_000;
