@@ -29,6 +29,8 @@ internal sealed class AccountDevices(
             return AuthenticationResult.Denied;
         }
 
+        if (state.IsSuspended())
+            throw AccountSuspension.Refusal();
         if (TotalLossHold.IsSet(state) && !CallContext.Current.IsForPerson)
             throw TotalLossHold.Refusal();
         var id = new DeviceId(device.Id);

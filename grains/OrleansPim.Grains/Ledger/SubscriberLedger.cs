@@ -258,7 +258,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         await Loader.DropAsync();
     }
 
-    private SubscriberState Serve(SubscriberState? state) => DeletedAccount.Check(state ?? throw Unknown(), Id);
+    private SubscriberState Serve(SubscriberState? state) => SuspendedAccount.Check(DeletedAccount.Check(state ?? throw Unknown(), Id), Id);
 
     private Ledger<SubscriberState> Serve(Ledger<SubscriberState>? ledger)
     {
@@ -271,9 +271,14 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         if (Revocations is not null)
             await Revocations.ApplyAsync(null, cancellationToken);
         if (await Summaries.TryReadAsync(consistency, needsProperties, cancellationToken) is { } summary)
-            return Readers.Admits(summary.State, consistency) ? summary : await TryReadWithoutItemsAsync(Confirmed, needsProperties, cancellationToken);
+        {
+            return Readers.Admits(summary.State, consistency)
+                ? summary with { State = SuspendedAccount.Check(summary.State, Id) }
+                : await TryReadWithoutItemsAsync(Confirmed, needsProperties, cancellationToken);
+        }
+
         var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
-        return ledger is null ? null : new SummaryRead(ledger.Committed, ledger.Head);
+        return ledger is null ? null : new SummaryRead(SuspendedAccount.Check(ledger.Committed, Id), ledger.Head);
     }
 
     private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
