@@ -97,6 +97,9 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.SignInByLinkAsync(secret, attempt, cancellationToken));
 
+    public Task<ProviderSignInResult> SignInByProviderAsync(ProviderSignIn request, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.SignInByProviderAsync(request, cancellationToken));
+
     public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ConfirmEmailAsync(secret, by, cancellationToken));
 

@@ -94,6 +94,25 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         return await policy.ExecuteAsync(grain, (one, token) => one.FindAsync(address, token), isChange: false, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="IEmailDirectoryGrain.FindCandidatesAsync"/>
+    internal async Task<EmailCandidates> FindCandidatesAsync(string address, CancellationToken cancellationToken)
+    {
+        await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
+        IEmailDirectoryGrain directory;
+        try
+        {
+            directory = grains.GetGrain<IEmailDirectoryGrain>(0);
+        }
+        catch (ArgumentException)
+        {
+            // The in-memory service, and silos before 0.5.0, have no directory and know only user names.
+            return new EmailCandidates([], IsComplete: true);
+        }
+
+        return await policy.ExecuteAsync(directory, (one, token) => one.FindCandidatesAsync(address, token), isChange: false, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
     private ISubscriberGrain GrainOf(SubscriberId id) =>
         policy.Connection is { IsConnected: false } ? PendingSubscriber.Of(grains, id) : _references.Get(id);
 }

@@ -84,6 +84,10 @@ public sealed class SubscriberAccess
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.SignInByLinkAsync(secret, attempt, token), isChange: true, cancellationToken);
 
+    /// <inheritdoc cref="IProviderSignInGrain.SignInByProviderAsync"/>
+    public Task<ProviderSignInResult> SignInByProviderAsync(ProviderSignIn request, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.SignInByProviderAsync(request, token), isChange: true, cancellationToken);
+
     /// <inheritdoc cref="ISubscriberGrain.ConfirmEmailAsync"/>
     public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ConfirmEmailAsync(secret, by, token), isChange: true, cancellationToken);

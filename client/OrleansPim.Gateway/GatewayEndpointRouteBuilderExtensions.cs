@@ -38,6 +38,7 @@ public static class GatewayEndpointRouteBuilderExtensions
         group.Map("/.well-known/caldav", RedirectAsync);
         group.Map("/feed/{**path}", http => instruments.MeasureAsync(http, links.HandleAsync));
         JsonApiEndpoints.Map(group);
+        endpoints.ServiceProvider.GetRequiredService<TokenExchangeEndpoint>().Map(group);
         return group;
 
         Task AnswerAsync(HttpContext http) => instruments.MeasureAsync(http, dav.HandleAsync);

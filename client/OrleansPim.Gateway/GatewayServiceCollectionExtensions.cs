@@ -24,6 +24,7 @@ using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway;
@@ -54,6 +55,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<DenialThrottle>();
         services.TryAddSingleton<OverloadThrottle>();
         services.TryAddSingleton<BasicAuthenticator>();
+        AddSignIn(services);
         services.TryAddSingleton<RequestCredentials>();
         services.TryAddSingleton<SyncTokenCodec>();
         services.TryAddSingleton<UploadReader>();
@@ -100,6 +102,15 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton(provider =>
             new HeicDecoder(HeicDecoder.CommandOf(program), provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<HeicDecoder>>()));
         return services.AddHostedService(provider => provider.GetRequiredService<HeicDecoder>());
+    }
+
+    private static void AddSignIn(IServiceCollection services)
+    {
+        services.AddOptions<SubscriberOpenIdOptions>().ValidateOnStart();
+        services.TryAddSingleton<IValidateOptions<SubscriberOpenIdOptions>, SubscriberOpenIdOptionsValidator>();
+        services.TryAddSingleton<SignInNames>();
+        services.TryAddSingleton<SubscriberProvider>();
+        services.TryAddSingleton<TokenExchangeEndpoint>();
     }
 
     private static void AddJsonApi(IServiceCollection services)

@@ -46,6 +46,8 @@ public static class PortalExtensions
         services.TryAddSingleton<SignInGate>();
         services.AddHostedService<DeletionMessenger>();
         services.AddSingleton<IPortalArea, SignInEndpoints>();
+        services.TryAddSingleton<CodeFlow>();
+        services.AddSingleton<IPortalArea, ProviderEndpoints>();
         services.TryAddSingleton<LinkMail>();
         services.TryAddSingleton<SignInMailer>();
         services.AddHostedService(provider => provider.GetRequiredService<SignInMailer>());

@@ -28,6 +28,7 @@ public sealed class SubscriberShares
 
     /// <summary>
     /// Grants a recipient access to a collection and invites them, or changes their access. The result does not reveal whether the recipient exists.
+    /// <see cref="GiveShare.With"/> is a user name, or an e-mail address that exactly one subscriber has confirmed.
     /// </summary>
     /// <returns>
     /// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.LimitReached"/> or
@@ -37,6 +38,7 @@ public sealed class SubscriberShares
     /// <exception cref="UnknownOutcomeException">Also thrown if the grant was committed but the invitation may not have arrived.</exception>
     public async Task<RefusalReason?> GiveAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {
+        share = share with { Recipient = await _client.FindOnlyOwnerAsync(share.With.Value, cancellationToken).ConfigureAwait(false) };
         var result = await GrantAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         if (result.Offer is not { } offer)
             return result.Refusal;
@@ -45,7 +47,8 @@ public sealed class SubscriberShares
         CallerCredential.Withdraw();
         try
         {
-            await _client.Subscriber(share.With).ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), new OfferLink(offer), cancellationToken).ConfigureAwait(false);
+            await _client.Subscriber(share.Recipient ?? share.With)
+                .ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), new OfferLink(offer), cancellationToken).ConfigureAwait(false);
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
         {
@@ -147,7 +150,7 @@ public sealed class SubscriberShares
         {
             return await _own.ShareAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         }
-        catch (InvalidException exception) when (exception.Reason == InvalidReason.Share && share.With != _own.Id
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.Share && share.With != _own.Id && share.Recipient != _own.Id
             && share is { Access: ShareAccess.ReadWriteExceptPrivate, Collection: { IsValid: true, Kind: CollectionKind.Calendar }, With.Value.Length: > 0 })
         {
             // The rest of the share is valid, so a silo before 0.5.0 has refused the level. Its own level for editing would show private events.

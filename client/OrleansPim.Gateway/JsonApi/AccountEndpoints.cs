@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -41,6 +42,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
     public static async Task<Ok<AccountDeletionModel>> DeleteAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
+        SubscriberProvider.RequireOwnerPasswords(http);
 
         // Whoever made the password may be the one who comes with it, and needs a second person to delete an account.
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, call.Cancellation);

@@ -26,8 +26,10 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
                 return ProblemAnswer.Of(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
 
             // The same words whether that subscriber exists or not.
-            if (http.GetRouteValue("id") as string != device.Subscriber.Value)
+            if (!device.IsNamed(http.GetRouteValue("id") as string))
                 return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "You do not have access to this URL.");
+            if (device.Address is not null)
+                CheckedRequest.Of(http)?.SetOwner(device.Subscriber);
             credentials.Attach(http, device.ToCredential());
             var call = new JsonCall(http, client.Subscriber(device.Subscriber).ObservedBy(CheckedRequest.Of(http)), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);

@@ -74,8 +74,11 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
 
     private async Task<IResult> SignOutAsync(Visit visit)
     {
-        // Its own pages would end, and the offer to undo it with them.
         var device = DeviceOf(visit);
+        if (device == DeviceId.Provider)
+            return await SignOutBrowsersAsync(visit);
+
+        // Its own pages would end, and the offer to undo it with them.
         var refusal = device == visit.Device
             ? RefusalReason.NotAllowed
             : await visit.Access().SignOutAsync(requestIds.Next(), device, visit.Device, visit.Cancellation);
@@ -89,6 +92,15 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         var revoked = access.SignedOut.FirstOrDefault(former => former.Device.Id == device)?.RevokedIn(visit.Words);
         var text = $"{revoked} {visit.Words["devices.signed-out.text"]}".TrimStart();
         return visit.Done(List, visit.Words["devices.signed-out", found.NameIn(visit.Words)], UndoBy(LetIn, device), text);
+    }
+
+    // There is no Undo: each browser can sign in again.
+    private async Task<IResult> SignOutBrowsersAsync(Visit visit)
+    {
+        var refusal = await visit.Access().SignOutAsync(requestIds.Next(), DeviceId.Provider, visit.Device, visit.Cancellation);
+        return refusal is not (null or RefusalReason.ItemMissing) ? Refuse(visit, refusal)
+            : visit.Device == DeviceId.Provider ? new SeeOther(SignInEndpoints.SignedOut)
+            : visit.Done(List, visit.Words["provider.everywhere.done"], undo: null);
     }
 
     private async Task<IResult> LetInAsync(Visit visit)

@@ -35,10 +35,12 @@ internal static class DeviceViews
 
     public static string NameIn(this DeviceInfo device, Words words) => device.IsInitial() ? words["devices.initial-password"]
         : device.Kind == DeviceKind.Account ? words["devices.own-password"]
+        : device.Kind == DeviceKind.Provider ? words["provider.device"]
         : device.Name ?? device.Id.Value;
 
     /// <summary>The name of a device, or its label if it is forgotten.</summary>
-    public static string NameOf(this AccessInfo access, DeviceId id, Words words) => access.Find(id)?.NameIn(words) ?? id.Value;
+    public static string NameOf(this AccessInfo access, DeviceId id, Words words) =>
+        id == DeviceId.Provider ? words["provider.device"] : access.Find(id)?.NameIn(words) ?? id.Value;
 
     /// <summary>A sentence about what was revoked with a device; <see langword="null"/> if nothing was.</summary>
     public static string? RevokedIn(this SignedOutDevice former, Words words)

@@ -26,6 +26,8 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
     {
         if (await client.FindLinkAsync(guest) is not { Link.Purpose: LinkPurpose.Phone or LinkPurpose.Account } open)
             return Over(guest);
+        if (open.Link.Purpose == LinkPurpose.Account)
+            ProviderOffer.RequirePasswords(guest);
         var isWelcome = open.Link.Purpose == LinkPurpose.Account
             && await client.Subscriber(open.Subscriber).Access.GetAsync(guest.Cancellation) is { Devices.Count: 0, SignedOut.Count: 0 };
         return guest.Show<LinkPage>(open with { IsWelcome = isWelcome });
@@ -35,6 +37,8 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
     {
         if (!OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret))
             return Over(guest);
+        if (!ProviderOffer.AllowsPasswords(guest) && await client.FindLinkAsync(guest) is { Link.Purpose: LinkPurpose.Account })
+            throw new ProviderRequiredException();
         var result = await redemptions.RedeemAsync(guest, subscriber, secret);
         if (result.Credential is not { } credential)
             return result.Refusal == RefusalReason.LimitReached ? guest.Trouble(StatusCodes.Status409Conflict, "link.full") : Over(guest);

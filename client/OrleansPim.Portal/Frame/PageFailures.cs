@@ -2,6 +2,7 @@ using OrleansPim.Formats.Editing;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
+using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Frame;
 
@@ -10,7 +11,7 @@ internal sealed class PageFailures(FailureAnswer failures)
 {
     /// <summary>Whether this failure is one that has an answer; a form beyond the limits of the server is one, and one that ends before its last boundary.</summary>
     public static bool CanAnswer(Exception exception, HttpContext http) =>
-        exception is InvalidDataException or OtherAccountException or ItemTooLargeException
+        exception is InvalidDataException or OtherAccountException or ItemTooLargeException or ProviderRequiredException
         || (exception is IOException && http.Request.HasFormContentType) || FailureAnswer.CanAnswer(exception, http);
 
     /// <summary>The sentence that names the limit which an item would exceed.</summary>
@@ -34,6 +35,7 @@ internal sealed class PageFailures(FailureAnswer failures)
             HttpRefusal { Limit: { } limit } busy => RefuseForNow(guest, busy, limit),
             InvalidException { Reason: InvalidReason.HistoryReadLimit } busy =>
                 RefuseForNow(guest, FailureAnswer.Translate(busy), GatewayLimits.HistoryReadsName),
+            ProviderRequiredException => guest.Trouble(StatusCodes.Status403Forbidden, "provider.required"),
             OtherAccountException => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-account"),
             InvalidException { Reason: InvalidReason.CredentialRevoked } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.signed-out"),
             InvalidException { Reason: InvalidReason.NotAuthorized } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.not-owner"),

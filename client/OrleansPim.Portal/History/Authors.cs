@@ -48,6 +48,7 @@ internal sealed class Authors(Visit visit, AccessInfo access)
         devices.FirstOrDefault(one => one.Id == device) switch
         {
             { Kind: DeviceKind.Account } => visit.Words["history.by.browser.account"],
+            _ when device == DeviceId.Provider => visit.Words["provider.author"],
             var known when known.IsInitial() => visit.Words["history.by.browser.initial"],
             _ => visit.Words["history.by.browser", NameOf(visit, devices, device)],
         };

@@ -24,11 +24,14 @@ internal sealed class SettingsEndpoints(
         routes.Get(Address, visit => ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), []));
         routes.Post(Address, SaveAsync);
         routes.Get("/settings/export", ExportAsync);
-        routes.Post("/settings/password", Need.Owner, MakePasswordAsync);
-        routes.Post("/settings/codes", Need.Owner, MakeCodesAsync);
+        routes.Post("/settings/password", Need.Owner, WithPasswords(MakePasswordAsync));
+        routes.Post("/settings/codes", Need.Owner, WithPasswords(MakeCodesAsync));
         routes.Post("/settings/delete", Need.Owner, DeleteAsync);
         routes.GetOpen("/account", OpenBookmarkAsync);
     }
+
+    private static Func<Visit, Task<IResult>> WithPasswords(Func<Visit, Task<IResult>> answer) =>
+        visit => ProviderOffer.AllowsPasswords(visit) ? answer(visit) : throw new ProviderRequiredException();
 
     private async Task<IResult> ShowAsync(Visit visit, ProfileForm form, Dictionary<string, string> errors)
     {

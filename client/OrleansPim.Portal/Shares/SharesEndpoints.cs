@@ -9,18 +9,11 @@ using OrleansPim.Portal.SignIn;
 namespace OrleansPim.Portal.Shares;
 
 /// <summary>All shares at one glance, and what is wrong with a new one.</summary>
-internal sealed record SharesView(IReadOnlyList<ShareGrant> Given, IReadOnlyList<ReceivedShare> Received, IReadOnlyDictionary<string, string> Errors)
-{
-    /// <summary>A user name that looks like an e-mail address. The form invites it when it is sent again.</summary>
-    public SubscriberId? Questioned { get; init; }
-}
+internal sealed record SharesView(IReadOnlyList<ShareGrant> Given, IReadOnlyList<ReceivedShare> Received, IReadOnlyDictionary<string, string> Errors);
 
 /// <summary>The page on which people share, and answer what others share.</summary>
 internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPortalArea
 {
-    /// <summary>The form field that confirms a user name with an at sign.</summary>
-    public const string ConfirmedField = "confirmed";
-
     /// <summary>Where forms set a level. Release 0.4.0 must not know this route: it would take plain write access to include private events.</summary>
     public const string Give = "/shares/set";
 
@@ -63,11 +56,11 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
     public static string KeyOf(ShareAccess access, CollectionId collection) =>
         access == ShareAccess.Read ? "read" : access == ShareAccess.ReadWrite && collection.Kind == CollectionKind.Calendar ? "all" : "write";
 
-    private static async Task<IResult> ShowAsync(Visit visit, Dictionary<string, string> errors, SubscriberId? questioned = null)
+    private static async Task<IResult> ShowAsync(Visit visit, Dictionary<string, string> errors)
     {
         var grants = SubscriberShares.Of(visit.Info).Grants;
         var others = await visit.ListSharesAsync(link => link.State != ShareState.Accepted);
-        var view = new SharesView(grants, [.. visit.Shared, .. others], errors) { Questioned = questioned };
+        var view = new SharesView(grants, [.. visit.Shared, .. others], errors);
         return visit.Show<SharesPage>(view, errors.Count > 0 ? StatusCodes.Status422UnprocessableEntity : StatusCodes.Status200OK);
     }
 
@@ -75,10 +68,9 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
     {
         if (ShareRefusals.FindPerson(visit.Field("who")) is not { } person)
             return await RefuseAsync(visit, "who", "shares.wrong.name");
-        if (person == visit.Subscriber.Id)
+        if (person == visit.Subscriber.Id
+            || (visit.Info.SignIn is { IsEmailConfirmed: true } && person.Value.Equals(visit.Info.Profile?.Email, StringComparison.OrdinalIgnoreCase)))
             return await RefuseAsync(visit, "who", "shares.wrong.self");
-        if (MayBeMailAddress(visit, person))
-            return await ShowAsync(visit, new() { ["who"] = visit.Words["shares.wrong.mail"] }, person);
         var access = AccessOf(visit.Field("access")) ?? ShareAccess.Read;
         if (Enum.GetValues<CollectionType>().Where(type => TextOf(type) == visit.Field("what")).ToArray() is [var wanted])
             return await GiveNewAsync(visit, wanted, new GiveShare(CollectionForm.NewId(visit, wanted), person, access));
@@ -152,11 +144,6 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
         return visit.Done(Page, visit.Words[isOn ? "shares.reminded" : "shares.unreminded", visit.NameOf(link)], undo);
     }
 
-    // The answer must not reveal who has an account, so the hint depends on the name alone. A subscriber whose own user name is an address needs none.
-    private static bool MayBeMailAddress(Visit visit, SubscriberId person) =>
-        person.Value.Contains('@', StringComparison.Ordinal) && !visit.Subscriber.Id.Value.Contains('@', StringComparison.Ordinal)
-        && visit.Field(ConfirmedField) != person.Value && SubscriberShares.Of(visit.Info).Grants.All(grant => grant.With != person);
-
     private static Task<IResult> RefuseAsync(Visit visit, string field, string key) => ShowAsync(visit, new() { [field] = visit.Words[key] });
 
     private static Task<IResult> RefuseAsync(Visit visit, RefusalReason refusal) => RefuseAsync(visit, "what", refusal switch
@@ -183,7 +170,6 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
     {
         ["what"] = TextOf(share.Collection),
         ["who"] = share.With.Value,
-        [ConfirmedField] = share.With.Value,
         ["access"] = TextOf(share.Access),
     });
 }

@@ -23,12 +23,17 @@ internal sealed class MailSignInEndpoints(PimClient client, Sessions sessions, L
 
     private static IResult NotOffered(Guest guest) => guest.Trouble(StatusCodes.Status404NotFound, "mail-link.off");
 
-    private IResult ShowForm(Guest guest) => mail.IsConfigured
-        ? guest.Show<MailLinkPage>(new MailLinkForm(sessions.Read(guest)?.Subscriber ?? string.Empty, Error: null))
-        : NotOffered(guest);
+    private IResult ShowForm(Guest guest)
+    {
+        ProviderOffer.RequirePasswords(guest);
+        return mail.IsConfigured
+            ? guest.Show<MailLinkPage>(new MailLinkForm(sessions.Read(guest)?.Subscriber ?? string.Empty, Error: null))
+            : NotOffered(guest);
+    }
 
     private IResult RequestLink(Guest guest)
     {
+        ProviderOffer.RequirePasswords(guest);
         if (!mail.IsConfigured)
             return NotOffered(guest);
         var user = guest.Field("user").Trim().ToLowerInvariant();
@@ -41,6 +46,7 @@ internal sealed class MailSignInEndpoints(PimClient client, Sessions sessions, L
 
     private async Task<IResult> SignInAsync(Guest guest)
     {
+        ProviderOffer.RequirePasswords(guest);
         if (!OneTimeLink.TryParse(guest.Route("token"), out var id, out var secret)
             || await client.Subscriber(id).Access.SignInByLinkAsync(secret, guest.Request, guest.Cancellation) is not { } signIn)
         {

@@ -51,6 +51,26 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
             : null;
     }
 
+    /// <summary>Signs a browser in that the identity provider has authenticated. It is never remembered, so the provider is asked every 12 hours.</summary>
+    /// <returns><see langword="null"/> if the device has ended since.</returns>
+    public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, DeviceInfo device, DateTimeOffset authenticatedAt, string? language)
+    {
+        var info = await client.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, guest.Cancellation);
+        var session = new Session(id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, IsTyped: true)
+        {
+            AuthenticatedAt = authenticatedAt < guest.Words.Now ? authenticatedAt : guest.Words.Now,
+            Language = language,
+            Zone = (await ReaderZone.FindAsync(client.Subscriber(id), info, guest.Cancellation))?.Id,
+        };
+        if (!info.Devices.Any(session.IsOf))
+            return null;
+
+        // A request from the provider's site lacks this cookie, which may be another account's.
+        BrowserCookie.Delete(guest.Http);
+        Write(guest, SessionCookie, session);
+        return new Visit(guest, client.Subscriber(id), session, info);
+    }
+
     /// <summary>Deletes the cookies, and then revokes a remembered browser, so that no copy of them works either.</summary>
     /// <exception cref="PimException">The cookies are deleted, but the ledger may still list the browser.</exception>
     public async Task EndAsync(Guest guest)
@@ -88,7 +108,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         var end = SessionEnd.Other;
         foreach (var cookie in (Cookie[])[SessionCookie, BrowserCookie])
         {
-            if (ReadUnexpired(guest, cookie) is not { } session)
+            if (ReadUnexpired(guest, cookie) is not { } session || (session.AuthenticatedAt is null && !ProviderOffer.AllowsPasswords(guest)))
                 continue;
             var subscriber = client.Subscriber(SubscriberId.Parse(session.Subscriber));
             if (await FindInfoAsync(subscriber, guest.Cancellation) is not { } info)
@@ -123,6 +143,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
 
     private async Task<Visit?> BeginAsync(Guest guest, SubscriberInfo info, DeviceInfo device, bool isTyped, long mailStamp = 0)
     {
+        ProviderOffer.RequirePasswords(guest);
         var subscriber = client.Subscriber(info.Id);
         var remembered = ReadUnexpired(guest, BrowserCookie);
         var session = new Session(info.Id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, isTyped)
@@ -207,6 +228,9 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
     /// <inheritdoc cref="CallerCredential.MailStamp"/>
     public long MailStamp { get; init; }
 
+    /// <summary>When the identity provider authenticated the person; <see langword="null"/> if the session began in another way.</summary>
+    public DateTimeOffset? AuthenticatedAt { get; init; }
+
     /// <summary>When it ends, unless the browser is remembered.</summary>
     [JsonIgnore]
     public DateTimeOffset Until => Since + Sessions.Lifetime;
@@ -216,6 +240,9 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
         Browser = Browser is { } browser ? new RequestId(browser) : null,
         MailStamp = MailStamp,
     };
+
+    /// <summary>Whether the person has proved their identity within <see cref="SignInGate.Freshness"/>.</summary>
+    public bool IsFreshAt(DateTimeOffset now) => IsTyped && now - (AuthenticatedAt ?? Since) < SignInGate.Freshness;
 
     public RememberedBrowser? FindBrowser(SubscriberInfo info) => info.SignIn?.Browsers.FirstOrDefault(browser => browser.Id.Value == Browser);
 

@@ -1,3 +1,4 @@
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
@@ -5,8 +6,14 @@ using OrleansPim.Portal.Frame;
 namespace OrleansPim.Portal.SignIn;
 
 /// <summary>Signing in, by a password or a recovery code, and out.</summary>
-internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, Sessions sessions, DenialThrottle throttle) : IPortalArea
+internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, Sessions sessions, DenialThrottle throttle, SignInNames names) : IPortalArea
 {
+    /// <summary>The page after a session of the identity provider has ended.</summary>
+    public const string SignedOut = $"/sign-in?{SignInGate.SignedOutParameter}=1";
+
+    /// <summary>How long the grain answers a repeated recovery with the same password.</summary>
+    private static readonly TimeSpan RepeatWindow = TimeSpan.FromMinutes(10);
+
     public void Map(PortalRoutes routes)
     {
         routes.GetOpen("/sign-in", guest => Task.FromResult(guest.Show<SignInPage>(new SignInForm(SignInReason.First, string.Empty))));
@@ -16,9 +23,13 @@ internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, 
         routes.PostOpen("/sign-out", async guest =>
         {
             await sessions.EndAsync(guest);
-            return new SeeOther("/sign-in");
+            return new SeeOther(sessions.Read(guest) is { AuthenticatedAt: not null } ? SignedOut : "/sign-in");
         });
-        routes.GetOpen("/recover", guest => Task.FromResult(guest.Show<RecoveryPage>(new RecoveryForm(string.Empty, null))));
+        routes.GetOpen("/recover", guest =>
+        {
+            ProviderOffer.RequirePasswords(guest);
+            return Task.FromResult(guest.Show<RecoveryPage>(new RecoveryForm(string.Empty, null)));
+        });
         routes.PostOpen("/recover", RecoverAsync);
     }
 
@@ -34,19 +45,28 @@ internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, 
 
     private async Task<IResult> RecoverAsync(Guest guest)
     {
-        var (user, address) = (guest.Field("user").Trim().ToLowerInvariant(), guest.Http.Connection.RemoteIpAddress);
-        if (!SubscriberId.TryParse(user, out var id))
+        ProviderOffer.RequirePasswords(guest);
+        var user = guest.Field("user").Trim().ToLowerInvariant();
+        if (!SignInNames.IsName(user))
             return Refuse("recover.wrong", StatusCodes.Status403Forbidden);
-        if (!throttle.TryEnter(address, user))
+        if (!throttle.TryEnter(guest.Http.Connection.RemoteIpAddress, user))
             return Refuse("sign-in.paused", StatusCodes.Status429TooManyRequests);
-        if ((await redemptions.RedeemAsync(guest, id, guest.Field("code"))).Credential is { } credential
-            && await redemptions.ShowAsync(guest, id, credential) is { } page)
+        try
         {
-            return page;
+            return await names.TryAsync<IResult>(guest.Http, user, RedeemAsync, WasJustRecovered) ?? Refuse("recover.wrong", StatusCodes.Status403Forbidden);
+        }
+        catch (HttpRefusal refusal) when (refusal is { Status: StatusCodes.Status429TooManyRequests, Limit: null })
+        {
+            return Refuse("sign-in.paused", refusal.Status);
         }
 
-        throttle.Add(address, user);
-        return Refuse("recover.wrong", StatusCodes.Status403Forbidden);
+        async Task<IResult?> RedeemAsync(SubscriberId id) => (await redemptions.RedeemAsync(guest, id, guest.Field("code"))).Credential is { } credential
+            ? await redemptions.ShowAsync(guest, id, credential)
+            : null;
+
+        // A recovery ends the address's confirmation, and a second click must still find the account.
+        bool WasJustRecovered(SubscriberInfo info) =>
+            info.Devices.Any(device => device.Kind == DeviceKind.Account && guest.Words.Now - device.CreatedAt < RepeatWindow);
 
         IResult Refuse(string key, int status) => guest.Show<RecoveryPage>(new RecoveryForm(guest.Field("user"), guest.Words[key]), status);
     }

@@ -12,7 +12,7 @@ internal enum Need
     /// <summary>To be signed in.</summary>
     Session,
 
-    /// <summary>To have entered a password within <see cref="SignInGate.Freshness"/>.</summary>
+    /// <summary>To have entered a password, or authenticated at the identity provider, within <see cref="SignInGate.Freshness"/>.</summary>
     Password,
 
     /// <summary>The same, with a password that owns the account.</summary>
@@ -35,6 +35,12 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
     /// <summary>The parameter that makes the sign-in page explain a <see cref="SessionEnd.AddressChanged"/>.</summary>
     public const string AddressChangedParameter = "address-changed";
 
+    /// <summary>The field that submits a kept form with the session that a sign-in through the identity provider has begun.</summary>
+    public const string ResumeField = "resume-form";
+
+    /// <summary>The parameter that makes the sign-in page offer to sign out of the identity provider too.</summary>
+    public const string SignedOutParameter = "signed-out";
+
     /// <summary>How long ago a password may have been entered for a change of devices or of the account.</summary>
     public static readonly TimeSpan Freshness = TimeSpan.FromMinutes(10);
 
@@ -43,8 +49,13 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
     public async Task<IResult> PassAsync(Guest guest, Func<Visit, Task<IResult>> answer)
     {
         if (guest.Supplies.Envelope.Open<KeptForm>(KeptField, guest.Field(KeptField)) is { } kept)
-            return await SignInAsync(
-                guest, new SignInForm(kept.Reason, guest.Field("user")) { Kept = guest.Field(KeptField) }, visit => GoOnAsync(visit, kept, answer));
+        {
+            var form = new SignInForm(kept.Reason, guest.Field("user")) { Kept = guest.Field(KeptField) };
+            return guest.Field(ResumeField).Length == 0 ? await SignInAsync(guest, form, visit => GoOnAsync(visit, kept, answer))
+                : (await sessions.FindAsync(guest)).Visit is { } resumed ? await GoOnAsync(resumed, kept, answer)
+                : guest.Show<SignInPage>(form, StatusCodes.Status403Forbidden);
+        }
+
         var (found, end) = await sessions.FindAsync(guest);
         var account = guest.Field(FormAccount.Field);
         if (found is not null)
@@ -67,12 +78,14 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
     public static IResult? Demand(Visit visit, Need need) =>
         need >= Need.Owner && !visit.DeviceInfo.OwnsAccount ? Ask(visit, SignInReason.Owner, visit.Session.Subscriber)
         : need == Need.OwnerPassword && visit.Session.MailStamp != 0 ? Ask(visit, SignInReason.Address, visit.Session.Subscriber)
-        : need != Need.Session && !(visit.Session.IsTyped && visit.Words.Now - visit.Session.Since < Freshness) ? Ask(visit, SignInReason.Again, visit.Session.Subscriber)
+        : need != Need.Session && !visit.Session.IsFreshAt(visit.Words.Now) ? Ask(visit, SignInReason.Again, visit.Session.Subscriber)
         : null;
 
     /// <summary>Checks the user and password of the sign-in form, and goes on or shows it again.</summary>
     public async Task<IResult> SignInAsync(Guest guest, SignInForm form, Func<Visit, Task<IResult>> goOn)
     {
+        ProviderOffer.RequirePasswords(guest);
+
         // Pages show passwords in groups, and people write them down so.
         var password = string.Concat(guest.Field("password").Where(letter => !char.IsWhiteSpace(letter)));
         if (password.Length == 0)
@@ -107,11 +120,12 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
 
     private static IResult Ask(Guest guest, SignInReason reason, string? subscriber)
     {
-        var kept = new KeptForm(subscriber, reason, guest.Form.ToDictionary(field => field.Key, field => field.Value.ToArray()));
-        return guest.Show<SignInPage>(new SignInForm(reason, subscriber ?? string.Empty) { Kept = guest.Supplies.Envelope.Close(KeptField, kept) }, StatusCodes.Status403Forbidden);
+        var form = new KeptForm(subscriber, reason, guest.Form.ToDictionary(field => field.Key, field => field.Value.ToArray())) { Action = guest.Here };
+        var kept = guest.Supplies.Envelope.Close(KeptField, form);
+        if (ProviderOffer.Of(guest) is not null)
+            KeptForm.Put(guest, kept);
+        return guest.Show<SignInPage>(new SignInForm(reason, subscriber ?? string.Empty) { Kept = kept }, StatusCodes.Status403Forbidden);
     }
-
-    private sealed record KeptForm(string? Subscriber, SignInReason Reason, Dictionary<string, string?[]> Fields);
 }
 
 /// <summary>Why a password is asked for.</summary>
@@ -131,6 +145,12 @@ internal sealed record SignInForm(SignInReason Reason, string User)
     public string? Kept { get; init; }
 
     public string? Error { get; init; }
+
+    /// <summary>Why a sign-in through the identity provider has failed.</summary>
+    public string? ProviderError { get; init; }
+
+    /// <summary>The page that such a sign-in was to open.</summary>
+    public string? Next { get; init; }
 
     /// <summary>Whether it stands in the place of a page whose account was deleted.</summary>
     public bool IsDeleted { get; init; }

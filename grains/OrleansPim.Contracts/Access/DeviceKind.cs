@@ -15,4 +15,7 @@ public enum DeviceKind
 
     /// <summary>A password stored on a phone or computer, which may get lost. It has all rights except owning the account.</summary>
     Phone = 2,
+
+    /// <summary>The device <see cref="DeviceId.Provider"/>, which has no usable password. It owns the account.</summary>
+    Provider = 130,
 }

@@ -6,4 +6,10 @@ namespace OrleansPim.Contracts.Sharing;
 /// <param name="Access">The recipient's access level.</param>
 [GenerateSerializer, Immutable, Alias("pim.GiveShare")]
 public sealed record GiveShare(
-    [property: Id(0)] CollectionId Collection, [property: Id(1)] SubscriberId With, [property: Id(2)] ShareAccess Access) : ShareChange;
+    [property: Id(0)] CollectionId Collection, [property: Id(1)] SubscriberId With, [property: Id(2)] ShareAccess Access) : ShareChange
+{
+    /// <summary>Gets the subscriber who has confirmed <see cref="With"/> as an e-mail address, or <see langword="null"/>. The client library sets it.</summary>
+    /// <remarks>The owner sees only the address until the recipient accepts, and so does not learn whether the address has an account.</remarks>
+    [Id(3)]
+    public SubscriberId? Recipient { get; init; }
+}

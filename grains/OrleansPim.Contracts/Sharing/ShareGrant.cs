@@ -12,7 +12,7 @@ public sealed record ShareGrant
     [Id(1)]
     public required CollectionId Collection { get; init; }
 
-    /// <summary>Gets the recipient. The owner is not told whether this subscriber exists.</summary>
+    /// <summary>Gets the recipient, or the invited e-mail address until the share is accepted. The owner is not told whether either exists.</summary>
     [Id(2)]
     public required SubscriberId With { get; init; }
 

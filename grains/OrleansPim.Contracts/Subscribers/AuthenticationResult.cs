@@ -21,4 +21,8 @@ public sealed record AuthenticationResult([property: Id(0)] DeviceId? Device)
     /// <summary>Gets a value indicating whether the password was accepted only because of <see cref="ImportSignIn"/>. Do not cache the result.</summary>
     [Id(47)]
     public bool IsOnHold { get; init; }
+
+    /// <summary>Gets the account's confirmed e-mail address. It is <see langword="null"/> if there is none, and from a silo before 0.6.0.</summary>
+    [Id(48)]
+    public string? ConfirmedEmail { get; init; }
 }

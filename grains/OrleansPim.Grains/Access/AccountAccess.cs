@@ -13,6 +13,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
 
     public SignInFailures Failures { get; } = new(subscriber, changes);
 
+    public ProviderSignIns Provider => new(subscriber, changes, logins);
+
     private static long CallerMailStamp => CallerCredential.Announced?.MailStamp ?? 0;
 
     private DateTimeOffset Now => subscriber.Settings.Time.GetUtcNow();

@@ -98,8 +98,10 @@ internal static class DeviceDecider
     }
 
     /// <summary>Whether a revoked device is an own password that may have had a successor, which removes it from the signed-out devices.</summary>
-    public static bool IsReplaced(SubscriberState state, StoredDevice revoked) => revoked.Kind == (int)DeviceKind.Account
-        && (state.Devices.Values.Any(device => device.Kind == revoked.Kind) || state.Access().SignedOut.All(former => former.Device.Salt != revoked.Salt));
+    /// <remarks>Only a new sign-in adds the device of the identity provider again.</remarks>
+    public static bool IsReplaced(SubscriberState state, StoredDevice revoked) => revoked.Kind == (int)DeviceKind.Provider
+        || (revoked.Kind == (int)DeviceKind.Account
+            && (state.Devices.Values.Any(device => device.Kind == revoked.Kind) || state.Access().SignedOut.All(one => one.Device.Salt != revoked.Salt)));
 
     /// <summary>A device as it was.</summary>
     public static Mutation Return(StoredDevice revoked) => new()

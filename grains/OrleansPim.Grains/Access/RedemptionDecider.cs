@@ -81,8 +81,8 @@ internal static class RedemptionDecider
         void UseUp(StoredAccess access) => access.Links.Remove(link);
     }
 
-    // "Ann's phone" is anns-phone, for operators and logs.
-    private static string? Label(string name)
+    /// <summary>The label for a name, for operators and logs: "Ann's phone" is anns-phone.</summary>
+    public static string? Label(string name)
     {
         var label = new StringBuilder();
         foreach (var letter in name.ToLowerInvariant())
@@ -96,8 +96,8 @@ internal static class RedemptionDecider
         return label.ToString(0, Math.Min(label.Length, LabelLength)).TrimEnd('-') is { Length: > 0 } text ? text : null;
     }
 
-    // Not that of a signed-out device either, which could then not be let in again.
-    private static string FreeLabel(SubscriberState state, string wish) =>
+    /// <summary>A label that no device has. Nor has a signed-out device, which could then not be reinstated.</summary>
+    public static string FreeLabel(SubscriberState state, string wish) =>
         Enumerable.Range(1, int.MaxValue).Select(number => number == 1 ? wish : FormattableString.Invariant($"{wish}-{number}")).First(label =>
             label != DeviceId.Administration.Value && !state.Devices.ContainsKey(label) && state.Access().SignedOut.All(former => former.Device.Id != label));
 

@@ -32,7 +32,8 @@ internal sealed class Revocation
     }
 
     /// <summary>Signs the device out; it can be let in again.</summary>
-    public IEnumerable<Mutation> SignOut() => Apply(_devices, _ => { });
+    /// <param name="change">A further change for that entry.</param>
+    public IEnumerable<Mutation> SignOut(Action<StoredAccess>? change = null) => Apply(_devices, change ?? (_ => { }));
 
     /// <summary>Ends the same for a device that the same entry gives a new password.</summary>
     /// <param name="change">A further change for that entry.</param>
@@ -44,6 +45,7 @@ internal sealed class Revocation
         {
             var access = subscriber.Access;
             change(access);
+            ProviderDecider.EndAuthentications(access, _time);
             if (_devices.Exists(device => RecoveryCodes.EndWith(_state, device)))
                 access.RecoveryCodes.Clear();
             if (MailedLinks.FindConfirmer(_state) is { } confirmer && _devices.Contains(confirmer))

@@ -40,6 +40,7 @@ internal static class SignOutDecider
     }
 
     /// <summary>Revokes a device for an operator or a program, which may end any of them.</summary>
+    /// <remarks>For <see cref="DeviceId.Provider"/>, it also unlinks the account from its identity, even if no browser is signed in.</remarks>
     public static Decision<bool> DecideRevocation(SubscriberState state, RequestId requestId, DeviceId device, DateTimeOffset time)
     {
         if (state.Requests.Find(requestId) is { } done)
@@ -47,10 +48,19 @@ internal static class SignOutDecider
 
         // That there was none is remembered as well: an earlier attempt that reaches its silo later would revoke a device that was added since.
         var found = state.Devices.GetValueOrDefault(device.Value);
-        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null } };
+        var unlinks = device == DeviceId.Provider && state.Access().Provider is not null;
+        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null || unlinks } };
         if (found is not null)
-            content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time).SignOut());
-        return Decision<bool>.Commit(content, _ => found is not null).EvenIfDeleted();
+            content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time).SignOut(unlinks ? ProviderDecider.Unlink : null));
+        else if (unlinks)
+            content.Mutations.Add(AccessEntry.Change(state, Unlink));
+        return Decision<bool>.Commit(content, _ => found is not null || unlinks).EvenIfDeleted();
+
+        void Unlink(StoredAccess access)
+        {
+            ProviderDecider.Unlink(access);
+            ProviderDecider.EndAuthentications(access, time);
+        }
     }
 
     /// <summary>Those that are remembered and have not come back, newest first.</summary>

@@ -39,6 +39,9 @@ internal sealed class AccountDevices(
             IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, subscriber.Settings.Time.GetUtcNow()),
             Stamp = device.Stamp(),
             IsOnHold = TotalLossHold.IsSet(state),
+
+            // Every request passes here, so the confirmation is not verified. The password is, and the address only locates the account.
+            ConfirmedEmail = state.Access().EmailConfirmation.IsEmpty ? null : state.Stored.Profile?.Email,
         };
     }
 

@@ -46,7 +46,7 @@ internal static class ChangeRules
     public static void CheckNew(RequestId requestId, DeviceId device)
     {
         Check(requestId, device);
-        if (device == DeviceId.Scheduling)
+        if (device == DeviceId.Scheduling || device == DeviceId.Provider)
             throw new InvalidException(InvalidReason.DeviceId, $"The device id {device} is reserved for the service.");
     }
 

@@ -9,21 +9,26 @@ namespace OrleansPim.Grains.Sharing;
 /// <param name="stamp">The entry that is to hold it.</param>
 internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored, EntryStamp stamp)
 {
-    /// <summary>The grant of one person for what has that name.</summary>
-    public static StoredGrant? Find(StoredSubscriber owner, CollectionId collection, SubscriberId with) =>
-        owner.Grants.FirstOrDefault(grant => grant.With == with.Value && grant.Key.ToId() == collection);
+    /// <summary>The grant that a change gives again: the one that the owner sees under this name, or else the one that the address's owner accepted.</summary>
+    public static StoredGrant? Find(StoredSubscriber owner, GiveShare change) =>
+        owner.Grants.FirstOrDefault(grant => grant.ShownName() == change.With.Value && grant.Key.ToId() == change.Collection)
+        ?? owner.Grants.FirstOrDefault(grant => grant.With == change.Recipient?.Value && grant.Key.ToId() == change.Collection
+            && (grant.State == (int)ShareState.Accepted || grant.Address == change.With.Value));
 
     public RefusalReason? Give(GiveShare change, ShareId fresh)
     {
         if (state.FindCollection(change.Collection) is not { } collection)
             return RefusalReason.CollectionMissing;
         var origin = StoredShares.OriginOf(collection.Stored);
-        var grant = Find(stored, change.Collection, change.With);
-        var isNew = grant?.OriginSequence != origin;
+        var (grant, recipient) = (Find(stored, change), (change.Recipient ?? change.With).Value);
+        var isNew = grant is null || grant.OriginSequence != origin || grant.With != recipient;
         if (grant is null || isNew)
         {
-            End(new EndShare(change.Collection, change.With));
-            stored.Grants.Add(grant = new StoredGrant { Id = fresh.ToBytes(), Key = collection.Stored.Key, OriginSequence = origin, With = change.With.Value });
+            if (grant is not null)
+                stored.Grants.Remove(grant);
+            stored.Grants.Add(grant = new StoredGrant { Id = fresh.ToBytes(), Key = collection.Stored.Key, OriginSequence = origin, With = recipient });
+            if (change.Recipient is not null)
+                (grant.Address, grant.HidesRecipient) = (change.With.Value, true);
         }
 
         // Contacts have no privacy class, so an address book gets the level that every version knows.
@@ -38,8 +43,7 @@ internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored,
 
     public RefusalReason? End(EndShare change)
     {
-        if (Find(stored, change.Collection, change.With) is { } grant)
-            stored.Grants.Remove(grant);
+        Remove(grant => grant.Key.ToId() == change.Collection && (grant.ShownName() == change.With.Value || grant.Address == change.With.Value));
         return null;
     }
 
@@ -49,6 +53,13 @@ internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored,
             return RefusalReason.ItemMissing;
         if (grant.State != (int)change.State)
             (grant.State, grant.IsAnswerNew, grant.ChangedUnixMs) = ((int)change.State, true, stamp.UnixMilliseconds);
+        if (change.State == ShareState.Accepted)
+        {
+            // A recipient who was invited by name and by address keeps the grant that was accepted last.
+            Remove(other => !ReferenceEquals(other, grant) && other.With == grant.With && other.Key.Equals(grant.Key));
+            grant.HidesRecipient = false;
+        }
+
         if (change.Name is { } name)
             grant.WithName = StoredShares.Shorten(name);
         if (!AccountRecord.GrantsFit(stored))
@@ -71,5 +82,11 @@ internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored,
             return RefusalReason.ItemMissing;
         grant.IsAnswerNew = false;
         return null;
+    }
+
+    private void Remove(Func<StoredGrant, bool> isEnded)
+    {
+        foreach (var grant in stored.Grants.Where(isEnded).ToList())
+            stored.Grants.Remove(grant);
     }
 }

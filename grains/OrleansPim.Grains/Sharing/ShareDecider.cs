@@ -16,8 +16,8 @@ internal static class ShareDecider
             ChangeRules.Check(put.Properties);
         var fault = change switch
         {
-            GiveShare { With.Value: "" } => "Specify the subscriber to share the collection with.",
-            GiveShare give when give.With == subscriber => "You cannot share a collection with yourself.",
+            GiveShare { With.Value: "" } or GiveShare { Recipient.Value: "" } => "Specify the subscriber to share the collection with.",
+            GiveShare give when give.With == subscriber || give.Recipient == subscriber => "You cannot share a collection with yourself.",
             GiveShare give when give.Collection is not { IsValid: true, Kind: not CollectionKind.Photos } => "Only calendars and address books can be shared.",
             GiveShare give when !Enum.IsDefined(give.Access) => "This version does not know the access level.",
             AnswerShare { State: not (ShareState.Accepted or ShareState.Declined or ShareState.Left) }
@@ -81,7 +81,7 @@ internal static class ShareDecider
 
     // A retry offers nothing of a later entry, which may not be committed yet.
     private static ShareResult Answer(SubscriberState state, SubscriberId owner, ShareChange change, long sequence) =>
-        change is GiveShare give && GrantEdits.Find(state.Stored, give.Collection, give.With) is { } grant
+        change is GiveShare give && GrantEdits.Find(state.Stored, give) is { } grant
         && grant.ViewSequence <= sequence && StoredShares.Judge(state, grant) == ShareStanding.Open
             ? new ShareResult(null, StoredShares.OfferOf(state, owner, grant, sequence))
             : new ShareResult(null);

@@ -20,6 +20,10 @@ internal sealed class ShareRequests(
     {
         ChangeRules.Check(requestId, device);
         ShareDecider.Check(subscriber.Id, change);
+
+        // Version 0.5.0 would show the owner whose address it is.
+        if (change is GiveShare { Recipient: not null } give && !subscriber.Settings.Regions.RequiresReader6)
+            change = give with { Recipient = null };
         var fresh = new ShareId(subscriber.Settings.Ids.NextId());
         return await changes.RunAsync(requestId, device, Decide, cancellationToken);
 

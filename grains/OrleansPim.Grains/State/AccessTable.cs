@@ -22,9 +22,10 @@ internal static class AccessTable
     [
         new(CredentialKind.InitialPassword, "an operator or a program", Rights.Owner, Revoked),
         new(CredentialKind.AccountPassword, "an account link or a recovery code", Rights.Owner, Revoked | NewAccountPassword),
-        new(CredentialKind.PhonePassword, "a phone link", Rights.Data, Revoked),
+        new(CredentialKind.PhonePassword, "a phone link, or a token of the identity provider", Rights.Data, Revoked),
         new(CredentialKind.StaffPassword, "staff, or another staff password", Rights.Data, Revoked | SourceEnded),
-        new(CredentialKind.Session, "a password", Rights.OfSource, SourceEnded | Expiry | Deletion),
+        new(CredentialKind.ProviderDevice, "a token of the identity provider", Rights.Owner, Revoked),
+        new(CredentialKind.Session, "a password, or the provider device", Rights.OfSource, SourceEnded | Expiry | Deletion),
         new(CredentialKind.RememberedBrowser, "a session", Rights.OfSource, Revoked | SourceEnded | Expiry | NewEpoch | Deletion),
         new(CredentialKind.PhoneLink, "a session, or staff", Rights.Data, SourceEnded | OfLinks),
         new(CredentialKind.AccountLink, "an owner's session, or staff", Rights.Owner, SourceEnded | NewAccountPassword | OfLinks),
@@ -71,6 +72,7 @@ internal static class AccessTable
         { IsByStaff: true } => CredentialKind.StaffPassword,
         { Kind: DeviceKind.Phone } => CredentialKind.PhonePassword,
         { Kind: DeviceKind.Account } => CredentialKind.AccountPassword,
+        { Kind: DeviceKind.Provider } => CredentialKind.ProviderDevice,
         _ => CredentialKind.InitialPassword,
     };
 
@@ -98,6 +100,7 @@ internal enum CredentialKind
     AccountPassword,
     PhonePassword,
     StaffPassword,
+    ProviderDevice,
     Session,
     RememberedBrowser,
     PhoneLink,

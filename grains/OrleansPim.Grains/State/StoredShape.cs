@@ -99,7 +99,8 @@ internal static class StoredShape
             && access.SignedOut.All(former => IsTime(former.AtUnixMs) && Check(former.Device) is not null));
 
     private static bool IsRight(StoredGrant grant) =>
-        grant is { Id.Length: IdLength, Key: not null } && SubscriberId.TryParse(grant.With, out _) && IsTime(grant.ChangedUnixMs);
+        grant is { Id.Length: IdLength, Key: not null } && SubscriberId.TryParse(grant.With, out _) && IsTime(grant.ChangedUnixMs)
+        && SubscriberId.TryParse(grant.ShownName(), out _);
 
     private static bool IsRight(StoredShareLink link) =>
         link is { Id.Length: IdLength, Epoch.Length: IdLength, Key: not null } && SubscriberId.TryParse(link.Owner, out _) && IsTime(link.ChangedUnixMs)

@@ -81,7 +81,7 @@ internal static class StoredShares
     {
         Id = ToId(grant.Id),
         Collection = grant.Key.ToId(),
-        With = SubscriberId.Parse(grant.With),
+        With = SubscriberId.Parse(grant.ShownName()),
         WithName = grant.WithName.Length > 0 ? grant.WithName : null,
         Access = AccessOf(grant.Access),
         State = (ShareState)grant.State,
@@ -90,6 +90,9 @@ internal static class StoredShares
         IsAnswerNew = grant.IsAnswerNew,
         ChangedAt = StateViews.ToTime(grant.ChangedUnixMs),
     };
+
+    /// <summary>The name under which the owner sees the recipient.</summary>
+    public static string ShownName(this StoredGrant grant) => grant.HidesRecipient ? grant.Address : grant.With;
 
     /// <summary>A name as short as it is kept, in whole characters.</summary>
     public static string Shorten(string name) => string.Concat(name.EnumerateRunes().Take(MaximumNameLength));

@@ -133,6 +133,9 @@ internal sealed partial class SubscriberGrain
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
         _access.SignInByLinkAsync(secret, attempt, cancellationToken);
 
+    public Task<ProviderSignInResult> SignInByProviderAsync(ProviderSignIn request, CancellationToken cancellationToken) =>
+        _access.Provider.RunAsync(request, cancellationToken);
+
     public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
         _profile.FollowConfirmationAsync(_access.ConfirmEmailAsync(secret, by, cancellationToken), cancellationToken);
 

@@ -20,7 +20,6 @@ using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Roles;
-using OrleansPim.Silo.Security.SignIn;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.StatusPage;
@@ -155,7 +154,6 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
 
         if (Role == NodeRole.Silo)
             shared.Share<RolloutControl>();
-        node.GetRequiredService<SingleSignOn>().AddTo(builder.Services);
 
         var gate = node.GetRequiredService<OperatorGate>();
         var application = builder.Build();

@@ -4,6 +4,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Gateway.Scheduling;
 
 namespace OrleansPim.Silo.Settings;
@@ -24,6 +25,7 @@ internal static class NodeOptionsServiceCollectionExtensions
         services.AddChecked<PimMembershipOptions, PimMembershipOptionsValidator>(configuration, MembershipSection);
         services.AddChecked<GatewayEndpointOptions, GatewayEndpointOptionsValidator>(configuration, GatewayEndpointOptions.Section);
         services.AddBound<GatewayOptions>(configuration, GatewayEndpointOptions.Section);
+        services.AddBound<SubscriberOpenIdOptions>(configuration, SubscriberOpenIdOptions.Section);
         services.AddPimMail().AddBound<MailOptions>(configuration, MailOptions.Section);
         services.AddBound<OutboundOptions>(configuration, OutboundOptions.Section);
         services.AddBound<PushOptions>(configuration, PushOptions.Section);

@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 
 namespace OrleansPim.Silo.Settings;
 
@@ -37,13 +38,3 @@ internal sealed class OpenIdOptions : IValidatableObject
 /// <summary>Checks <see cref="OpenIdOptions"/> at start.</summary>
 [OptionsValidator]
 internal sealed partial class OpenIdOptionsValidator : IValidateOptions<OpenIdOptions>;
-
-/// <summary>Accepts the address of an identity provider: nobody on the way may hand us other keys.</summary>
-[AttributeUsage(AttributeTargets.Property)]
-internal sealed class IssuerUrlAttribute : ValidationAttribute
-{
-    /// <inheritdoc/>
-    public override bool IsValid(object? value) => value is null or ""
-        || (value is string text && Uri.TryCreate(text, UriKind.Absolute, out var url) && (url.Scheme == "https" || (url.Scheme == "http" && url.IsLoopback))
-            && url is { Query: "", Fragment: "", UserInfo: "" });
-}

@@ -11,7 +11,7 @@ internal static partial class UnknownSettings
 
     // Ignoring a setting in these sections could weaken access control or encryption, or direct a process to the wrong data.
     private static readonly string[] ProtectedSections =
-        ["Pim:Admin:", "Pim:Cluster:", "Pim:Gateway:Certificate:", "Pim:Outbound:", "Pim:Regions:", "Pim:Standby:", "Pim:Restore:"];
+        ["Pim:Admin:", "Pim:Cluster:", "Pim:Gateway:Certificate:", "Pim:Gateway:OpenId:", "Pim:Outbound:", "Pim:Regions:", "Pim:Standby:", "Pim:Restore:"];
 
     private static readonly Version OwnVersion = typeof(UnknownSettings).Assembly.GetName().Version!;
 

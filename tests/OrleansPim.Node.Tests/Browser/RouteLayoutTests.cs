@@ -28,6 +28,11 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         new("/sign-in/link/{token}", "/sign-in/link/expired", Status: 410),
         new("/settings/confirm/{token}", "/settings/confirm/expired", Status: 410),
 
+        // This node has no identity provider. ProviderJourneyTests inspects these pages with one.
+        new("/sign-in/provider", Status: 404),
+        new("/sign-in/provider/callback", Status: 404),
+        new("/sign-out/provider", Status: 404),
+
         // InvitationJourneyTests inspects this page with a valid link.
         new("/invitation/{token}", "/invitation/unknown", Status: 404),
     ];

@@ -12,7 +12,6 @@ using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;
-using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
@@ -38,6 +37,9 @@ public sealed class AccountHost : IAsyncLifetime
     /// <summary>Runs before each grain call. It can delay the call, or fail it with a <see cref="PimException"/>.</summary>
     internal Func<IIncomingGrainCallContext, Task>? BeforeCall { get; set; }
 
+    /// <summary>Replaces the result of each grain call.</summary>
+    internal Func<object?, object?>? ChangeResult { get; set; }
+
     public async ValueTask InitializeAsync()
     {
         Mail = await MailServer.StartAsync();
@@ -46,7 +48,6 @@ public sealed class AccountHost : IAsyncLifetime
             Scheduling = Schedules ? new() { Mail = Mail } : null,
             Configure = services => services
                 .AddSingleton(new PageSupplies(new Vocabulary(typeof(PageSupplies).Assembly), new Envelope(new byte[32]), _clock))
-                .AddSingleton<SubscriberListing>().AddSingleton<SubscriberRound>().AddSingleton<ProfileSource>()
                 .AddSingleton(node => new EmailDirectory(ActivatorUtilities.CreateInstance<SubscriberIndex>(node, (TimeProvider)_clock), _clock))
                 .AddSingleton<IStartupFilter>(_proxy)
                 .AddSingleton<IIncomingGrainCallFilter>(new CallFilter(this))
@@ -103,10 +104,12 @@ public sealed class AccountHost : IAsyncLifetime
         {
             await (host.BeforeCall?.Invoke(context) ?? Task.CompletedTask);
             await context.Invoke();
+            if (host.ChangeResult is { } change && change(context.Result) is var result && !Equals(result, context.Result))
+                context.Result = result;
         }
     }
 
-    private sealed class LateClock : TimeProvider
+    internal sealed class LateClock : TimeProvider
     {
         public TimeSpan Ahead { get; set; }
 

@@ -88,6 +88,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /api/v1/subscribers/{id}/undo
         4 KiB
           POST /api/v1/subscribers/{id}/shares/received/{share}
+          POST /api/v1/token-exchange
           PUT /api/v1/subscribers/{id}/shares/given
         8 KiB
           POST /add/{token}
@@ -165,6 +166,9 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /sign-in
           GET /sign-in/link/{token}
           GET /sign-in/mail
+          GET /sign-in/provider
+          GET /sign-in/provider/callback
+          GET /sign-out/provider
           GET /signed-in
           GET /tasks
           GET /tasks/{collection}/{item}

@@ -135,16 +135,13 @@ public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) :
     }
 
     [Fact]
-    public async Task Name_that_looks_like_a_mail_address_is_invited_only_after_a_hint()
+    public async Task User_name_that_looks_like_a_mail_address_is_invited()
     {
         var (phone, jonas) = (await host.NewPhoneAsync($"nora-{Guid.NewGuid():N}"), await host.NewPhoneAsync());
         using var owner = await host.SignInAsync(phone);
 
-        var hint = await owner.PressAsync(await owner.GetAsync("/shares"), "Send invitation", ("who", jonas.Subscriber.Value));
-        Assert.Contains("This looks like an email address", hint.Notice, StringComparison.Ordinal);
-        Assert.Empty(await Family.SharesAsync(phone, "given"));
+        await owner.PressAsync(await owner.GetAsync("/shares"), "Send invitation", ("who", jonas.Subscriber.Value));
 
-        await owner.PressAsync(hint, "Send invitation");
         Assert.Single(await Family.SharesAsync(jonas, "received"));
     }
 

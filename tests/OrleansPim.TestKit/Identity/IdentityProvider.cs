@@ -29,9 +29,16 @@ internal sealed class IdentityProvider : IAsyncDisposable
     /// <summary>Starts one.</summary>
     /// <param name="people">The claims in each person's tokens.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    public static async Task<IdentityProvider> StartNewAsync(IReadOnlyDictionary<string, object> people, CancellationToken cancellationToken)
+    public static Task<IdentityProvider> StartNewAsync(IReadOnlyDictionary<string, object> people, CancellationToken cancellationToken) =>
+        StartAsync([Program ?? throw new InvalidOperationException(Missing), JsonSerializer.Serialize(people)], cancellationToken);
+
+    /// <summary>Starts one with a login page and the code flow, for subscribers.</summary>
+    public static Task<IdentityProvider> StartForSubscribersAsync(CancellationToken cancellationToken) =>
+        StartAsync([Folder.Find("subscribers.mjs") ?? throw new InvalidOperationException(Missing)], cancellationToken);
+
+    private static async Task<IdentityProvider> StartAsync(string[] arguments, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo("node", [Program ?? throw new InvalidOperationException(Missing), JsonSerializer.Serialize(people)]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("node", arguments) { RedirectStandardOutput = true };
         var provider = new IdentityProvider(Process.Start(start)!);
         try
         {

@@ -15,7 +15,7 @@ internal sealed class TestsHaveTheirTier : ISourceRule
     [
         Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "CiCheckout", "DeskNode", "DovecotProcess", "DrillCommand", "ExternalProgram",
         "GuardedHousehold", "Household", "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture",
-        "ReleaseUpgradeTests", "RunningNode", "S3Process", "SchedulingNode", "ShortProgram", "SparseDisk", "StoreProcess", "ThreeAccounts",
+        "ProviderHost", "ReleaseUpgradeTests", "RunningNode", "S3Process", "SchedulingNode", "ShortProgram", "SparseDisk", "StoreProcess", "ThreeAccounts",
         "UnencryptedReleaseTests",
     ];
 

@@ -11,7 +11,7 @@ internal static class ShareRefusals
 
     /// <exception cref="HttpRefusal">Nobody can have that name.</exception>
     public static SubscriberId ReadPerson(string? typed) =>
-        FindPerson(typed) ?? throw HttpRefusal.BadRequest("Enter the user name that the other person uses to sign in to this service.");
+        FindPerson(typed) ?? throw HttpRefusal.BadRequest("Enter the user name or the confirmed email address of the other person.");
 
     public static HttpRefusal Translate(RefusalReason refusal) => refusal switch
     {

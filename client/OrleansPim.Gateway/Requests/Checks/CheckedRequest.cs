@@ -65,6 +65,9 @@ internal sealed class CheckedRequest(HttpContext http, CheckedTarget? target, Fa
     /// <summary>The observer of a request; <see langword="null"/> outside <see cref="ResponseChecks"/>.</summary>
     public static CheckedRequest? Of(HttpContext http) => http.Features.Get<CheckedRequest>();
 
+    /// <summary>Sets the owner of a target that the URL names by an e-mail address.</summary>
+    public void SetOwner(SubscriberId owner) => target = target is null ? null : target with { Owner = owner };
+
     /// <summary>Whether the owner of a share said that it is revoked, or that its collection is deleted.</summary>
     public bool HasEnded(ShareId share) => StandingOf(share) is ShareStanding.Ended or ShareStanding.Gone;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Net;
 using System.Text;
-using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using OrleansPim.Gateway.Requests.Limits;
 
@@ -11,7 +9,7 @@ namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 /// <summary>Finds out who makes a request.</summary>
 internal sealed partial class BasicAuthenticator(
     PimClient client, AuthenticationCache cache, DenialThrottle throttle, OverloadThrottle overload, PendingRollbacks rollbacks, DeviceTraffic traffic,
-    IOptions<GatewayOptions> options, ILogger<BasicAuthenticator> logger)
+    SignInNames names, ILogger<BasicAuthenticator> logger)
 {
     private const string ChallengeText = "Basic realm=\"OrleansPim\", charset=\"UTF-8\"";
 
@@ -64,7 +62,7 @@ internal sealed partial class BasicAuthenticator(
         // Phones capitalise the first letter, and iOS percent-encodes the name. Ids have neither capitals nor '%', so no other subscriber can be meant.
         // The throttle counts this form, so a different spelling gets no further attempts.
         var user = Uri.UnescapeDataString(credentials.User).Trim().ToLowerInvariant();
-        if (!SubscriberId.TryParse(user, out var subscriber))
+        if (!SignInNames.IsName(user))
             return Refuse(http, "an invalid user name");
         var address = http.Connection.RemoteIpAddress ?? IPAddress.None;
 
@@ -77,30 +75,39 @@ internal sealed partial class BasicAuthenticator(
         else if (!throttle.TryEnter(address, user))
         {
             LogDenied(address, "too many failed attempts");
-            http.Response.Headers.RetryAfter = ((long)options.Value.DenialWindow.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-            throw new HttpRefusal(StatusCodes.Status429TooManyRequests, throttle.IsPaused(address, user)
-                ? "Too many failed sign-ins to this account from this IP address. The password was not checked. Try again in a moment."
-                : "Too many failed sign-ins to other accounts from this IP address. The password was not checked. Try again in a moment.");
+            throw throttle.Refuse(http, user);
         }
 
         // Changes, and devices in the middle of a sync, are left to the silo.
         var isNewPoll = RequestPurpose.Of(http.Request) == CallPurpose.Read && !cache.IsActive(fingerprint);
-        var result = await AskAsync(subscriber, credentials.Password, isNewPoll, http.RequestAborted);
-        if (result.Device is not { } device)
+
+        // An address that was right before needs no directory, as long as its account still confirms it.
+        var accepted = former is { Address: not null } && await TryAsync(former.Subscriber) is { } again
+            && user.Equals(again.Result.ConfirmedEmail, StringComparison.OrdinalIgnoreCase)
+                ? again
+                : await names.TryAsync<AcceptedPassword>(http, user, TryAsync);
+        if (accepted is not var (subscriber, device, result))
         {
             cache.Remove(fingerprint);
-            throttle.Add(address, user);
-            LogDeniedSubscriber(subscriber);
             return Refuse(http, "an unknown name or a wrong password");
         }
+
         if (result.IsRollbackMessageDue)
             rollbacks.Add(subscriber);
-        var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp);
+        var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp) { Address = user == subscriber.Value ? null : user };
         if (!result.IsOnHold)
             cache.Add(fingerprint, authenticated);
         if (former is null)
             traffic.Admit(subscriber, device);
         return authenticated;
+
+        async Task<AcceptedPassword?> TryAsync(SubscriberId id)
+        {
+            if (await AskAsync(id, credentials.Password, isNewPoll, http.RequestAborted) is { Device: { } known } answer)
+                return new AcceptedPassword(id, known, answer);
+            LogDeniedSubscriber(id);
+            return null;
+        }
     }
 
     private async Task<AuthenticationResult> AskAsync(SubscriberId subscriber, string password, bool isNewPoll, CancellationToken cancellationToken)
@@ -133,6 +140,8 @@ internal sealed partial class BasicAuthenticator(
 
     [LoggerMessage(4004, LogLevel.Debug, "The denied device tried to sign in as subscriber {Subscriber}.")]
     private partial void LogDeniedSubscriber(SubscriberId subscriber);
+
+    private sealed record AcceptedPassword(SubscriberId Subscriber, DeviceId Device, AuthenticationResult Result);
 }
 
 /// <summary>Who makes a request.</summary>
@@ -141,6 +150,12 @@ internal sealed partial class BasicAuthenticator(
 /// <param name="Stamp">The <see cref="AuthenticationResult.Stamp"/> of that device.</param>
 internal sealed record AuthenticatedDevice(SubscriberId Subscriber, DeviceId Device, long Stamp)
 {
+    /// <summary>The confirmed e-mail address that stood for the user name; <see langword="null"/> if none did.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>Whether a name in a URL is the subscriber's id, or the address of this sign-in.</summary>
+    public bool IsNamed(string? name) => SubscriberId.TryParse(name, out var id) && (id == Subscriber || name == Address);
+
     public CallerCredential ToCredential() => new(Subscriber, Device, Stamp);
 }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Limits;
@@ -33,8 +34,20 @@ internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvi
     public bool TryEnter(IPAddress? address, string user)
     {
         var client = new ClientAddress(address);
-        return (!IsPaused(address, user) || _accountTurns.TryTake((client, user), 1))
+        return TryEnterAccount(address, user)
             && (_denials.CountOf((client, AllAccounts)) < _options.MaximumDenialsPerAddress || _addressTurns.TryTake(client, 1));
+    }
+
+    /// <summary>Like <see cref="TryEnter"/>, for a further account of a request that has entered.</summary>
+    public bool TryEnterAccount(IPAddress? address, string user) => !IsPaused(address, user) || _accountTurns.TryTake((new ClientAddress(address), user), 1);
+
+    /// <summary>Creates the refusal of a request that has not entered.</summary>
+    public HttpRefusal Refuse(HttpContext http, string user)
+    {
+        http.Response.Headers.RetryAfter = ((long)_options.DenialWindow.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        return new HttpRefusal(StatusCodes.Status429TooManyRequests, IsPaused(http.Connection.RemoteIpAddress ?? IPAddress.None, user)
+            ? "Too many failed sign-ins to this account from this IP address. The password was not checked. Try again in a moment."
+            : "Too many failed sign-ins to other accounts from this IP address. The password was not checked. Try again in a moment.");
     }
 
     /// <summary>Whether a pause is for this account; otherwise it is for all that are tried from the address.</summary>
@@ -44,9 +57,16 @@ internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvi
     public void Add(IPAddress? address, string user)
     {
         var client = new ClientAddress(address);
-        if (_denials.Add((client, user)) == 1)
-            _accountTurns.Add((client, user));
+        AddToAccount(address, user);
         if (_denials.Add((client, AllAccounts)) == 1)
             _addressTurns.Add(client);
+    }
+
+    /// <summary>Counts a denial for a further account of the same request.</summary>
+    public void AddToAccount(IPAddress? address, string user)
+    {
+        var key = (new ClientAddress(address), user);
+        if (_denials.Add(key) == 1)
+            _accountTurns.Add(key);
     }
 }

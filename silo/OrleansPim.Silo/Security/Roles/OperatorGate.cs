@@ -1,4 +1,5 @@
 using Microsoft.Net.Http.Headers;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.SignIn;

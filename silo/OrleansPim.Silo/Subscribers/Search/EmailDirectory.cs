@@ -37,9 +37,15 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     public async Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken)
     {
+        var (found, isComplete) = await FindCandidatesAsync(address, cancellationToken);
+        return found.Count > 0 || isComplete ? found : throw Outdated();
+    }
+
+    /// <inheritdoc cref="IEmailDirectoryGrain.FindCandidatesAsync"/>
+    public async Task<EmailCandidates> FindCandidatesAsync(string address, CancellationToken cancellationToken)
+    {
         var round = await FollowAsync(since: null, cancellationToken);
-        var found = round.Table.Find(address);
-        return found.Count > 0 || IsCurrent(round, since: null) ? found : throw Outdated();
+        return new EmailCandidates(round.Table.Find(address), IsCurrent(round, since: null));
     }
 
     /// <inheritdoc cref="IEmailDirectoryGrain.FindRecipientAsync"/>
@@ -193,6 +199,10 @@ internal sealed class EmailDirectoryGrain(EmailDirectory directory) : Grain, IEm
 {
     /// <inheritdoc/>
     public Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken) => Keep().FindAsync(address, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<EmailCandidates> FindCandidatesAsync(string address, CancellationToken cancellationToken) =>
+        Keep().FindCandidatesAsync(address, cancellationToken);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<SubscriberId>> FindRecipientAsync(string address, TimeSpan? age, CancellationToken cancellationToken) =>

@@ -18,7 +18,9 @@ using OrleansPim.Portal;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Subscribers.Scheduling;
+using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.TestKit.Regions;
@@ -95,6 +97,8 @@ public sealed class GatewayHost : IAsyncLifetime
             .AddIncomingGrainCallFilter(CountAsync));
         UsePatientTimeouts(builder.Services);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Services.AddSingleton<SubscriberListing>().AddSingleton<SubscriberRound>().AddSingleton<ProfileSource>()
+            .AddSingleton<SubscriberIndex>().AddSingleton<EmailDirectory>();
         Scheduling?.AddTo(builder.Services);
         Configure?.Invoke(builder.Services);
         _application = builder.Build();

@@ -1,15 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Scheduling;
-using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Subscribers.Scheduling;
-using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.Tests.Gateway.Mail;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
-/// <summary>Turns scheduling on in a <see cref="GatewayHost"/>, with the silo's outlet and directory. Background tasks run only when a test asks.</summary>
+/// <summary>Turns scheduling on in a <see cref="GatewayHost"/>, with the silo's outlet. Background tasks run only when a test asks.</summary>
 internal sealed class HostScheduling
 {
     /// <summary>The server that takes the mail to guests who are not subscribers; <see langword="null"/> if they get none.</summary>
@@ -23,11 +20,6 @@ internal sealed class HostScheduling
 
     public void AddTo(IServiceCollection services)
     {
-        services.TryAddSingleton<SubscriberListing>();
-        services.TryAddSingleton<SubscriberRound>();
-        services.TryAddSingleton<ProfileSource>();
-        services.TryAddSingleton<SubscriberIndex>();
-        services.TryAddSingleton<EmailDirectory>();
         services.AddSchedulingOutlet(_ => IsEnabled);
         if (Mail is not null)
             services.Configure<MailOptions>(Mail.Configure);

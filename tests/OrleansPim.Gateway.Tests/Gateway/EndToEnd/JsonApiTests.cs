@@ -298,13 +298,13 @@ public sealed class JsonApiTests(GatewayHost host)
         var document = JsonNode.Parse((await phone.With(null).GetAsync("/api/v1/openapi.json")).Text)!;
 
         var operations = document["paths"]!.AsObject()
-            .SelectMany(path => path.Value!.AsObject().Select(operation => $"{operation.Key} {path.Key["/api/v1/subscribers/{id}".Length..]}"))
+            .SelectMany(path => path.Value!.AsObject().Select(operation => $"{operation.Key} {path.Key.Split("{id}")[^1]}"))
             .Order(StringComparer.Ordinal);
         Assert.Equal(
             [
                 "delete /account", "delete /shares/given", "get /account", "get /changes", "get /collections", "get /content", "get /events", "get /export",
-                "get /history", "get /history/changes", "get /items", "get /orders", "get /shares", "post /changes", "post /import", "post /restore",
-                "post /shares/received/{share}", "post /undo", "put /content", "put /shares/given",
+                "get /history", "get /history/changes", "get /items", "get /orders", "get /shares", "post /api/v1/token-exchange", "post /changes",
+                "post /import", "post /restore", "post /shares/received/{share}", "post /undo", "put /content", "put /shares/given",
             ],
             operations);
         foreach (var (path, operation) in document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().Select(o => (path.Key, o.Value!))))
@@ -333,8 +333,9 @@ public sealed class JsonApiTests(GatewayHost host)
         foreach (var (path, operation) in document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().Select(o => (path.Key, o.Value!))))
         {
             Assert.True(names.Add(operation["operationId"]!.GetValue<string>()), path);
-            var parameters = operation["parameters"]!.AsArray().ToDictionary(parameter => parameter!["name"]!.GetValue<string>());
-            Assert.Equal(("path", true), (parameters["id"]!["in"]!.GetValue<string>(), parameters["id"]!["required"]!.GetValue<bool>()));
+            var parameters = (operation["parameters"]?.AsArray() ?? []).ToDictionary(parameter => parameter!["name"]!.GetValue<string>());
+            if (path.Contains("{id}", StringComparison.Ordinal))
+                Assert.Equal(("path", true), (parameters["id"]!["in"]!.GetValue<string>(), parameters["id"]!["required"]!.GetValue<bool>()));
             Assert.All(parameters.Values, parameter => Assert.NotNull(parameter!["description"]));
             Assert.NotNull(operation["responses"]!["200"]!["content"]);
             if (operation["requestBody"] is not null)
@@ -348,7 +349,7 @@ public sealed class JsonApiTests(GatewayHost host)
             Assert.Contains(operation.Value!["tags"]!.AsArray().Single()!.GetValue<string>(), tags.Keys));
         Assert.Equal(host.Address.GetLeftPart(UriPartial.Authority), document["servers"]![0]!["url"]!.GetValue<string>());
         Assert.DoesNotContain("Model.", document["components"]!.ToJsonString(), StringComparison.Ordinal);
-        var scheme = document["components"]!["securitySchemes"]!.AsObject().Single();
+        var scheme = document["components"]!["securitySchemes"]!.AsObject().Single(one => one.Key != "providerToken");
         Assert.Equal("basic", scheme.Value!["scheme"]!.GetValue<string>());
         Assert.NotNull(document["security"]![0]![scheme.Key]);
         Assert.Equal("integer", document["components"]!["schemas"]!["ItemModel"]!["properties"]!["length"]!["type"]!.GetValue<string>());

@@ -19,7 +19,7 @@ internal sealed class AccessPlay(int seed)
     private const string Provisioned = "ann@example.org";
 
     private static readonly string[] Addresses = [Provisioned, "new@example.org", "mistyped@example.org"];
-    private static readonly CredentialKind[] Passwords = [InitialPassword, AccountPassword, PhonePassword, StaffPassword];
+    private static readonly CredentialKind[] Passwords = [InitialPassword, AccountPassword, PhonePassword, StaffPassword, ProviderDevice];
     private static readonly DeviceId Staff = DeviceId.Administration;
 
     private readonly AccessWorld _world = new(new SimulatedCluster(3, seed));
@@ -39,6 +39,7 @@ internal sealed class AccessPlay(int seed)
     public async Task RunAsync(int steps)
     {
         var request = new ProvisionRequest { RequestId = _world.NewRequest(), Device = AccessWorld.First, Profile = new() { Email = Provisioned } };
+        _world.Subscriber.Cluster.Regions.RequiresReader6 = true;
         var created = await _world.Subscriber.Provisioning.RunAsync(request, Stop);
         await IssueAsync(Password(InitialPassword, created.Credential!.Password, []), Rights.Owner);
 
@@ -51,6 +52,7 @@ internal sealed class AccessPlay(int seed)
             (5, () => SignInAsync(Pick(Passwords))), (5, () => RedeemAsync(Pick(_random.Pick([PhoneLink, AccountLink, AccountLink, RecoveryCode])))),
             (3, AskForLinkAsync), (2, MakeCodesAsync), (2, RememberAsync), (1, ForgetAsync), (2, SignOutAsync), (1, ReinstateAsync), (2, ChangeAddressAsync),
             (6, ConfirmAsync), (6, AskForSignInAsync), (3, SignInByMailAsync), (3, HelpAsync), (1, AddPhoneByStaffAsync), (3, DisruptAsync),
+            (1, SignInByProviderAsync),
         ];
         var weighted = actions.SelectMany(action => Enumerable.Repeat(action.Run, action.Weight)).ToList();
         for (var step = 0; step < steps; step++)
@@ -70,8 +72,14 @@ internal sealed class AccessPlay(int seed)
 
     private static Rights? RightsOf(DeviceInfo? device) => device is null ? null : device.OwnsAccount ? Rights.Owner : Rights.Data;
 
+    // The provider device has no password, so its salt stands for one.
+    private static StoredDevice? FindDevice(SubscriberState state, string secret) =>
+        state.Devices.GetValueOrDefault(DeviceId.Provider.Value) is { } provider && provider.Salt.ToBase64() == secret
+            ? provider
+            : AppPassword.Find(state.Devices.Values, secret);
+
     private static Issued Password(CredentialKind kind, string text, List<Issued> sources) =>
-        new(kind, state => AppPassword.Find(state.Devices.Values, text) is { } found ? RightsOf(state.Describe(found)) : null)
+        new(kind, state => FindDevice(state, text) is { } found ? RightsOf(state.Describe(found)) : null)
         {
             Secret = text,
             Sources = sources,
@@ -102,7 +110,7 @@ internal sealed class AccessPlay(int seed)
         return session;
     }
 
-    private DeviceInfo? DeviceOf(Issued password) => AppPassword.Find(_state.Devices.Values, password.Secret) is { } found ? _state.Describe(found) : null;
+    private DeviceInfo? DeviceOf(Issued password) => FindDevice(_state, password.Secret) is { } found ? _state.Describe(found) : null;
 
     private Issued PasswordOf(DeviceId device) => Model.All.Single(one => Passwords.Contains(one.Kind) && !one.IsSuperseded && DeviceOf(one)?.Id == device);
 
@@ -131,6 +139,23 @@ internal sealed class AccessPlay(int seed)
             return;
         var caller = new CallerCredential(_world.Subscriber.Ledger.Id, device.Id, device.Stamp);
         await IssueAsync(new Issued(Session, ProbeOf(caller)) { Caller = caller, Sources = [password], IsOfStaff = password.IsOfStaff }, password.Rights);
+    }
+
+    private async Task SignInByProviderAsync()
+    {
+        var request = new ProviderSignIn("https://login.example", "ann", Now, Now.AddSeconds(1));
+        if (_random.Next(3) == 0)
+        {
+            if ((await _world.Access.Provider.RunAsync(request with { DeviceName = "App", Attempt = _world.NewRequest() }, Stop)).Credential is { } app)
+                await IssueAsync(Password(PhonePassword, app.Password, []), Rights.Data);
+        }
+        else if (_state.FindDevice(DeviceId.Provider) is null)
+        {
+            await _world.Access.Provider.RunAsync(request, Stop);
+            _state = await _world.StateAsync();
+            await IssueAsync(Password(ProviderDevice, _state.Devices[DeviceId.Provider.Value].Salt.ToBase64(), []), Rights.Owner);
+            await SignInAsync(Model.All[^1]);
+        }
     }
 
     private async Task AskForLinkAsync()

@@ -38,6 +38,7 @@ public sealed class ChangingCallsTests
     private static readonly Dictionary<string, Func<ISubscriberGrain, RequestId, Task>> OfOperators = new()
     {
         ["Provision"] = (grain, id) => grain.ProvisionAsync(new ProvisionRequest { RequestId = id, Device = First }, Stop),
+        ["SignInByProvider"] = (grain, _) => grain.SignInByProviderAsync(new ProviderSignIn("https://login.example", "eve", default, default), Stop),
         ["AcceptLoss"] = (grain, _) => grain.AcceptLossAsync(Stop),
         ["AcceptLossFrom"] = (grain, _) => grain.AcceptLossAsync("history", Stop),
         ["Release"] = (grain, _) => grain.ReleaseAsync(Stop),

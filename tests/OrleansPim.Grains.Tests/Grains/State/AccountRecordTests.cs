@@ -214,6 +214,7 @@ public sealed class AccountRecordTests
     {
         (access.RecoverySalt, access.RecoveryMakerSalt, access.RecoveryMaker, access.HasOwnPassword) = (Bytes(16), Bytes(16), Label(99), true);
         (access.EmailConfirmation, access.IsWelcomeDismissed) = (Bytes(16), true);
+        access.Provider = new StoredProviderLink { Issuer = -1, Subject = Bytes(16), NotBeforeUnixMs = Time, Salt = Bytes(16) };
         access.RecoveryCodes.AddRange(Enumerable.Repeat(Bytes(16), RecoveryCodes.Count));
         access.Claims.AddRange(Enumerable.Repeat(new StoredClaim { BeforeSequence = Sequence, RequestId = Bytes(16) }, DeletionWindows.Maximum));
         access.Failures.AddRange(

@@ -111,6 +111,8 @@ public sealed class DeletedAccountTests
         ["FindLink"] = async () => Assert.Null(await Ann.FindLinkAsync(Secret, Stop)),
         ["Redeem"] = async () => Assert.Equal(RefusalReason.ItemMissing, (await Ann.RedeemAsync(Secret, Id, Stop)).Refusal),
         ["SignInByLink"] = async () => Assert.Null(await Ann.SignInByLinkAsync(Secret, Id, Stop)),
+        ["SignInByProvider"] = async () => Assert.Equal(
+            ProviderRefusal.NoAccount, (await Ann.SignInByProviderAsync(new ProviderSignIn("https://login.example", "ann", default, default), Stop)).Refusal),
         ["OpenCalendarLink"] = async () => Assert.Null(await Ann.OpenCalendarLinkAsync(Hash, Stop)),
         ["OpenInvitation"] = async () => Assert.Null(await Ann.OpenInvitationAsync(_token, Stop)),
         ["Respond"] = async () => Assert.Equal(GuestResponseOutcome.UnknownToken, await Ann.RespondAsync(Id, _token, new() { Answer = "ACCEPTED" }, Stop)),

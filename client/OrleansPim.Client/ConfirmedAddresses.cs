@@ -1,0 +1,85 @@
+namespace OrleansPim.Client;
+
+/// <summary>Finds the subscribers for whom a confirmed e-mail address stands in place of a user name.</summary>
+/// <remarks>
+/// The directory only proposes candidates, and each candidate's own ledger decides. A user name always means its own account, so no subscriber can take over
+/// another one's name by confirming it as an address.
+/// </remarks>
+internal static class ConfirmedAddresses
+{
+    /// <summary>Whether a text can be an address.</summary>
+    public static bool IsAddress(string text) => text.Length <= SubscriberProfile.MaximumLength && text.Contains('@', StringComparison.Ordinal);
+
+    /// <summary>Returns the subscribers who have confirmed an address; none if it is a user name.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="address">The text, in lower case.</param>
+    /// <param name="wasConfirmed">Accepts further accounts that have the address; may be <see langword="null"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public static async Task<AddressOwners> FindOwnersAsync(
+        this PimClient client, string address, Func<SubscriberInfo, bool>? wasConfirmed, CancellationToken cancellationToken)
+    {
+        // The service looks the address up, and the caller's credential is not valid for other accounts.
+        CallerCredential.Withdraw();
+        EmailCandidates candidates;
+        try
+        {
+            if (!IsAddress(address)
+                || (SubscriberId.TryParse(address, out var name) && await FindInfoAsync(client, name, cancellationToken).ConfigureAwait(false) is not null))
+            {
+                return new AddressOwners([], Failure: null);
+            }
+
+            candidates = await client.FindCandidatesAsync(address, cancellationToken).ConfigureAwait(false);
+        }
+        catch (PimException exception) when (exception is not InvalidException)
+        {
+            return new AddressOwners([], exception);
+        }
+
+        var found = new List<SubscriberId>();
+        PimException? failure = candidates.IsComplete ? null : new UnavailableException("The directory of email addresses is incomplete or outdated.");
+        foreach (var candidate in candidates.Subscribers)
+        {
+            try
+            {
+                if (await FindInfoAsync(client, candidate, cancellationToken).ConfigureAwait(false) is { } info
+                    && address.Equals(info.Profile?.Email, StringComparison.OrdinalIgnoreCase)
+                    && (info.SignIn is { IsEmailConfirmed: true } || wasConfirmed?.Invoke(info) == true))
+                {
+                    found.Add(candidate);
+                }
+            }
+            catch (PimException exception) when (exception is not InvalidException)
+            {
+                failure = exception;
+            }
+        }
+
+        return new AddressOwners(found, failure);
+    }
+
+    /// <summary>Returns the only subscriber who has confirmed an address; <see langword="null"/> if there are none or several, or it is a user name.</summary>
+    /// <exception cref="PimException">The directory or a candidate cannot be read.</exception>
+    public static async Task<SubscriberId?> FindOnlyOwnerAsync(this PimClient client, string address, CancellationToken cancellationToken)
+    {
+        var (found, failure) = await client.FindOwnersAsync(address, wasConfirmed: null, cancellationToken).ConfigureAwait(false);
+        return failure is not null ? throw failure : found is [var only] ? only : null;
+    }
+
+    private static async Task<SubscriberInfo?> FindInfoAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>The subscribers who have confirmed an address.</summary>
+/// <param name="Found">Those who are known.</param>
+/// <param name="Failure">Why there may be more; <see langword="null"/> if there are not.</param>
+internal sealed record AddressOwners(IReadOnlyList<SubscriberId> Found, PimException? Failure);

@@ -1,0 +1,13 @@
+using System.ComponentModel.DataAnnotations;
+
+namespace OrleansPim.Gateway.Requests.OpenIdConnect;
+
+/// <summary>Accepts the address of an identity provider: nobody on the way may hand us other keys.</summary>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class IssuerUrlAttribute : ValidationAttribute
+{
+    /// <inheritdoc/>
+    public override bool IsValid(object? value) => value is null or ""
+        || (value is string text && Uri.TryCreate(text, UriKind.Absolute, out var url) && (url.Scheme == "https" || (url.Scheme == "http" && url.IsLoopback))
+            && url is { Query: "", Fragment: "", UserInfo: "" });
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using System.Security.Claims;
+using System.Text;
+
+namespace OrleansPim.Gateway.Requests.OpenIdConnect;
+
+/// <summary>Reads a person's identity and user name from the claims of a validated token. Pure.</summary>
+internal static class ProviderClaims
+{
+    /// <summary>Standard claims (OpenID Connect Core 1.0, sections 2 and 5.1).</summary>
+    public const string Subject = "sub", Email = "email", PhoneNumber = "phone_number", AuthenticationTime = "auth_time";
+
+    private static readonly long LatestTime = DateTimeOffset.MaxValue.ToUnixTimeSeconds();
+
+    /// <summary>The claim by which the provider vouches for another one.</summary>
+    public static string VerificationOf(string claim) => $"{claim}_verified";
+
+    /// <exception cref="HttpRefusal">403: the token identifies no person.</exception>
+    public static ProviderSignIn ReadIdentity(ClaimsPrincipal person, string issuer)
+    {
+        var subject = ReadOne(person, Subject);
+        if (subject.Length > ProviderSignIn.MaximumSubjectLength)
+            throw HttpRefusal.Forbidden($"The claim {Subject} of the token has more than {ProviderSignIn.MaximumSubjectLength} characters.");
+
+        // A program may be able to choose its client id (RFC 9068, section 5).
+        if (person.HasClaim("client_id", subject) || person.HasClaim("azp", subject))
+            throw HttpRefusal.Forbidden("The token was issued to a program, not to a person.");
+        var issuedAt = FindTime(person, "iat") ?? throw HttpRefusal.Forbidden("The token has no valid claim iat.");
+        return new ProviderSignIn(issuer.TrimEnd('/'), subject, issuedAt, FindTime(person, AuthenticationTime) ?? issuedAt);
+    }
+
+    /// <summary>Returns the user name or the e-mail address in a claim.</summary>
+    /// <exception cref="HttpRefusal">403: the claim is missing, ambiguous or not verified.</exception>
+    public static string ReadName(ClaimsPrincipal person, string claim)
+    {
+        var value = ReadOne(person, claim);
+        var verifications = person.FindAll(VerificationOf(claim)).Select(one => bool.TryParse(one.Value, out var isVerified) && isVerified).ToList();
+        if (verifications.Contains(false) || (verifications.Count == 0 && claim is Email or PhoneNumber))
+            throw HttpRefusal.Forbidden($"The identity provider has not verified the claim {claim}: {VerificationOf(claim)} must be true.");
+
+        // Some other letters have an ASCII letter as their lower case, and would name another person's account.
+        if (!Ascii.IsValid(value))
+            throw HttpRefusal.Forbidden($"The claim {claim} of the token is not a user name.");
+        return claim switch
+        {
+            Subject => value,
+            PhoneNumber => string.Concat(value.Where(character => character is not ('+' or ' ' or '-' or '(' or ')'))),
+            _ => value.ToLowerInvariant(),
+        };
+    }
+
+    /// <summary>Returns the time in a claim; <see langword="null"/> if it has none.</summary>
+    public static DateTimeOffset? FindTime(ClaimsPrincipal person, string claim) =>
+        double.TryParse(person.FindFirstValue(claim), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+        && seconds >= 0 && seconds <= LatestTime
+            ? DateTimeOffset.FromUnixTimeSeconds((long)seconds)
+            : null;
+
+    private static string ReadOne(ClaimsPrincipal person, string claim) =>
+        person.FindAll(claim).Select(one => one.Value).Distinct(StringComparer.Ordinal).ToList() is [{ Length: > 0 } value]
+            ? value
+            : throw HttpRefusal.Forbidden($"The token must have exactly one value in the claim {claim}.");
+}

@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Security.Claims;
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Limits;
+using OrleansPim.Gateway.Requests.Limits;
+
+namespace OrleansPim.Gateway.Requests.OpenIdConnect;
+
+/// <summary>The subscribers' identity provider. It signs the person of a validated token in to an account, for the portal and for apps. Thread-safe.</summary>
+internal sealed partial class SubscriberProvider(
+    PimClient client, DeviceTraffic traffic, IOptions<SubscriberOpenIdOptions> options, TimeProvider time, ILogger<SubscriberProvider> logger)
+{
+    /// <summary>The most sign-ins and exchanges of one person within a <see cref="Window"/>. It exceeds the number of devices.</summary>
+    public const int MaximumSignIns = 60;
+
+    private const int MaximumPeople = 16_384, LogsPerWindow = 100, MaximumReasonLength = 400;
+
+    private static readonly TimeSpan Window = TimeSpan.FromMinutes(10);
+
+    private readonly KeyedCounter<string> _signIns = new(Window, MaximumPeople, time);
+    private readonly KeyedCounter<LogLevel> _logged = new(Window, capacity: 8, time);
+
+    public SubscriberOpenIdOptions Options { get; } = options.Value;
+
+    /// <summary>The provider's metadata and tokens; <see langword="null"/> if there is no provider.</summary>
+    public BearerTokens? Tokens { get; } =
+        options.Value is { Issuer: { Length: > 0 } issuer } set ? new BearerTokens(issuer, set.Audience, "The token", time) : null;
+
+    /// <summary>Call it before an owner's action that a password authorizes, which would bypass the provider's second factor.</summary>
+    /// <exception cref="HttpRefusal">403: the provider is required.</exception>
+    public static void RequireOwnerPasswords(HttpContext http)
+    {
+        if (http.RequestServices.GetRequiredService<SubscriberProvider>().Options.IsRequired)
+            throw HttpRefusal.Forbidden("At this service, no password can make this change. Sign in to the web portal instead.");
+    }
+
+    /// <summary>Signs a person in.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="person">The claims of a validated token.</param>
+    /// <param name="deviceName">The name of an app's device; <see langword="null"/> for a browser.</param>
+    /// <param name="attempt">The id of an app's request.</param>
+    /// <exception cref="HttpRefusal">403: the claims name no subscriber. 429: the person is rate-limited, or the account is suspended.</exception>
+    /// <exception cref="PimException">The account cannot be read now.</exception>
+    public async Task<(SubscriberId Subscriber, ProviderSignInResult Result)> SignInAsync(
+        HttpContext http, ClaimsPrincipal person, string? deviceName = null, RequestId attempt = default)
+    {
+        var request = ProviderClaims.ReadIdentity(person, Options.Issuer!) with { DeviceName = deviceName, Attempt = attempt };
+        var name = ProviderClaims.ReadName(person, Options.SubscriberClaim);
+        if (!_signIns.TryTake(request.Subject, MaximumSignIns))
+        {
+            http.Response.Headers.RetryAfter = Math.Ceiling(_signIns.RemainingWindowOf(request.Subject).TotalSeconds).ToString(CultureInfo.InvariantCulture);
+            throw new HttpRefusal(
+                StatusCodes.Status429TooManyRequests, $"A person can sign in {MaximumSignIns} times in {Window.TotalMinutes:0} minutes. Try again later.");
+        }
+
+        var owner = Options.SubscriberClaim == ProviderClaims.Email ? await client.FindOnlyOwnerAsync(name, http.RequestAborted) : null;
+        if (!SubscriberId.TryParse(owner?.Value ?? name, out var id))
+            throw HttpRefusal.Forbidden($"The claim {Options.SubscriberClaim} of the token is not a user name.");
+        traffic.Admit(id, DeviceId.Provider);
+        var result = await client.Subscriber(id).Access.SignInByProviderAsync(request, http.RequestAborted);
+        if (result.Refusal is { } refusal)
+            ReportRefusal(refusal.ToString());
+        return (id, result);
+    }
+
+    /// <summary>Logs why a sign-in was refused. Anyone can cause that, so the lines are limited.</summary>
+    public void ReportRefusal(string reason)
+    {
+        if (!_logged.TryTake(LogLevel.Information, LogsPerWindow))
+            return;
+        var line = reason[..Math.Min(reason.Length, MaximumReasonLength)].ReplaceLineEndings(" ");
+        LogRefused(line);
+    }
+
+    /// <summary>Logs that the provider is down.</summary>
+    public void ReportOutage(SignInUnavailableException failure)
+    {
+        if (_logged.TryTake(LogLevel.Warning, LogsPerWindow))
+            LogUnavailable(failure.Message);
+    }
+
+    [LoggerMessage(9300, LogLevel.Warning, "Subscribers cannot sign in through the identity provider. Devices and open sessions are not affected. {Reason}")]
+    private partial void LogUnavailable(string reason);
+
+    [LoggerMessage(9301, LogLevel.Information, "Refused a sign-in through the identity provider: {Reason}")]
+    private partial void LogRefused(string reason);
+}

@@ -1,0 +1,41 @@
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Ledger;
+
+namespace OrleansPim.Grains.Access;
+
+/// <summary>Carries the decisions of <see cref="ProviderDecider"/> into the ledger.</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class ProviderSignIns(SubscriberLedger subscriber, SubscriberChanges changes, DeviceLogins logins)
+{
+    /// <inheritdoc cref="IProviderSignInGrain.SignInByProviderAsync"/>
+    public async Task<ProviderSignInResult> RunAsync(ProviderSignIn request, CancellationToken cancellationToken)
+    {
+        ChangeAuthorization.RequireOperator();
+        ProviderDecider.Check(request);
+        if (await subscriber.TryOpenAsync(cancellationToken) is not { } ledger)
+            return new ProviderSignInResult(ProviderRefusal.NoAccount);
+
+        // Version 0.5.0 would treat the browsers' device as a phone, and revoke devices without ending the provider's tokens.
+        if (!subscriber.Settings.Regions.RequiresReader6)
+            return new ProviderSignInResult(ProviderRefusal.UpgradePending);
+        if (request.DeviceName is not null)
+            return TotalLossHold.IsSet(ledger.Committed) ? throw TotalLossHold.Refusal() : await DecideAsync(request, cancellationToken);
+        var result = await DecideAsync(request, cancellationToken);
+        if (result is { Refusal: null, Device: null })
+            result = await DecideAsync(request, cancellationToken);
+        if (result.Device is not null)
+            logins.Note(DeviceId.Provider);
+        return result is { Refusal: null, Device: null } ? throw new UnknownOutcomeException("The browsers were signed out meanwhile. Try again.") : result;
+    }
+
+    private Task<ProviderSignInResult> DecideAsync(ProviderSignIn request, CancellationToken cancellationToken)
+    {
+        var ids = subscriber.Settings.Ids;
+        var unseen = AppPassword.Generate(ids);
+        return changes.RunAsync(
+            new RequestId(ids.NextId()),
+            DeviceId.Administration,
+            (state, _) => ProviderDecider.Decide(state, request, unseen, secret => AppPassword.Derive(secret, request.Attempt, ids)),
+            cancellationToken);
+    }
+}
