@@ -2,7 +2,6 @@
 // Any login is accepted. "ann" has the verified address ann@example.org, "ann~2" is another person with that address, and "ann~unverified" has not verified it.
 // The library's own pages load fonts from the internet, so all pages are replaced.
 import { createServer } from 'node:http';
-import { text } from 'node:stream/consumers';
 import Provider from 'oidc-provider';
 
 const server = createServer();
@@ -41,17 +40,19 @@ const provider = new Provider(issuer, {
 });
 
 // The gateways get their ports after the provider has started.
-provider.Client.prototype.redirectUriAllowed = (uri) => /^http:\/\/(127\.0\.0\.1|localhost)(:\d+)?\/(sign-in\/provider\/callback|app)$/.test(uri);
+provider.Client.prototype.redirectUriAllowed = (uri) => /^http:\/\/127\.0\.0\.1(:\d+)?\/(sign-in\/provider\/callback|app)$/.test(uri);
 
 const serve = provider.callback();
 server.on('request', async (request, response) => {
   if (!request.url.startsWith('/interaction/')) return serve(request, response);
-  if (request.method === 'GET') {
+  const accountId = new URL(request.url, issuer).searchParams.get('login');
+  if (accountId === null) {
+    // All servers of the tests share one address. The sandbox makes this page another site, as a real provider is, so a browser withholds strict cookies.
+    response.setHeader('Content-Security-Policy', 'sandbox allow-forms allow-scripts');
     response.setHeader('Content-Type', 'text/html');
-    return response.end(page('<form method="post"><label>Login <input name="login"></label><button>Log in</button></form>'));
+    return response.end(page('<form><label>Login <input name="login"></label><button>Log in</button></form>'));
   }
 
-  const accountId = new URLSearchParams(await text(request)).get('login');
   return provider.interactionFinished(request, response, accountId ? { login: { accountId } } : { error: 'access_denied' });
 });
 console.log(`listens on ${issuer}`);

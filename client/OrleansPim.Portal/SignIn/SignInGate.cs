@@ -3,6 +3,7 @@ using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Messages;
 
 namespace OrleansPim.Portal.SignIn;
 
@@ -154,4 +155,7 @@ internal sealed record SignInForm(SignInReason Reason, string User)
 
     /// <summary>Whether it stands in the place of a page whose account was deleted.</summary>
     public bool IsDeleted { get; init; }
+
+    /// <summary>The label of the field for the user name. Without a mail server, no address can be confirmed.</summary>
+    public static string UserLabel(Guest guest) => LinkMail.IsOffered(guest) ? guest.Words["mail-link.user"] : guest.Words["sign-in.user"];
 }

@@ -16,11 +16,9 @@ public sealed class ProviderJourneyTests(ProviderHost host, SharedChromium chrom
         var user = new PointerUser(await chromium.OpenAsync(Screen.Resizable), Screen.Resizable);
         var page = user.Page;
 
-        // Another host name than the provider's, so that the browser withholds strict cookies on the way back.
-        var site = new UriBuilder(host.Strict.Address) { Host = "localhost" }.Uri;
         await user.GoAsync(new Uri(host.Gateway.Address, "/sign-in"));
         await InspectAsync("provider-or-password");
-        await user.GoAsync(new Uri(site, "/devices/add"));
+        await user.GoAsync(new Uri(host.Strict.Address, "/devices/add"));
         await LogInAsync(string.Empty, "Sign-in failed");
         await InspectAsync("provider-cancelled");
         await LogInAsync(login, "Add a phone");
@@ -51,7 +49,10 @@ public sealed class ProviderJourneyTests(ProviderHost host, SharedChromium chrom
         {
             await FollowAsync(ProviderHost.Link);
             await user.TypeAsync("Login", name);
-            await user.PointAsync(page.GetByRole(AriaRole.Button, new() { Name = "Log in" }));
+            var back = await page.RunAndWaitForResponseAsync(
+                () => user.PointAsync(page.GetByRole(AriaRole.Button, new() { Name = "Log in" })),
+                response => new Uri(response.Url).AbsolutePath == CodeFlow.CallbackPath);
+            Assert.Equal("cross-site", await back.Request.HeaderValueAsync("Sec-Fetch-Site"));
             await page.GetByRole(AriaRole.Heading, new() { Name = heading }).WaitForAsync();
             await page.WaitForLoadStateAsync();
         }

@@ -78,7 +78,7 @@ internal sealed class ProviderUser(Uri gateway, string login) : IDisposable
             if (address.AbsolutePath == stopsAt)
                 return (address, null);
             if (address.AbsolutePath.StartsWith("/interaction/", StringComparison.Ordinal))
-                (form, Logins) = (new() { ["login"] = login }, Logins + 1);
+                (address, Logins) = (new Uri(address, $"?login={Uri.EscapeDataString(login)}"), Logins + 1);
             using var content = form is null ? null : new FormUrlEncodedContent(form);
             using var response = await (content is null ? _http.GetAsync(address, Stop) : _http.PostAsync(address, content, Stop));
             if (response.StatusCode is not (HttpStatusCode.Found or HttpStatusCode.SeeOther))
