@@ -36,6 +36,8 @@ internal sealed class PageFailures(FailureAnswer failures)
             InvalidException { Reason: InvalidReason.HistoryReadLimit } busy =>
                 RefuseForNow(guest, FailureAnswer.Translate(busy), GatewayLimits.HistoryReadsName),
             ProviderRequiredException => guest.Trouble(StatusCodes.Status403Forbidden, "provider.required"),
+            InvalidException { Reason: InvalidReason.AccountSuspended } suspended =>
+                RefuseForNow(guest, FailureAnswer.Translate(suspended), GatewayLimits.SuspensionName),
             OtherAccountException => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-account"),
             InvalidException { Reason: InvalidReason.CredentialRevoked } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.signed-out"),
             InvalidException { Reason: InvalidReason.NotAuthorized } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.not-owner"),
