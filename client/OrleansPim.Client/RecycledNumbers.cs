@@ -48,6 +48,19 @@ public static class RecycledNumbers
         return (null, next);
     }
 
+    /// <summary>Whether an earlier owner of an account's number, whose account is not erased yet, is linked to an identity.</summary>
+    internal static async Task<bool> IsFormerOwnerAsync(this PimClient client, SubscriberInfo account, Guid identity, CancellationToken cancellationToken)
+    {
+        for (var generation = 1; generation < account.Generation; generation++)
+        {
+            var former = await TryReadAsync(client, SubscriberId.Parse(IdOf(NumberOf(account), generation)), cancellationToken).ConfigureAwait(false);
+            if (former?.SignIn?.ProviderIdentity == identity)
+                return true;
+        }
+
+        return false;
+    }
+
     private static string Suffix(int generation) => string.Create(CultureInfo.InvariantCulture, $".{generation}");
 
     private static async Task<SubscriberInfo?> TryReadAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken)

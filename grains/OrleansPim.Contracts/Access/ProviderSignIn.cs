@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace OrleansPim.Contracts.Access;
 
 /// <summary>What a validated token of an OpenID Connect provider says about a person.</summary>
@@ -22,4 +25,7 @@ public sealed record ProviderSignIn(
     /// <summary>Gets the id of an app's request. A repeated request returns the same password, so the id must be kept secret.</summary>
     [Id(5)]
     public RequestId Attempt { get; init; }
+
+    /// <summary>Returns the hash of the issuer and the subject, which an account stores in their place.</summary>
+    public Guid GetIdentity() => new(SHA256.HashData(Encoding.UTF8.GetBytes($"{Issuer}\n{Subject}")).AsSpan(0, 16));
 }

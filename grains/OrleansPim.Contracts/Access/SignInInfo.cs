@@ -22,6 +22,10 @@ public sealed record SignInInfo(
     [Id(55)]
     public bool IsRememberingOff { get; init; }
 
+    /// <summary>Gets the <see cref="ProviderSignIn.GetIdentity"/> that the account is linked to, or <see langword="null"/> if there is none.</summary>
+    [Id(56)]
+    public Guid? ProviderIdentity { get; init; }
+
     /// <summary>Determines whether a credential with this <see cref="CallerCredential.MailStamp"/> is still valid.</summary>
     public bool HasMailStamp(long stamp) => stamp == 0 || MailStamp == 0 || stamp == MailStamp;
 }

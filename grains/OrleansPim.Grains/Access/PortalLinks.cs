@@ -20,6 +20,7 @@ internal static class PortalLinks
     {
         MailStamp = state.MailStamp(),
         IsEmailUnverified = MailedLinks.IsUnverified(state),
+        ProviderIdentity = state.Access().Provider is { Subject.Length: 16 } provider ? new Guid(provider.Subject.Span) : null,
     };
 
     /// <summary>The records that have not ended, oldest first.</summary>

@@ -48,7 +48,7 @@ internal static class ProviderDecider
     {
         var stored = state.Access().Provider;
         var link = stored?.Clone() ?? new StoredProviderLink();
-        var (issuer, subject) = (AccessViews.Digest(request.Issuer), Hash($"{request.Issuer}\n{request.Subject}"));
+        var (issuer, subject) = (AccessViews.Digest(request.Issuer), ByteString.CopyFrom(request.GetIdentity().ToByteArray()));
         if (state.IsDeleted)
             return Refuse(ProviderRefusal.NoAccount).EvenIfDeleted();
 
@@ -57,6 +57,8 @@ internal static class ProviderDecider
             return Refuse(ProviderRefusal.OtherIdentity);
         if (IsBefore(request.IssuedAt, state.BornUnixMs) || IsBefore(request.AuthenticatedAt, link.NotBeforeUnixMs))
             return Refuse(ProviderRefusal.Outdated);
+        if (state.IsSuspended())
+            return new Decision<ProviderSignInResult>(null, _ => throw AccountSuspension.Refusal());
         (link.Issuer, link.Subject, link.Salt) = (issuer, subject, link.Salt.IsEmpty ? Hash(unseen.Text) : link.Salt);
         List<Mutation> mutations = link.Equals(stored) ? [] : [AccessEntry.Change(state, access => access.Provider = link)];
 

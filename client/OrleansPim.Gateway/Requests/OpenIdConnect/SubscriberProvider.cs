@@ -56,11 +56,13 @@ internal sealed partial class SubscriberProvider(
         var owner = Options.SubscriberClaim == ProviderClaims.Email ? await client.FindOnlyOwnerAsync(name, http.RequestAborted) : null;
         if (!SubscriberId.TryParse(owner?.Value ?? name, out var id))
             throw HttpRefusal.Forbidden($"The claim {Options.SubscriberClaim} of the token is not a user name.");
-        traffic.Admit(id, DeviceId.Provider);
-        var result = await client.Subscriber(id).Access.SignInByProviderAsync(request, http.RequestAborted);
+        var account = owner is null
+            ? await client.FindByNumberAsync(id, http.RequestAborted)
+            : await client.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
+        var result = account is null ? new ProviderSignInResult(ProviderRefusal.NoAccount) : await SignInAsync(account, name, request, http.RequestAborted);
         if (result.Refusal is { } refusal)
             ReportRefusal(refusal.ToString());
-        return (id, result);
+        return (account?.Id ?? id, result);
     }
 
     /// <summary>Logs why a sign-in was refused. Anyone can cause that, so the lines are limited.</summary>
@@ -77,6 +79,19 @@ internal sealed partial class SubscriberProvider(
     {
         if (_logged.TryTake(LogLevel.Warning, LogsPerWindow))
             LogUnavailable(failure.Message);
+    }
+
+    private async Task<ProviderSignInResult> SignInAsync(SubscriberInfo account, string name, ProviderSignIn request, CancellationToken cancellationToken)
+    {
+        // The provider may still list a recycled number for its former owner. A subject that is the number itself passes on with it.
+        if (account.SignIn?.ProviderIdentity is null && request.Subject != name
+            && await client.IsFormerOwnerAsync(account, request.GetIdentity(), cancellationToken))
+        {
+            return new ProviderSignInResult(ProviderRefusal.OtherIdentity);
+        }
+
+        traffic.Admit(account.Id, DeviceId.Provider);
+        return await client.Subscriber(account.Id).Access.SignInByProviderAsync(request, cancellationToken);
     }
 
     [LoggerMessage(9300, LogLevel.Warning, "Subscribers cannot sign in through the identity provider. Devices and open sessions are not affected. {Reason}")]

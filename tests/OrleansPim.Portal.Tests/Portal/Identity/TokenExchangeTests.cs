@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.TestKit.Identity;
@@ -118,6 +119,38 @@ public sealed class TokenExchangeTests
         Assert.Equal((401, "Bearer error=\"insufficient_user_authentication\""), (silent.Code, silent.Headers["WWW-Authenticate"]));
         Assert.True(await AccountPages.WorksAsync(phone.With(Read(fresh, "password"))));
         Assert.False(await AccountPages.WorksAsync(phone.With(Read(first, "password"))));
+    }
+
+    [Fact]
+    public async Task Recycled_name_opens_the_new_account_for_its_new_owner_only()
+    {
+        var (login, phone) = await _host.NewPersonAsync();
+        using ProviderUser former = new(_host.Gateway.Address, login), next = new(_host.Gateway.Address, $"{login}~2");
+        (await ExchangeAsync(phone, await former.GetTokenAsync(_host.Issuer))).EnsureSuccess();
+        var (old, successor) = (_host.Gateway.Client.Subscriber(phone.Subscriber), SubscriberId.Parse($"{phone.Subscriber}.2"));
+        await old.DeleteAccountAsync(Stop);
+        await old.Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SetRecycled(true), Stop);
+        var request = new ProvisionRequest { RequestId = new RequestId(Guid.NewGuid()), Device = new DeviceId("phone"), Generation = 2 };
+        await _host.Gateway.Client.Subscriber(successor).ProvisionAsync(request, Stop);
+        await old.ReturnAccountAsync(Stop);
+
+        Assert.Equal(403, (await ExchangeAsync(phone, await former.GetTokenAsync(_host.Issuer, isFresh: true))).Code);
+        Assert.Equal(successor.Value, Read(await ExchangeAsync(phone, await next.GetTokenAsync(_host.Issuer)), "subscriber"));
+        Assert.Contains(successor.Value, (await next.SignInAsync("/sign-in?next=/settings")).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Suspension_in_the_ledger_refuses_apps_and_browsers()
+    {
+        var (login, phone) = await _host.NewPersonAsync();
+        using var user = new ProviderUser(_host.Gateway.Address, login);
+        var access = _host.Gateway.Client.Subscriber(phone.Subscriber).Access;
+        var suspension = new AccountSuspension(TimeProvider.System.GetUtcNow(), "billing", true);
+        await access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SuspendAccount(suspension), Stop);
+
+        Assert.Equal(429, (await ExchangeAsync(phone, await user.GetTokenAsync(_host.Issuer))).Code);
+        Assert.StartsWith("Access suspended", (await user.SignInAsync()).Text, StringComparison.Ordinal);
+        Assert.Single((await access.GetAsync(Stop)).Devices);
     }
 
     [Fact]
