@@ -29,6 +29,7 @@ public sealed class SubscriberShares
 
     /// <summary>
     /// Grants a recipient access to a collection and invites them, or changes their access. The result does not reveal whether the recipient exists.
+    /// <see cref="GiveShare.With"/> is a user name, or an e-mail address that exactly one subscriber has confirmed.
     /// </summary>
     /// <returns>
     /// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.LimitReached"/> or
@@ -38,12 +39,13 @@ public sealed class SubscriberShares
     /// <exception cref="UnknownOutcomeException">Also thrown if the grant was committed but the invitation may not have arrived.</exception>
     public async Task<RefusalReason?> GiveAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {
+        share = share with { Recipient = await _client.FindOnlyOwnerAsync(share.With.Value, cancellationToken).ConfigureAwait(false) };
         var result = await GrantAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         if (result.Offer is not { } offer)
             return result.Refusal;
 
         // The grant is committed, so its invitation follows even if the credential is revoked now.
-        var recipient = _client.Operator.Subscriber(share.With);
+        var recipient = _client.Operator.Subscriber(share.Recipient ?? share.With);
         try
         {
             await recipient.ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), new OfferLink(offer), cancellationToken).ConfigureAwait(false);
@@ -151,7 +153,7 @@ public sealed class SubscriberShares
         {
             return await _own.ShareAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         }
-        catch (InvalidException exception) when (exception.Reason == InvalidReason.Share && share.With != _own.Id
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.Share && share.With != _own.Id && share.Recipient != _own.Id
             && share is { Access: ShareAccess.ReadWriteExceptPrivate, Collection: { IsValid: true, Kind: CollectionKind.Calendar }, With.Value.Length: > 0 })
         {
             // The rest of the share is valid, so a silo before 0.5.0 has refused the level. Its own level for editing would show private events.

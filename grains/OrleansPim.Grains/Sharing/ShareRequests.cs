@@ -22,6 +22,10 @@ internal sealed class ShareRequests(
         ShareDecider.Check(subscriber.Id, change);
         if (ShareDecider.SenderOf(change) is { } holder)
             subscriber.Readers.AllowRecipient(CallBasis.Pass, holder);
+
+        // Version 0.5.0 would show the owner whose address it is.
+        if (change is GiveShare { Recipient: not null } give && !subscriber.Settings.Regions.RequiresReader6)
+            change = give with { Recipient = null };
         var fresh = new ShareId(subscriber.Settings.Ids.NextId());
         return await changes.RunAsync(requestId, device, Decide, cancellationToken);
 

@@ -5,6 +5,7 @@ using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Gateway.Scheduling;
 using OrleansPim.Gateway.Webhooks;
 
@@ -26,6 +27,7 @@ internal static class NodeOptionsServiceCollectionExtensions
         services.AddChecked<PimMembershipOptions, PimMembershipOptionsValidator>(configuration, MembershipSection);
         services.AddChecked<GatewayEndpointOptions, GatewayEndpointOptionsValidator>(configuration, GatewayEndpointOptions.Section);
         services.AddBound<GatewayOptions>(configuration, GatewayEndpointOptions.Section);
+        services.AddBound<SubscriberOpenIdOptions>(configuration, SubscriberOpenIdOptions.Section);
         services.AddPimMail().AddBound<MailOptions>(configuration, MailOptions.Section);
         services.AddBound<OutboundOptions>(configuration, OutboundOptions.Section);
         services.AddBound<PushOptions>(configuration, PushOptions.Section);

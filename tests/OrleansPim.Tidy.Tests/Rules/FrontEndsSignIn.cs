@@ -21,6 +21,7 @@ internal sealed class FrontEndsSignIn : ISourceRule
         ["MailSignInEndpoints"] = "exchanges a mailed link for a session",
         ["SignInMailer"] = "mails a link to somebody who cannot sign in",
         ["Sessions"] = "begins and ends sessions, and explains why one has ended",
+        ["SubscriberProvider"] = "exchanges an identity provider's token for a credential",
         ["DeletionMessenger"] = "warns the owner, outside any request",
     };
 
