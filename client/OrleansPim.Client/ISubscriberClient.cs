@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using OrleansPim.Client.Queries;
+using OrleansPim.Client.Sharing;
 
 namespace OrleansPim.Client;
 
@@ -23,6 +25,24 @@ public interface ISubscriberClient
 
     /// <inheritdoc cref="SubscriberClient.Feeds"/>
     SubscriberFeeds Feeds => throw Unsupported();
+
+    /// <summary>Gets the client for deltas with bodies, multi-get, time ranges and search.</summary>
+    SubscriberQueries Queries => throw Unsupported();
+
+    /// <summary>Gets the client for invitations and busy time.</summary>
+    SubscriberScheduling Scheduling => throw Unsupported();
+
+    /// <summary>Gets the client for the collections shared by and with the subscriber.</summary>
+    SubscriberShares Shares => throw Unsupported();
+
+    /// <summary>Writes all of the subscriber's own items as the ZIP archive that the gateway imports, holding one chunk in memory.</summary>
+    /// <param name="destination">Receives the archive by asynchronous writes. It need not be seekable, and is not disposed.</param>
+    /// <param name="cancellationToken">Cancels the export.</param>
+    /// <exception cref="PimException">Something cannot be read. The archive then lacks its directory, so that nobody takes it for complete.</exception>
+    Task ExportAsync(Stream destination, CancellationToken cancellationToken) => throw Unsupported();
+
+    /// <inheritdoc cref="SubscriberClient.DeleteAccountAsync"/>
+    Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken) => throw Unsupported();
 
     /// <summary>Validates and stores a contact, event, task, photo or video of any allowed size, or stores no item at all.</summary>
     /// <param name="write">The item's place and the conditions.</param>
@@ -136,6 +156,9 @@ public interface ISubscriberClient
     /// <inheritdoc cref="SubscriberClient.RestoreAsync"/>
     /// <remarks><see cref="SubscriberRestores"/> builds the common requests.</remarks>
     Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => throw new NotSupportedException("This substitute has no history.");
+
+    /// <inheritdoc cref="SubscriberClient.PreviewRestoreAsync"/>
+    Task<RestoreResult> PreviewRestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => throw Unsupported();
 
     /// <inheritdoc cref="SubscriberClient.WriteContentAsync"/>
     Task<ContentReference> WriteContentAsync(Stream content, CancellationToken cancellationToken);

@@ -21,6 +21,9 @@ public sealed class ItemStream : Stream
 
     internal ItemStream(SubscriberClient subscriber, Item item) => (_subscriber, _item) = (subscriber, item);
 
+    /// <summary>Gets the item, and the client that has its chunks.</summary>
+    internal (SubscriberClient Subscriber, Item Item) Origin => (_subscriber, _item);
+
     /// <summary>Gets the item's metadata, including its ETag and media type.</summary>
     public ItemInfo Info => _item.Info;
 

@@ -14,13 +14,13 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
 
     /// <summary>Returns a client for one subscriber, which need not exist yet. Makes no remote call.</summary>
     public SubscriberClient Subscriber(SubscriberId id) =>
-        new(id, GrainOf(id), policy, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);
+        new(id, GrainOf(id), policy, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems) { Entry = this };
 
     /// <summary>Returns a client for the collections shared by and with a subscriber. Makes no remote call.</summary>
     public SubscriberShares Shares(SubscriberId id) => SharesOf(Subscriber(id));
 
     /// <summary>Returns a client for a subscriber's invitations. Makes no remote call.</summary>
-    public SubscriberScheduling Scheduling(SubscriberId id) => new(Subscriber(id), GrainOf(id), policy, requestIds);
+    public SubscriberScheduling Scheduling(SubscriberId id) => Subscriber(id).Scheduling;
 
     ISubscriberClient IPimClient.Subscriber(SubscriberId id) => Subscriber(id);
 

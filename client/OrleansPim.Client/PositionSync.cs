@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansPim.Client.Checks;
+using OrleansPim.Client.Queries;
 
 namespace OrleansPim.Client;
 
@@ -16,6 +17,15 @@ internal sealed class PositionSync(SubscriberClient subscriber, CallPolicy polic
     /// <inheritdoc cref="ISubscriberClient.FollowAsync"/>
     public IAsyncEnumerable<ChangePage> FollowAsync(string? position, CancellationToken cancellationToken) => CheckAsync(
         position, (client, first, stop) => ChangeWatch.FollowAsync(client, first, policy.Time, stop).Select(page => Positions.ToPage(page)), cancellationToken);
+
+    /// <inheritdoc cref="SubscriberQueries.ReadChangesAsync"/>
+    public async Task<ChangePage> ReadWithBodiesAsync(string? position, CancellationToken cancellationToken)
+    {
+        var request = Positions.ToRequest(position, device);
+        var (page, bodies) = await new BodyPages(subscriber, collection, memory: null).SyncAsync(request, cancellationToken).ConfigureAwait(false);
+        var told = Positions.ToPage(page) with { Bodies = bodies };
+        return Reports(told, page!) ? told : throw subscriber.Fail(CheckKind.Sync, "a page differs from the one that the grain returned");
+    }
 
     private async IAsyncEnumerable<ChangePage> ReadPagesAsync(
         SubscriberClient client, SyncRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -8,10 +8,32 @@ namespace OrleansPim.Client;
 /// <remarks>Thread-safe. Throws and retries like <see cref="SubscriberClient"/>.</remarks>
 public sealed class SubscriberAccess
 {
+    private static readonly RequestIdSource Attempts = new();
+
     private readonly ISubscriberGrain _grain;
     private readonly CallPolicy _policy;
 
     internal SubscriberAccess(ISubscriberGrain grain, CallPolicy policy) => (_grain, _policy) = (grain, policy);
+
+    /// <summary>Gets the client from which this one was made.</summary>
+    internal SubscriberClient? Subscriber { get; init; }
+
+    /// <summary>Adds a phone at the request of another device, as the web portal does. The phone can use all data, and does not own the account.</summary>
+    /// <param name="by">The signed-in device that asks.</param>
+    /// <param name="name">The phone's display name; see <see cref="LinkRequest.IsName"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The label and the password; or <see cref="RefusalReason.LimitReached"/> or <see cref="RefusalReason.NotAllowed"/>.</returns>
+    /// <remarks>Each call adds a phone. After an <see cref="UnknownOutcomeException"/>, one may be listed whose password nobody has.</remarks>
+    public async Task<AddDeviceResult> AddPhoneAsync(DeviceId by, string name, CancellationToken cancellationToken)
+    {
+        var made = await MakeLinkAsync(new LinkRequest(LinkPurpose.Phone, by) { Name = name }, cancellationToken).ConfigureAwait(false);
+        if (made.Link is not { } link)
+            return new AddDeviceResult(null, made.Refusal);
+
+        // The link is the authorization now, and ends with the device that made it.
+        CallerCredential.Withdraw();
+        return await Subscriber!.AsService(link.Subscriber).Access.RedeemAsync(link.Secret, Attempts.Next(), cancellationToken).ConfigureAwait(false);
+    }
 
     /// <inheritdoc cref="ISubscriberGrain.GetAccessAsync"/>
     public Task<AccessInfo> GetAsync(CancellationToken cancellationToken) =>

@@ -58,20 +58,7 @@ public sealed partial class SubscriberClient
         ContentReader.ReadAllAsync(this, inline, content, cancellationToken);
 
     private SubscriberClient Copy(HomeView? view, ChangeBatch? batch, CallObserver? observer) =>
-        new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = view, _batch = batch, Observer = observer };
+        new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = view, _batch = batch, Observer = observer, Entry = Entry };
 
     private ICollectionSource? SourceOf(CollectionId collection) => Source is { } source && source.Id == collection ? source : null;
-
-    private sealed record HomeView(SubscriberInfo Info, ICollectionSource Source)
-    {
-        public async Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-            await Source.DescribeAsync(consistency, cancellationToken).ConfigureAwait(false) is { } collection
-                ? Info with { Collections = [.. Info.Collections, collection] }
-                : Info;
-
-        public async Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken) =>
-            (await GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false)).Collections;
-
-        public bool Touches(ChangeRequest request) => request.Changes.Any(change => change.Collection == Source.Id);
-    }
 }

@@ -40,16 +40,16 @@ public sealed partial class SubscriberClient : ISubscriberClient
     public SubscriberId Id { get; }
 
     /// <summary>Gets the client for one-time links, recovery codes and signing devices out.</summary>
-    public SubscriberAccess Access => new(_grain, _policy);
+    public SubscriberAccess Access => new(_grain, _policy) { Subscriber = this };
 
     /// <summary>Gets the client for push notifications.</summary>
     public SubscriberPush Push => new(_grain, _policy);
 
     /// <summary>Gets the client for secret calendar URLs, birthdays and external calendars.</summary>
-    public SubscriberFeeds Feeds => new(_grain, _policy, _requestIds);
+    public SubscriberFeeds Feeds => new(_grain, _policy, _requestIds) { Subscriber = Id };
 
     /// <summary>Gets the client for reading the history and undoing changes.</summary>
-    public SubscriberHistory History => new(_grain, _policy, _quota);
+    public SubscriberHistory History => new(_grain, _policy, _quota) { Subscriber = this };
 
     /// <inheritdoc cref="ISubscriberGrain.ProvisionAsync"/>
     public Task<ProvisionResult> ProvisionAsync(DeviceId device, CancellationToken cancellationToken) =>
@@ -170,11 +170,15 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <summary>Commits changes atomically with a newly generated request id.</summary>
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
-    public Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken) =>
-        ChangeAsync(new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes, Batch = _batch }, cancellationToken);
+    public Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken) => ScheduleTagRule.ChangeAsync(
+        this, new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes, Batch = _batch }, _requestIds, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
-    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) => _view?.Touches(request) is true
+    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) =>
+        ScheduleTagRule.ChangeAsync(this, request, ids: null, cancellationToken);
+
+    /// <summary>Sends a request as it is to the grain, or to the source of its collection.</summary>
+    internal Task<ChangeResult> RouteAsync(ChangeRequest request, CancellationToken cancellationToken) => _view?.Touches(request) is true
         ? this.ObserveAsync(request, isAtOwner: false, sent => _view.Source.ChangeAsync(sent, cancellationToken))
         : ChangeAsync(null, request, cancellationToken);
 
@@ -183,7 +187,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
     /// Waits until the restore finishes; <see cref="SubscriberInfo.Restore"/> reports the progress. Not retried automatically before the restore has started,
     /// so that the caller sees the result of each attempt and can repeat the call.
     /// </remarks>
-    public Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => WaitAsync(
+    public Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => RestoreWait.RunAsync(
         Calls(), (_grain, request with { Patience = request.Patience ?? RestorePatience }), static (call, token) => call._grain.RestoreAsync(call.Item2, token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.PreviewRestoreAsync"/>
@@ -203,7 +207,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <inheritdoc cref="ISubscriberGrain.RevertReleaseAsync"/>
     /// <remarks>Waits and retries like <see cref="RestoreAsync"/>.</remarks>
-    public Task<RestoreResult> RevertReleaseAsync(RevertRequest request, CancellationToken cancellationToken) => WaitAsync(
+    public Task<RestoreResult> RevertReleaseAsync(RevertRequest request, CancellationToken cancellationToken) => RestoreWait.RunAsync(
         Calls(), (_grain, request with { Patience = request.Patience ?? RestorePatience }), static (call, token) => call._grain.RevertReleaseAsync(call.Item2, token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.GetCollectionsAsync"/>
@@ -274,20 +278,6 @@ public sealed partial class SubscriberClient : ISubscriberClient
         Source?.WriteChunkAsync(chunk, cancellationToken) ?? Calls().ExecuteAsync(
         (_grain, chunk), static (call, token) => call._grain.WriteChunkAsync(new Immutable<byte[]>(call.chunk), token),
         isChange: true, cancellationToken);
-
-    // Asked for again, a restore that has begun is waited for; if its silo has ended, another one goes on with it.
-    private static async Task<RestoreResult> WaitAsync<TState>(TracedCalls calls, TState state, Func<TState, CancellationToken, Task<RestoreResult>> call, CancellationToken cancellationToken)
-    {
-        var result = await calls.ExecuteOnceAsync(state, call, cancellationToken).ConfigureAwait(false);
-        if (result.UnderWay is null)
-            return result;
-        var start = result.Sequence;
-        while (result.UnderWay is not null)
-            result = await calls.ExecuteAloneAsync(state, call, isChange: true, cancellationToken).ConfigureAwait(false);
-
-        // Asked once more after its end, a silo takes for a repetition what this call has begun.
-        return result with { IsRepeated = result.IsRepeated && result.Sequence <= start };
-    }
 
     private TracedCalls Calls([CallerMemberName] string method = "") => new(_policy, method);
 

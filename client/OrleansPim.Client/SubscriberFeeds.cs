@@ -13,6 +13,28 @@ public sealed class SubscriberFeeds
 
     internal SubscriberFeeds(ISubscriberGrain grain, CallPolicy policy, RequestIdSource requestIds) => (_grain, _policy, _requestIds) = (grain, policy, requestIds);
 
+    /// <summary>Gets the subscriber, whom a secret URL names.</summary>
+    internal SubscriberId Subscriber { get; init; }
+
+    /// <summary>Creates a secret URL of one of the subscriber's own calendars.</summary>
+    /// <param name="attempt">A random id that must be kept as secret as the URL. A retry with the same id and arguments gets the same URL.</param>
+    /// <param name="device">The signed-in device that asks.</param>
+    /// <param name="calendar">The calendar.</param>
+    /// <param name="comment">A note on who the URL is for; see <see cref="CalendarLink.IsComment"/>.</param>
+    /// <param name="showsDetails">Whether the URL shows event details, or only times.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidException">The id is empty, or the comment is malformed.</exception>
+    public async Task<CalendarLinkResult> CreateLinkAsync(
+        RequestId attempt, DeviceId device, CollectionId calendar, string comment, bool showsDetails, CancellationToken cancellationToken)
+    {
+        if (attempt == default)
+            throw new InvalidException(InvalidReason.RequestId, "The attempt must be a random id.");
+        var secret = LinkSecret.Derive(Subscriber, attempt, $"{showsDetails}\n{calendar.Name}\n{comment}");
+        var make = new MakeCalendarLink(secret.Hash, calendar, comment, showsDetails);
+        var refusal = await ChangeAsync(secret.Request, device, make, cancellationToken).ConfigureAwait(false);
+        return new CalendarLinkResult(secret.Hash, refusal is null ? secret.Path : null, refusal);
+    }
+
     /// <summary>Makes one change with a newly generated request id.</summary>
     /// <inheritdoc cref="ISubscriberGrain.ChangeFeedsAsync"/>
     public Task<RefusalReason?> ChangeAsync(DeviceId device, FeedChange change, CancellationToken cancellationToken) =>

@@ -21,6 +21,9 @@ public sealed class SubscriberHistory : IUndoableHistory
 
     internal SubscriberHistory(ISubscriberGrain grain, CallPolicy policy, long? quota) => (_grain, _policy, _quota) = (grain, policy, quota);
 
+    /// <summary>Gets the client that has the chunks of past versions.</summary>
+    internal SubscriberClient? Subscriber { get; init; }
+
     /// <inheritdoc cref="ISubscriberGrain.GetHistoryAsync"/>
     public Task<HistoryPage> ReadAsync(HistoryRequest request, CancellationToken cancellationToken) => Calls("GetHistoryAsync").ExecuteAloneAsync(
         (_grain, request), static (call, token) => call._grain.GetHistoryAsync(call.request, token), isChange: false, cancellationToken);
@@ -28,6 +31,10 @@ public sealed class SubscriberHistory : IUndoableHistory
     /// <inheritdoc cref="ISubscriberGrain.GetDetailsAsync"/>
     public Task<DetailsPage> GetDetailsAsync(DetailsRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, request), static (call, token) => call._grain.GetDetailsAsync(call.request, token), isChange: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<ItemStream?> OpenVersionAsync(ChangeId change, ItemVersion version, CancellationToken cancellationToken) =>
+        PastVersions.OpenAsync(this, Subscriber!.Own, change, version, cancellationToken);
 
     /// <summary>Undoes the selected changes, and waits without a timeout until the undo finishes.</summary>
     /// <exception cref="UnknownOutcomeException">Retry with the same id.</exception>

@@ -13,6 +13,12 @@ namespace OrleansPim.Client;
 /// </remarks>
 internal sealed class SyncPositions(string? key, SubscriberId subscriber, CollectionId collection)
 {
+    /// <summary>What every front end tells a client whose position has expired.</summary>
+    /// <remarks>A position is never called expired where that could hide a data loss, so an item that is not listed was deleted.</remarks>
+    public const string AfterExpiry =
+        "Sync again from the beginning, and keep the local copy until the last page. Then delete the local items that were not listed, "
+        + "unless they have changes that were not sent yet.";
+
     private const byte Version = 1;
     private const int EpochAt = 1;
     private const int SinceAt = EpochAt + 16;
@@ -58,8 +64,7 @@ internal sealed class SyncPositions(string? key, SubscriberId subscriber, Collec
     {
         null => throw Paging.NoCollection(collection),
         SyncTokenState.Valid => new ChangePage(page.Changes, page.Folders ?? [], Write(page), page.HasMore),
-        SyncTokenState.TooOld => throw new InvalidException(
-            InvalidReason.PositionExpired, "The position has expired. Sync again without a position, and replace the local copy with the result."),
+        SyncTokenState.TooOld => throw new InvalidException(InvalidReason.PositionExpired, $"The position has expired. {AfterExpiry}"),
         _ => throw new UnavailableException("The position is ahead of the stored data, which may be incomplete. Keep the local copy, and retry later."),
     };
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using OrleansPim.Client.Archive;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Dav.Resources;
@@ -110,6 +111,11 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<JsonApiFilter>();
         services.TryAddSingleton<UnmatchedAnswer>();
         services.TryAddSingleton<ItemEndpoints>();
+        services.TryAddSingleton<QueryEndpoints>();
+        services.TryAddSingleton<InvitationEndpoints>();
+        services.TryAddSingleton<CalendarFeedEndpoints>();
+        services.TryAddSingleton<AccessEndpoints>();
+        services.TryAddSingleton<PushEndpoints>();
         services.TryAddSingleton<BatchEndpoint>();
         services.TryAddSingleton<UploadEndpoint>();
         services.TryAddSingleton<HistoryEndpoints>();

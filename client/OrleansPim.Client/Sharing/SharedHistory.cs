@@ -32,6 +32,9 @@ internal sealed class SharedHistory(SubscriberClient owner, ShareLink link, Subs
         return page with { Changes = Show(page.Changes, await FindPrivateAsync(answer, page.Changes, cancellationToken).ConfigureAwait(false)) };
     }
 
+    public Task<ItemStream?> OpenVersionAsync(ChangeId change, ItemVersion version, CancellationToken cancellationToken) =>
+        PastVersions.OpenAsync(this, owner, change, version, cancellationToken);
+
     public async Task<UndoResult> UndoAsync(UndoRequest request, CancellationToken cancellationToken) =>
         Show(await owner.History.UndoAsync(_read.Pass, AtOwner(request), cancellationToken).ConfigureAwait(false));
 

@@ -135,6 +135,18 @@ public sealed class SubscriberShares
             ? new SharedCollection(this, _own, OwnerOf(link), link, _client.ReaderFilter) { Language = info.Profile?.Language }
             : new NoCollection(address);
 
+    /// <summary>Returns the history of the subscriber's own changes in a received share, which the subscriber can undo. Use it for one request.</summary>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.CollectionMissing"/>: the share is not accepted, or has ended.</exception>
+    /// <exception cref="UnavailableException">The share is paused, or its owner's ledger cannot be read now.</exception>
+    public async Task<IUndoableHistory> OpenHistoryAsync(ShareId share, CancellationToken cancellationToken)
+    {
+        var info = await _own.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        return Of(info).Links.FirstOrDefault(one => one.Id == share) is { } link
+            && await Open(info, link.Address).DescribeAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false) is not null
+            ? HistoryOf(link)
+            : throw new InvalidException(InvalidReason.CollectionMissing, "No accepted share has this id.");
+    }
+
     /// <summary>Returns the subscriber's own changes in a received share.</summary>
     internal IUndoableHistory HistoryOf(ShareLink link) => new SharedHistory(_client.Subscriber(link.Owner), link, _own.Id, _client.ReaderFilter);
 

@@ -9,6 +9,7 @@ internal sealed class EventSeries
     private readonly CalendarTimeline _timeline;
     private (string Text, RecurrenceRule? Rule)? _rule;
     private bool? _isPrivate;
+    private bool? _isSeries;
     private HashSet<DateTime>? _extraNames;
 
     /// <param name="body">The calendar object.</param>
@@ -47,7 +48,7 @@ internal sealed class EventSeries
     public IEnumerable<Component> Overrides => Calendar.Instances.Where(component => !ReferenceEquals(component, Main));
 
     /// <summary>Whether there may be more than one instance.</summary>
-    public bool IsSeries => Overrides.Any() || Main.Lines.Exists(line => line.Name is "RRULE" or "RDATE" && !line.Bytes.IsEmpty);
+    public bool IsSeries => _isSeries ??= Overrides.Any() || Main.Lines.Exists(line => line.Name is "RRULE" or "RDATE" && !line.Bytes.IsEmpty);
 
     /// <summary>Its first <c>RRULE</c>; <see langword="null"/> if it has none that can be read.</summary>
     public RecurrenceRule? Rule => (_rule ??= ReadRule()).Rule;

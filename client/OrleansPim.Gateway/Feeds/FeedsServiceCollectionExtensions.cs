@@ -18,6 +18,7 @@ internal static class FeedsServiceCollectionExtensions
         services.TryAddSingleton<FeedLimit>();
         services.TryAddSingleton<FeedFetcher>();
         services.TryAddSingleton<OutsideCalendars>();
+        services.TryAddSingleton<FeedProbe>();
         services.TryAddSingleton<BirthdayCalendars>();
         services.TryAddSingleton<LinkEndpoint>();
         services.AddSingleton<ICollectionProvider, FeedProvider>();

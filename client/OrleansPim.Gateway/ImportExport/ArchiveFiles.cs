@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Client.Archive;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Formats.Unicode;
 using OrleansPim.Gateway.Requests;

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
+using OrleansPim.Client.Archive;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;
@@ -103,7 +104,7 @@ internal sealed class ArchiveImport(
     {
         var manifest = await ReadManifestAsync(archive);
         var listed = (manifest?.Entries ?? []).OfType<ManifestEntry>().DistinctBy(entry => ArchiveFiles.Clean(entry.Path)).ToDictionary(entry => ArchiveFiles.Clean(entry.Path));
-        foreach (var collection in (manifest?.Collections ?? []).OfType<CollectionModel>())
+        foreach (var collection in (manifest?.Collections ?? []).OfType<ManifestCollection>())
             await EnsureAsync(collection);
         var (files, missing) = (new List<ArchiveFile>(), listed.Keys.ToHashSet(StringComparer.Ordinal));
         foreach (var (path, entry) in archive.All())
@@ -250,7 +251,7 @@ internal sealed class ArchiveImport(
     }
 
     /// <summary>Makes a collection; one that cannot be made is told of, and the others are stored without it.</summary>
-    private async Task EnsureAsync(CollectionModel model)
+    private async Task EnsureAsync(ManifestCollection model)
     {
         try
         {

@@ -1,3 +1,4 @@
+using OrleansPim.Client.Archive;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;
 

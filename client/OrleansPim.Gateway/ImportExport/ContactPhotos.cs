@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Client.Archive;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Dav.Resources;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Client.Archive;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Formats.Unicode;
 using OrleansPim.Gateway.Requests;
@@ -75,7 +76,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
 
     /// <summary>Makes a collection as the archive describes it; a description that is not taken is told of and costs nothing else.</summary>
     /// <exception cref="HttpRefusal">It cannot be made.</exception>
-    public async Task EnsureAsync(CollectionModel model)
+    public async Task EnsureAsync(ManifestCollection model)
     {
         var collection = CollectionAddress.Read(model.Kind, model.Name);
         await EnsureAsync(collection, model.Components);

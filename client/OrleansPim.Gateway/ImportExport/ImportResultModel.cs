@@ -38,7 +38,7 @@ internal sealed record ImportResultModel(int Stored, int Kept, int Refused, IRea
 /// <param name="Collection">Where it would be stored.</param>
 /// <param name="Name">What its owner calls it.</param>
 /// <param name="Text">What it says, a line for each property.</param>
-internal sealed record ImportedItemModel(string Kind, string Collection, string Name, IReadOnlyList<string> Text)
+internal sealed record ImportedItemModel([property: OneOf<CollectionKind>] string Kind, string Collection, string Name, IReadOnlyList<string> Text)
 {
     private const int MaximumLines = 40;
     private const int MaximumLength = 200;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using OrleansPim.Client.Archive;
 using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;

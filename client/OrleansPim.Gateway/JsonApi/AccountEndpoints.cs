@@ -63,7 +63,13 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
     /// <summary>Brings back what there was, as changes that all devices receive; a restore to its "before" undoes it.</summary>
     /// <param name="http">The request.</param>
     /// <param name="order">Names the order.</param>
-    public async Task<Ok<RestoredModel>> RestoreAsync(HttpContext http, [FromHeader(Name = JsonApiEndpoints.OrderKey)] string? order)
+    public async Task<Ok<RestoredModel>> RestoreAsync(
+        HttpContext http,
+        [FromHeader(Name = JsonApiEndpoints.OrderKey), HeaderParameter(
+            JsonApiEndpoints.OrderKey,
+            "Identifies the request. A retry with the same key takes effect only once and returns the same response. "
+            + "Without a key, a request with the same body counts as a retry until five minutes after the first one finishes.")]
+        string? order)
     {
         var call = JsonCall.Of(http);
         var model = await JsonBody.ReadAsync<RestoreModel>(http, JsonApiLimits.RestoreBytes, "restore");

@@ -1,3 +1,5 @@
+using OrleansPim.Gateway.Requests;
+
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>What a subscriber may want to know about all that it has here.</summary>
@@ -38,7 +40,8 @@ internal sealed record AccountDeviceModel(string Name, DateTimeOffset CreatedAt,
 /// <param name="At">When it began.</param>
 /// <param name="Items">How many items were deleted, those among them that came while it went on.</param>
 /// <param name="OutOf">How many there were when it began.</param>
-internal sealed record MassDeletionModel(string Device, string Kind, string Collection, long Before, DateTimeOffset At, int Items, int OutOf);
+internal sealed record MassDeletionModel(
+    string Device, [property: OneOf<CollectionKind>] string Kind, string Collection, long Before, DateTimeOffset At, int Items, int OutOf);
 
 /// <summary>How far a restore is.</summary>
 /// <param name="Since">When it began.</param>

@@ -1,3 +1,5 @@
+using OrleansPim.Gateway.Requests;
+
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Changes that are committed together or not at all.</summary>
@@ -9,9 +11,11 @@ internal sealed record BatchModel(Guid RequestId, IReadOnlyList<ChangeModel?> Ch
 internal sealed record ChangeModel
 {
     /// <summary>put, delete and move change an item. The other ops change a collection or photo folder.</summary>
+    [OneOf<ChangeOp>]
     public required string Op { get; init; }
 
     /// <summary>addressBook, calendar or photos.</summary>
+    [OneOf<CollectionKind>]
     public required string Kind { get; init; }
 
     /// <summary>The collection's name. For photos, a folder path, which is empty for the root folder.</summary>

@@ -9,60 +9,49 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Validates one change of a batch, and converts it.</summary>
 internal static class ChangeReader
 {
-    private const string Put = "put";
-    private const string Delete = "delete";
-    private const string Move = "move";
-    private const string Create = "createCollection";
-    private const string Update = "updateCollection";
-    private const string Rename = "moveCollection";
-    private const string Remove = "deleteCollection";
-
-    private static readonly (string Member, Func<ChangeModel, bool> IsSet, string[] Ops)[] Members =
+    private static readonly (string Member, Func<ChangeModel, bool> IsSet, ChangeOp[] Ops)[] Members =
     [
-        ("name", model => model.Name is not null, [Put, Delete, Move]),
-        ("body", model => model.Body is not null, [Put]),
-        ("bodyBase64", model => model.BodyBase64 is not null, [Put]),
+        ("name", model => model.Name is not null, [ChangeOp.Put, ChangeOp.Delete, ChangeOp.Move]),
+        ("body", model => model.Body is not null, [ChangeOp.Put]),
+        ("bodyBase64", model => model.BodyBase64 is not null, [ChangeOp.Put]),
 
         // Earlier versions ignore it in a delete.
-        ("contentType", model => model.ContentType is not null, [Put, Delete]),
-        ("ifMatch", model => model.IfMatch is not null, [Put, Delete, Move]),
-        ("mustNotExist", model => model.MustNotExist, [Put]),
-        ("schedule", model => model.Schedule, [Put, Delete]),
-        ("toCollection", model => model.ToCollection is not null, [Move, Rename]),
-        ("toName", model => model.ToName is not null, [Move]),
-        ("overwrite", model => model.Overwrite, [Move]),
-        ("displayName", model => model.DisplayName is not null, [Create, Update]),
-        ("color", model => model.Color is not null, [Create, Update]),
-        ("components", model => model.Components is not null, [Create]),
-        ("mustBeEmpty", model => model.MustBeEmpty, [Remove]),
+        ("contentType", model => model.ContentType is not null, [ChangeOp.Put, ChangeOp.Delete]),
+        ("ifMatch", model => model.IfMatch is not null, [ChangeOp.Put, ChangeOp.Delete, ChangeOp.Move]),
+        ("mustNotExist", model => model.MustNotExist, [ChangeOp.Put]),
+        ("schedule", model => model.Schedule, [ChangeOp.Put, ChangeOp.Delete]),
+        ("toCollection", model => model.ToCollection is not null, [ChangeOp.Move, ChangeOp.MoveCollection]),
+        ("toName", model => model.ToName is not null, [ChangeOp.Move]),
+        ("overwrite", model => model.Overwrite, [ChangeOp.Move]),
+        ("displayName", model => model.DisplayName is not null, [ChangeOp.CreateCollection, ChangeOp.UpdateCollection]),
+        ("color", model => model.Color is not null, [ChangeOp.CreateCollection, ChangeOp.UpdateCollection]),
+        ("components", model => model.Components is not null, [ChangeOp.CreateCollection]),
+        ("mustBeEmpty", model => model.MustBeEmpty, [ChangeOp.DeleteCollection]),
     ];
-
-    /// <summary>All values of "op".</summary>
-    public static string[] Ops { get; } = [Put, Delete, Move, Create, Update, Rename, Remove];
 
     /// <exception cref="HttpRefusal">The change is malformed, or its body is too long or invalid.</exception>
     public static Change Read(ChangeModel? model, GatewayOptions options)
     {
         if (model is null)
             throw HttpRefusal.BadRequest("Each change must be a JSON object.");
-        if (!Ops.Contains(model.Op))
-            throw HttpRefusal.BadRequest($"The op must be one of {string.Join(", ", Ops)}.");
-        if (Array.Find(Members, member => member.IsSet(model) && !member.Ops.Contains(model.Op)).Member is { } unused)
+        var op = JsonWords.Read<ChangeOp>(model.Op, "op");
+        if (Array.Find(Members, member => member.IsSet(model) && !member.Ops.Contains(op)).Member is { } unused)
             throw HttpRefusal.BadRequest($"The op {model.Op} does not take {unused}.");
         var collection = CollectionAddress.Read(model.Kind, model.Collection);
         var tag = model.IfMatch is { } text ? TagText.Read(text, "ifMatch") : (ETag?)null;
-        return model.Op switch
+        return op switch
         {
-            Put => ReadPut(model, collection, options) with { IfMatch = tag, MustNotExist = model.MustNotExist },
-            Delete => new DeleteItem { Collection = collection, Name = NameOf(model), IfMatch = tag, Scheduling = ReadIntent(model.Schedule, collection) },
-            Move => ReadMove(model, collection) with { IfMatch = tag },
-            Create => ReadCreation(model, collection),
-            Update => CollectionLabels.Read(model.DisplayName, model.Color) is { Count: > 0 } labels
+            ChangeOp.Put => ReadPut(model, collection, options) with { IfMatch = tag, MustNotExist = model.MustNotExist },
+            ChangeOp.Delete =>
+                new DeleteItem { Collection = collection, Name = NameOf(model), IfMatch = tag, Scheduling = ReadIntent(model.Schedule, collection) },
+            ChangeOp.Move => ReadMove(model, collection) with { IfMatch = tag },
+            ChangeOp.CreateCollection => ReadCreation(model, collection),
+            ChangeOp.UpdateCollection => CollectionLabels.Read(model.DisplayName, model.Color) is { Count: > 0 } labels
                 ? new PutCollectionProperties { Collection = collection, Properties = labels }
-                : throw HttpRefusal.BadRequest($"The op {Update} requires displayName or color."),
-            Rename => model.ToCollection is { } name
+                : throw HttpRefusal.BadRequest($"The op {model.Op} requires displayName or color."),
+            ChangeOp.MoveCollection => model.ToCollection is { } name
                 ? new TransferCollection { Collection = collection, Destination = CheckNew(CollectionAddress.Read(model.Kind, name)) }
-                : throw HttpRefusal.BadRequest($"The op {Rename} requires toCollection."),
+                : throw HttpRefusal.BadRequest($"The op {model.Op} requires toCollection."),
             _ => new DeleteCollection { Collection = collection, MustBeEmpty = model.MustBeEmpty },
         };
     }
@@ -114,7 +103,7 @@ internal static class ChangeReader
         };
         return move.Destination != collection || move.DestinationName != move.Name
             ? move
-            : throw HttpRefusal.BadRequest($"The op {Move} requires a toCollection or toName that differs from the source.");
+            : throw HttpRefusal.BadRequest($"The op {model.Op} requires a toCollection or toName that differs from the source.");
     }
 
     private static CreateCollection ReadCreation(ChangeModel model, CollectionId collection)
@@ -146,4 +135,16 @@ internal static class ChangeReader
             throw HttpRefusal.BadRequest("The bodyBase64 value is not valid Base64.");
         }
     }
+}
+
+/// <summary>The kinds of change in a batch.</summary>
+internal enum ChangeOp
+{
+    Put,
+    Delete,
+    Move,
+    CreateCollection,
+    UpdateCollection,
+    MoveCollection,
+    DeleteCollection,
 }

@@ -44,22 +44,28 @@ internal sealed class EventStreams
     public static int MaximumOfAddress(int total) => Math.Max(total / 2, 2_000);
 
     /// <summary>Answers <c>GET /events</c>.</summary>
-    public Task<IResult> EventsAsync(HttpContext http) => OpenAsync(http, JsonCall.Of(http).Subscriber, JsonCall.Of(http).Device, since: null);
+    public Task<IResult> EventsAsync(HttpContext http) =>
+        OpenAsync(http, JsonCall.Of(http).Subscriber, JsonCall.Of(http).Device, since: null, withInbox: true);
 
     /// <summary>The stream of a device that is authenticated.</summary>
     /// <param name="http">The request.</param>
     /// <param name="subscriber">Whose changes are told.</param>
     /// <param name="device">With which it ends.</param>
     /// <param name="since">An entry: the subscriber's own collections that have changed after it are told first. <c>Last-Event-ID</c> takes its place.</param>
+    /// <param name="withInbox">Whether changes of the scheduling inbox are told too.</param>
     /// <exception cref="PimException">It cannot be told now how far things are.</exception>
-    public async Task<IResult> OpenAsync(HttpContext http, SubscriberClient subscriber, DeviceId device, long? since)
+    public async Task<IResult> OpenAsync(HttpContext http, SubscriberClient subscriber, DeviceId device, long? since, bool withInbox = false)
     {
         if (long.TryParse(http.Request.Headers["Last-Event-ID"].ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var seen))
             since = seen;
         var marks = await subscriber.Push.GetMarksAsync(device, http.RequestAborted);
         var missed = marks.Collections.Where(mark => mark.Value > since && ShareId.Of(mark.Key) is null).Select(mark => mark.Key);
-        return new Answer(this, subscriber, device, marks, $"{Changed(missed)}{Id(marks)}event: ready\ndata: {{}}\n\n");
+        var inbox = withInbox ? await subscriber.Scheduling.GetInfoAsync(http.RequestAborted) : null;
+        var opening = $"{Changed(missed)}{Invited(inbox, since)}{Id(marks)}event: ready\ndata: {{}}\n\n";
+        return new Answer(this, subscriber, device, marks, opening, withInbox: inbox is { IsEnabled: true });
     }
+
+    private static string Invited(SchedulingInfo? inbox, long? since) => inbox?.InboxSequence > since ? "event: invitations\ndata: {}\n\n" : string.Empty;
 
     private static string Changed(IEnumerable<CollectionId> collections) => string.Concat(collections.Select(id =>
         $"event: changed\ndata: {new JsonObject { ["kind"] = CollectionAddress.KindText(id.Kind), ["name"] = id.Name }.ToJsonString()}\n\n"));
@@ -96,7 +102,8 @@ internal sealed class EventStreams
         }
     }
 
-    private sealed class Answer(EventStreams streams, SubscriberClient subscriber, DeviceId device, ChangeMarks first, string opening) : IResult
+    private sealed class Answer(EventStreams streams, SubscriberClient subscriber, DeviceId device, ChangeMarks first, string opening, bool withInbox)
+        : IResult
     {
         public async Task ExecuteAsync(HttpContext httpContext)
         {
@@ -141,9 +148,12 @@ internal sealed class EventStreams
                 await response.WriteAsync(text, cancellationToken);
                 await Task.Delay(Pace, streams._time, cancellationToken);
                 var marks = await WaitAsync(known, cancellationToken);
+                var inbox = withInbox && marks.Stamp == first.Stamp && marks.Sequence > known.Sequence
+                    ? await subscriber.Scheduling.GetInfoAsync(cancellationToken)
+                    : null;
 
                 // The id follows the events, so that a client that is cut off among them misses none. Alone it keeps proxies from closing the connection.
-                (known, text) = (marks, $"{Changed(marks.ChangedSince(known))}{Id(marks)}\n");
+                (known, text) = (marks, $"{Changed(marks.ChangedSince(known))}{Invited(inbox, known.Sequence)}{Id(marks)}\n");
             }
 
             await response.WriteAsync("event: signed-out\ndata: {}\n\n", cancellationToken);

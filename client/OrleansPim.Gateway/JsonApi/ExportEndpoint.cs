@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.ImportExport;
+using OrleansPim.Client.Archive;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
@@ -18,8 +18,16 @@ internal sealed class ExportEndpoint(ArchiveExport export)
         RequestBudget.Of(http).ReserveResponse(PageBytes + (EntryBytes * info.Collections.Sum(collection => (long)collection.ItemCount)));
         http.Response.ContentType = "application/zip";
         http.Response.Headers.ContentDisposition = "attachment; filename=\"orleanspim-export.zip\"";
-        if (!HttpMethods.IsHead(http.Request.Method))
-            await export.WriteAsync(subscriber, info, http.Response.Body, http.Abort, http.RequestAborted);
-        return Results.Empty;
+        try
+        {
+            if (!HttpMethods.IsHead(http.Request.Method))
+                await export.WriteAsync(subscriber, info, http.Response.Body, http.RequestAborted);
+            return Results.Empty;
+        }
+        catch
+        {
+            http.Abort();
+            throw;
+        }
     }
 }

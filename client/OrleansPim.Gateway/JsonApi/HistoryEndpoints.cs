@@ -1,16 +1,25 @@
 using System.Globalization;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.HttpResults;
+using OrleansPim.Client.Sharing;
 using OrleansPim.Contracts.History;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Lists the subscriber's history, and undoes changes.</summary>
-internal sealed class HistoryEndpoints(LockGuard locks)
+internal sealed class HistoryEndpoints(LockGuard locks, ItemAnswer answers)
 {
-    public static async Task<Ok<HistoryModel>> HistoryAsync(HttpContext http, string? before, string? limit, string? text, string? onlyRemovals)
+    private const string DeviceText = "The device of the span. Omit it for all devices. For a received share, it is the name of the share's collection.";
+
+    public static async Task<Ok<HistoryModel>> HistoryAsync(
+        HttpContext http, [SequenceParameter("The \"before\" value of the previous page.")] string? before,
+        [LimitParameter("The maximum number of events.", HistoryRequest.MaximumLimit)] string? limit,
+        [TextParameter("Returns only changes of items whose name or title contains this text, each as its own event.")] string? text,
+        [FlagParameter("Whether to return only events that removed items.")] string? onlyRemovals,
+        [TextParameter("The id of a received share. Returns the subscriber's own changes in it instead.")] string? share)
     {
         var call = JsonCall.Of(http);
         var request = new HistoryRequest
@@ -21,11 +30,16 @@ internal sealed class HistoryEndpoints(LockGuard locks)
             OnlyRemovals = JsonParameters.ReadFlag(onlyRemovals, nameof(onlyRemovals)),
             WithContents = true,
         };
-        var page = await call.Subscriber.History.ReadAsync(request, call.Cancellation);
+        var history = share is null ? call.Subscriber.History : await call.Subscriber.Shares.OpenHistoryAsync(
+            ShareId.Read(share) ?? throw HttpRefusal.BadRequest("The share must be the id of a received share."), call.Cancellation);
+        var page = await history.ReadAsync(request, call.Cancellation);
         return TypedResults.Ok(new HistoryModel([.. page.Events.Select(ModelOf)], page.Earlier));
     }
 
-    public static async Task<Ok<PastChangesModel>> ChangesAsync(HttpContext http, string? first, string? last, string? device, string? from)
+    public static async Task<Ok<PastChangesModel>> ChangesAsync(
+        HttpContext http, [SequenceParameter("The sequence number of the span's first entry.", IsRequired = true)] string? first,
+        [SequenceParameter("The sequence number of the span's last entry.", IsRequired = true)] string? last,
+        [TextParameter(DeviceText)] string? device, [TextParameter("The \"from\" value of the previous page.")] string? from)
     {
         var call = JsonCall.Of(http);
         var span = ReadSpan(new SpanModel
@@ -35,10 +49,21 @@ internal sealed class HistoryEndpoints(LockGuard locks)
             Device = device,
         });
         var request = new DetailsRequest(span, from is null ? default : ReadChange(from), OnlyRemovals: false);
-        await RequireAsync(call, [span]);
-        var page = await call.Subscriber.History.GetDetailsAsync(request, call.Cancellation);
+        var page = await (await OpenAsync(call, [span])).GetDetailsAsync(request, call.Cancellation);
         return TypedResults.Ok(new PastChangesModel(
             [.. page.Changes.Select(change => ModelOf(change, withBodies: true))], page.Next is { } next ? TextOf(next) : null));
+    }
+
+    [SizeParameter]
+    [HeaderParameter("Range", "The bytes to return, such as bytes=0-1023.")]
+    public async Task<IResult> ContentAsync(
+        HttpContext http, [TextParameter("The id of a past change.", IsRequired = true)] string? change,
+        [WordParameter<ItemVersion>("The version of the item.", IsRequired = true)] string? version, [TextParameter(DeviceText)] string? device)
+    {
+        var (call, id, wanted) = (JsonCall.Of(http), ReadChange(change), JsonWords.Read<ItemVersion>(version, nameof(version)));
+        var history = await OpenAsync(call, [ReadSpan(new SpanModel { First = id.Sequence, Last = id.Sequence, Device = device })]);
+        await using var past = await history.OpenVersionAsync(id, wanted, call.Cancellation) ?? throw HttpRefusal.NotFound();
+        return await ItemEndpoints.SendAsync(answers, http, past.Origin.Subscriber, past.Origin.Item);
     }
 
     public async Task<Ok<UndoneModel>> UndoAsync(HttpContext http)
@@ -58,10 +83,9 @@ internal sealed class HistoryEndpoints(LockGuard locks)
             OnlyRemovals = model.OnlyRemovals,
             Overwrites = model.Overwrite,
         };
-        await RequireAsync(call, request.Spans);
+        var history = await OpenAsync(call, request.Spans);
         if (!model.Preview)
             locks.CheckTree(call.Subscriber.Id, collection: null);
-        var history = call.Subscriber.History;
         var result = await (model.Preview ? history.PreviewUndoAsync(request, call.Cancellation) : history.UndoAsync(request, call.Cancellation));
         return TypedResults.Ok(new UndoneModel(
             [.. result.Counts.Select(ModelOf)],
@@ -70,16 +94,20 @@ internal sealed class HistoryEndpoints(LockGuard locks)
             [.. (result.Paused ?? []).Select(paused => new PausedModel(CollectionAddress.KindText(paused.Kind), paused.Name))]));
     }
 
-    /// <summary>The name of a value of <see cref="ItemKind"/> or <see cref="ChangeKind"/> in JSON.</summary>
-    public static string NameOf<T>(T value)
-        where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
-
-    /// <summary>A mistyped sequence number must not look like a change with no effect.</summary>
-    private static async Task RequireAsync(JsonCall call, IReadOnlyList<ChangeSpan> spans)
+    /// <summary>Opens the history that has some spans: the subscriber's own, or that of the share which their device names.</summary>
+    private static async Task<IUndoableHistory> OpenAsync(JsonCall call, IReadOnlyList<ChangeSpan> spans)
     {
+        var shares = spans.Select(span => SharedHistory.ShareOf(span.Author)).Distinct().ToList();
+        if (shares.Count > 1)
+            throw HttpRefusal.BadRequest("All spans must be in the subscriber's own history, or all in one share.");
+        if (shares is [{ } share])
+            return await call.Subscriber.Shares.OpenHistoryAsync(share, call.Cancellation);
+
+        // A mistyped sequence number must not look like a change with no effect.
         var newest = (await call.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, call.Cancellation)).Sequence;
-        if (spans.Any(span => span.Last > newest))
-            throw new HttpRefusal(StatusCodes.Status404NotFound, $"The span reaches beyond the newest entry, which is {newest}.");
+        return spans.Any(span => span.Last > newest)
+            ? throw new HttpRefusal(StatusCodes.Status404NotFound, $"The span reaches beyond the newest entry, which is {newest}.")
+            : call.Subscriber.History;
     }
 
     private static ChangeSpan ReadSpan(SpanModel? span)
@@ -107,11 +135,11 @@ internal sealed class HistoryEndpoints(LockGuard locks)
 
     private static ChangeCountModel ModelOf(ChangeCount count) => new(
         CollectionAddress.KindText(count.Collection.Kind), count.Collection.Name, CollectionLabels.Decode(count.DisplayName),
-        NameOf(count.Kind), NameOf(count.Change), count.Count);
+        JsonWords.Of(count.Kind), JsonWords.Of(count.Change), count.Count);
 
     private static PastChangeModel ModelOf(ChangeDetail change, bool withBodies) => new(
         TextOf(change.Id), change.At, CollectionAddress.KindText(change.What.Collection.Kind), change.What.Collection.Name,
-        NameOf(change.What.Kind), NameOf(change.What.Change),
+        JsonWords.Of(change.What.Kind), JsonWords.Of(change.What.Change),
         change.Before is { } before ? ItemModel.Of(before, withBodies) : null, change.After is { } after ? ItemModel.Of(after, withBodies) : null,
         change.IsBack);
 }

@@ -1,3 +1,6 @@
+using OrleansPim.Contracts.History;
+using OrleansPim.Gateway.Requests;
+
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>One page of the history.</summary>
@@ -33,7 +36,7 @@ internal sealed record SpanModel
     /// <summary>The sequence number of the last entry, inclusive.</summary>
     public required long Last { get; init; }
 
-    /// <summary>Limits the span to the entries of one author.</summary>
+    /// <summary>Limits the span to the entries of one author. For a received share, it is the name of the share's collection.</summary>
     public string? Device { get; init; }
 }
 
@@ -44,7 +47,9 @@ internal sealed record SpanModel
 /// <param name="ItemKind">The kind of object that changed.</param>
 /// <param name="Change">The kind of change.</param>
 /// <param name="Count">The number of changes.</param>
-internal sealed record ChangeCountModel(string Kind, string Collection, string? DisplayName, string ItemKind, string Change, int Count);
+internal sealed record ChangeCountModel(
+    [property: OneOf<CollectionKind>] string Kind, string Collection, string? DisplayName, [property: OneOf<ItemKind>] string ItemKind,
+    [property: OneOf<ChangeKind>] string Change, int Count);
 
 /// <summary>One past change of one item or collection.</summary>
 /// <param name="Id">Identifies the change, for the "only" member of an undo.</param>
@@ -57,10 +62,11 @@ internal sealed record ChangeCountModel(string Kind, string Collection, string? 
 /// <param name="After">The item after the change; null for a removed item or a collection.</param>
 /// <param name="IsBack">Whether the removed item or collection exists again.</param>
 internal sealed record PastChangeModel(
-    string Id, DateTimeOffset At, string Kind, string Collection, string ItemKind, string Change, ItemModel? Before, ItemModel? After, bool IsBack);
+    string Id, DateTimeOffset At, [property: OneOf<CollectionKind>] string Kind, string Collection, [property: OneOf<ItemKind>] string ItemKind,
+    [property: OneOf<ChangeKind>] string Change, ItemModel? Before, ItemModel? After, bool IsBack);
 
 /// <summary>One page of the changes in a span.</summary>
-/// <param name="Changes">Oldest first, with bodies of up to 8 KiB.</param>
+/// <param name="Changes">Oldest first, with bodies of up to 8 KiB. Get longer ones from /history/content.</param>
 /// <param name="From">The "from" parameter for the next page; null on the last page.</param>
 internal sealed record PastChangesModel(IReadOnlyList<PastChangeModel> Changes, string? From);
 
@@ -96,4 +102,4 @@ internal sealed record UndoneModel(IReadOnlyList<ChangeCountModel> Counts, int K
 /// <summary>A collection whose shares an undo pauses.</summary>
 /// <param name="Kind">addressBook or calendar.</param>
 /// <param name="Collection">The collection's name.</param>
-internal sealed record PausedModel(string Kind, string Collection);
+internal sealed record PausedModel([property: OneOf<CollectionKind>] string Kind, string Collection);

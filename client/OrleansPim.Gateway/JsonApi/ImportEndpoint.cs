@@ -8,14 +8,20 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Imports the file that comes as the body of a request.</summary>
 internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
 {
-    public async Task<Ok<ImportResultModel>> ImportAsync(HttpContext http, string? existing, string? charset, string? preview)
+    private const string Keep = "keep", Replace = "replace";
+
+    public async Task<Ok<ImportResultModel>> ImportAsync(
+        HttpContext http,
+        [TextParameter("Whether to keep (the default) or replace existing items.", Keep, Replace)] string? existing,
+        [TextParameter("The character set of text that is not UTF-8, such as windows-1250. Guessed if omitted.")] string? charset,
+        [TextParameter("Whether to only report what would be imported, without storing anything.", "true", "false")] string? preview)
     {
         var call = JsonCall.Of(http);
         var target = new ImportCall(call.Subscriber.InBatch(fileName: null), call.Device, call.Cancellation);
         var replaces = existing switch
         {
-            null or "keep" => false,
-            "replace" => true,
+            null or Keep => false,
+            Replace => true,
             _ => throw HttpRefusal.BadRequest("The existing parameter must be keep or replace."),
         };
 

@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Json.Serialization;
+using OrleansPim.Client.Fields;
 using OrleansPim.Gateway.Photos;
 
 namespace OrleansPim.Gateway.JsonApi;
@@ -28,6 +30,10 @@ internal sealed record ItemModel
     public string? Body { get; init; }
 
     public string? BodyBase64 { get; init; }
+
+    /// <summary>The usual fields of a contact, an event or a task, if they were asked for and the body could be read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ItemFields? Fields { get; init; }
 
     public static ItemModel Of(ItemInfo info) => new()
     {

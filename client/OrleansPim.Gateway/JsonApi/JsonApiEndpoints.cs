@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.JsonApi.Checks;
 using OrleansPim.Gateway.Requests;
@@ -24,8 +25,8 @@ internal static class JsonApiEndpoints
     /// <inheritdoc cref="Items"/>
     public const string Account = "account";
 
-    /// <summary>The id of an operation whose parameters the document completes.</summary>
-    public const string GetContent = "getContent", PutContent = "putContent", GetHistory = "getHistory";
+    /// <inheritdoc cref="Items"/>
+    public const string Invitations = "invitations", Feeds = "feeds";
 
     private const string Root = $"/api/{Version}/subscribers/{{id}}";
     private const string Document = $"/api/{Version}/openapi.json";
@@ -46,12 +47,15 @@ internal static class JsonApiEndpoints
             .ProducesProblem(StatusCodes.Status403Forbidden)
             .ProducesProblem(StatusCodes.Status429TooManyRequests)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
+        ((IEndpointConventionBuilder)group).Finally(endpoint => endpoint.Metadata.Add(
+            new KnownParameters(((RouteEndpointBuilder)endpoint).RoutePattern, endpoint.Metadata.OfType<MethodInfo>().First())));
         ((IEndpointConventionBuilder)group).Add(endpoint => Check(endpoint, services));
         ((IEndpointConventionBuilder)group).Add(endpoint => Measure(endpoint, services.GetRequiredService<RequestInstruments>()));
         MapReads(group, items, services.GetRequiredService<ListingCompression>());
         MapRead(group, "/events", (Delegate)services.GetRequiredService<EventStreams>().EventsAsync).WithName("getEvents").WithTags(Items)
             .WithSummary("Streams one server-sent event for each collection that changes, until the device is signed out.")
             .Produces<string>(StatusCodes.Status200OK, ContentTypes.EventStream);
+        MapFeatures(group, services);
         MapShares(group, services.GetRequiredService<ShareEndpoints>());
         MapRead(group, "/export", (Delegate)export.ExportAsync).WithName("export").WithTags(Archive)
             .WithSummary("Exports all data as one archive of .vcf files, .ics files and photos.")
@@ -82,6 +86,15 @@ internal static class JsonApiEndpoints
         endpoints.Map("/api/{**path}", http => measure.MeasureAsync(http, unmatched.WriteAsync)).WithOrder(int.MaxValue);
     }
 
+    private static void MapFeatures(RouteGroupBuilder group, IServiceProvider services)
+    {
+        services.GetRequiredService<QueryEndpoints>().Map(new JsonRoutes(group, Items), services.GetRequiredService<ListingCompression>());
+        services.GetRequiredService<InvitationEndpoints>().Map(new JsonRoutes(group, Invitations));
+        services.GetRequiredService<CalendarFeedEndpoints>().Map(new JsonRoutes(group, Feeds));
+        services.GetRequiredService<AccessEndpoints>().Map(new JsonRoutes(group, Account));
+        services.GetRequiredService<PushEndpoints>().Map(new JsonRoutes(group, Account));
+    }
+
     private static void MapReads(RouteGroupBuilder group, ItemEndpoints items, ListingCompression compression)
     {
         MapRead(group, "/collections", (Delegate)ItemEndpoints.CollectionsAsync).WithName("getCollections").WithTags(Items)
@@ -89,7 +102,7 @@ internal static class JsonApiEndpoints
         MapRead(group, "/items", items.ItemsAsync).WithName("getItems").WithTags(Items).Compress(compression)
             .WithSummary("Returns one page of a collection's items, with bodies if bodies=true.")
             .ProducesProblem(StatusCodes.Status404NotFound);
-        MapRead(group, "/content", items.ContentAsync).WithName(GetContent).WithTags(Items)
+        MapRead(group, "/content", items.ContentAsync).WithName("getContent").WithTags(Items)
             .WithSummary("Returns an item's body byte for byte, whole or in parts (Range). For a photo, returns a thumbnail if size is given.")
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "text/vcard", "text/calendar", "image/jpeg", "image/png")
             .Produces<Stream>(StatusCodes.Status206PartialContent, "application/octet-stream", "multipart/byteranges")
@@ -97,7 +110,7 @@ internal static class JsonApiEndpoints
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status412PreconditionFailed)
             .ProducesProblem(StatusCodes.Status416RangeNotSatisfiable).ProducesProblem(StatusCodes.Status422UnprocessableEntity);
         MapRead(group, "/changes", items.ChangesAsync).WithName("getChanges").WithTags(Items).Compress(compression)
-            .WithSummary("Returns the changes in a collection since a sync token, or all items if no token is given.")
+            .WithSummary("Returns the changes in a collection since a sync token, or all items if no token is given, with bodies if bodies=true.")
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status410Gone);
     }
 
@@ -108,7 +121,7 @@ internal static class JsonApiEndpoints
             group.MapPost("/changes", (Delegate)batches.ChangeAsync).WithName("change")
                 .WithSummary("Commits up to 100 changes of items and collections atomically. Safe to retry.")
                 .Accepts<BatchModel>(Json).WithMetadata(new RouteLimits(JsonApiLimits.BatchBytes)),
-            group.MapPut("/content", uploads.UploadAsync).WithName(PutContent).WithMetadata(new RouteLimits(longestItem, StreamsFiles: true))
+            group.MapPut("/content", uploads.UploadAsync).WithName("putContent").WithMetadata(new RouteLimits(longestItem, StreamsFiles: true))
                 .WithSummary("Stores the request body as one item of any allowed size. Safe to retry. An interrupted upload stores nothing.")
                 .Accepts<Stream>("application/octet-stream", VCard.MediaType, CalendarObject.MediaType, "image/jpeg", "image/png", "*/*"),
         ];
@@ -124,11 +137,18 @@ internal static class JsonApiEndpoints
 
     private static void MapHistory(RouteGroupBuilder group, HistoryEndpoints history)
     {
-        MapRead(group, "/history", HistoryEndpoints.HistoryAsync).WithName(GetHistory).WithTags(Account)
-            .WithSummary("Returns one page of the history of the subscriber's own items and collections, newest first.");
+        MapRead(group, "/history", HistoryEndpoints.HistoryAsync).WithName("getHistory").WithTags(Account)
+            .WithSummary("Returns one page of the history of the subscriber's own items and collections, or in a share, newest first.")
+            .ProducesProblem(StatusCodes.Status404NotFound);
         MapRead(group, "/history/changes", HistoryEndpoints.ChangesAsync).WithName("getHistoryChanges").WithTags(Account)
             .WithSummary("Returns one page of the individual changes in a span of the history, each with the item before and after.")
             .ProducesProblem(StatusCodes.Status404NotFound);
+        MapRead(group, "/history/content", history.ContentAsync).WithName("getHistoryContent").WithTags(Account)
+            .WithSummary("Returns the body that an item had before or after a past change, of any size, whole or in parts (Range).")
+            .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "text/vcard", "text/calendar", "image/jpeg", "image/png")
+            .Produces<Stream>(StatusCodes.Status206PartialContent, "application/octet-stream", "multipart/byteranges")
+            .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status416RangeNotSatisfiable)
+            .ProducesProblem(StatusCodes.Status422UnprocessableEntity);
         group.MapPost("/undo", (Delegate)history.UndoAsync).WithName("undo").WithTags(Account)
             .WithSummary("Undoes selected changes and keeps all others. Safe to retry. The undo can be undone.")
             .Accepts<UndoModel>(Json).WithMetadata(new RouteLimits(JsonApiLimits.UndoBytes))
@@ -149,14 +169,9 @@ internal static class JsonApiEndpoints
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status415UnsupportedMediaType);
     }
 
-    /// <summary>What may be asked by GET may be asked by HEAD (RFC 9110 section 9.1); the document describes GET.</summary>
-    private static RouteHandlerBuilder MapRead(RouteGroupBuilder group, string pattern, Delegate handler)
-    {
-        group.MapMethods(pattern, [HttpMethods.Head], handler).ExcludeFromDescription();
-        return group.MapGet(pattern, handler);
-    }
+    private static RouteHandlerBuilder MapRead(RouteGroupBuilder group, string pattern, Delegate handler) => JsonRoutes.MapRead(group, pattern, handler);
 
-    private static RouteHandlerBuilder Compress(this RouteHandlerBuilder route, ListingCompression compression)
+    public static RouteHandlerBuilder Compress(this RouteHandlerBuilder route, ListingCompression compression)
     {
         route.Add(endpoint =>
         {

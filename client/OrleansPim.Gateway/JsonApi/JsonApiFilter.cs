@@ -32,6 +32,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
             var call = new JsonCall(http, client.Subscriber(device.Subscriber).ObservedBy(CheckedRequest.Of(http)), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
+            http.GetEndpoint()!.Metadata.GetRequiredMetadata<KnownParameters>().Check(http.Request.Query);
             RequestBudget.Of(http).SignIn(device.Subscriber);
             return await next(context);
         }

@@ -12,6 +12,12 @@ internal static class JsonApiLimits
     /// <summary>The longest body of an undo, in bytes: enough for the most spans and change ids.</summary>
     public const int UndoBytes = 256 * 1024;
 
+    /// <summary>The longest body that sets something of the account, in bytes: enough for 50 names of address books.</summary>
+    public const int SettingBytes = 16 * 1024;
+
+    /// <summary>The most names of a multi-get, which must fit into a URL.</summary>
+    public const int Names = 100;
+
     /// <summary>The most values in a body. The longest batch and the longest undo have far fewer.</summary>
     public const int Values = 100_000;
 

@@ -1,4 +1,6 @@
+using OrleansPim.Client.Queries;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -9,6 +11,9 @@ namespace OrleansPim.Gateway.JsonApi;
 internal sealed record JsonCall(HttpContext Http, SubscriberClient Subscriber, DeviceId Device)
 {
     public CancellationToken Cancellation { get; } = Http.RequestAborted;
+
+    /// <summary>The library's queries within the request's memory budget.</summary>
+    public SubscriberQueries Queries => Subscriber.Queries.Within(RequestBudget.Of(Http));
 
     /// <summary>The call that <see cref="JsonApiFilter"/> let through.</summary>
     public static JsonCall Of(HttpContext http) => (JsonCall)http.Items[typeof(JsonCall)]!;

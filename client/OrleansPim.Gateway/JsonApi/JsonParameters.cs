@@ -7,6 +7,8 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Parses parameters. The framework's own binding would refuse a malformed one without a problem document.</summary>
 internal static class JsonParameters
 {
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+
     public static bool ReadFlag(string? text, string name) =>
         bool.TryParse(text ?? bool.FalseString, out var flag) ? flag : throw HttpRefusal.BadRequest($"The {name} parameter must be true or false.");
 
@@ -24,6 +26,12 @@ internal static class JsonParameters
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence) && sequence >= 1
             ? sequence
             : throw HttpRefusal.BadRequest($"The {name} parameter must be a sequence number of at least 1.");
+
+    /// <summary>Reads a time with its offset. Without one, the result would depend on the gateway's zone.</summary>
+    public static DateTimeOffset ReadTime(string? text, string name) =>
+        DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : throw HttpRefusal.BadRequest($"The {name} parameter must be a time such as 2026-03-01T12:00:00Z. In a URL, write the + of an offset as %2B.");
 
     public static RequestId ReadRequestId(Guid? id) => id is { } value && value != Guid.Empty
         ? new RequestId(value)

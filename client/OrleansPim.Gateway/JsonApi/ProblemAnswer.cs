@@ -30,6 +30,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
             RefusedException refused => Refused(refused),
             HttpRefusal refusal => Of(RefusedException.StatusOf(refusal), refusal.Message),
             InvalidException { Reason: InvalidReason.ContentMissing } => Unavailable(http, exception),
+            InvalidException { Reason: InvalidReason.CollectionMissing } => Of(StatusCodes.Status404NotFound, exception.Message),
             InvalidException invalid => Of(FailureAnswer.Translate(invalid).Status, invalid.Message, ReasonOf(invalid)),
             BadHttpRequestException bad => Of(bad.StatusCode, "The request is malformed."),
             IOException => Of(StatusCodes.Status400BadRequest, "The request is malformed."),

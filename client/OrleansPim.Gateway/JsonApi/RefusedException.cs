@@ -28,6 +28,18 @@ internal sealed class RefusedException(int status, string message, string reason
         return new RefusedException(code, answer.Message, refusal.Reason.ToString()) { Index = index, Existing = refusal.Existing };
     }
 
+    /// <summary>A change of the account that the grain has refused.</summary>
+    public static RefusedException Of(RefusalReason refusal, string message) => new(
+        refusal switch
+        {
+            RefusalReason.ItemMissing or RefusalReason.CollectionMissing => StatusCodes.Status404NotFound,
+            RefusalReason.CollectionExists or RefusalReason.PreconditionFailed => StatusCodes.Status409Conflict,
+            RefusalReason.LimitReached => StatusCodes.Status507InsufficientStorage,
+            _ => StatusCodes.Status403Forbidden,
+        },
+        message,
+        refusal.ToString());
+
     /// <summary>A change of a batch that the gateway has refused.</summary>
     public static RefusedException At(int index, HttpRefusal refusal)
     {

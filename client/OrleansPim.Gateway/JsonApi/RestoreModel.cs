@@ -1,3 +1,5 @@
+using OrleansPim.Gateway.Requests;
+
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>What a subscriber wants back.</summary>
@@ -7,6 +9,7 @@ internal sealed record RestoreModel
     public required string To { get; init; }
 
     /// <summary>addressBook, calendar or photos; left out for everything.</summary>
+    [OneOf<CollectionKind>]
     public string? Kind { get; init; }
 
     /// <summary>The collection's name, with its kind; of photos the folders below it as well.</summary>

@@ -8,10 +8,6 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Gives, ends, accepts and leaves shares. Each request may be sent again, and is answered with all shares as they are then.</summary>
 internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestIds)
 {
-    public const string Read = "read";
-    public const string ReadWrite = "read-write";
-    public const string ReadWriteExceptPrivate = "read-write-except-private";
-
     public const int MaximumBytes = 4 * 1024;
 
     public async Task<Ok<SharesModel>> ListAsync(HttpContext http)
@@ -26,19 +22,16 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
     {
         var call = JsonCall.Of(http);
         var model = await JsonBody.ReadAsync<GiveModel>(http, MaximumBytes, "share");
-        var share = new GiveShare(CollectionAddress.Read(model.Kind, model.Collection), ShareRefusals.ReadPerson(model.With), model.Access switch
-        {
-            Read => ShareAccess.Read,
-            ReadWrite => ShareAccess.ReadWrite,
-            ReadWriteExceptPrivate => ShareAccess.ReadWriteExceptPrivate,
-            _ => throw HttpRefusal.BadRequest($"The access must be {Read}, {ReadWriteExceptPrivate} or {ReadWrite}."),
-        });
+        var collection = CollectionAddress.Read(model.Kind, model.Collection);
+        var share = new GiveShare(collection, ShareRefusals.ReadPerson(model.With), JsonWords.Read<ShareAccess>(model.Access, "access"));
         return await client.Shares(call.Subscriber.Id).GiveAsync(requestIds.Next(), call.Device, share, call.Cancellation) is { } refusal
             ? throw ShareRefusals.Translate(refusal)
             : await ListAsync(http);
     }
 
-    public async Task<Ok<SharesModel>> EndAsync(HttpContext http, string? kind, string? collection, string? with)
+    public async Task<Ok<SharesModel>> EndAsync(
+        HttpContext http, [KindParameter] string? kind, [CollectionParameter] string? collection,
+        [TextParameter("The user name of the other subscriber.", IsRequired = true)] string? with)
     {
         var call = JsonCall.Of(http);
         var share = new EndShare(CollectionAddress.Read(kind, collection), ShareRefusals.ReadPerson(with));
@@ -46,18 +39,11 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
         return await ListAsync(http);
     }
 
-    public async Task<Ok<SharesModel>> AnswerAsync(HttpContext http, string share)
+    public async Task<Ok<SharesModel>> AnswerAsync(HttpContext http, [TextParameter("The id of a received share.")] string share)
     {
         var call = JsonCall.Of(http);
         var model = await JsonBody.ReadAsync<ShareAnswerModel>(http, MaximumBytes, "reply");
-        ShareState? state = model.State switch
-        {
-            null when model.Reminders is not null => null,
-            "accepted" => ShareState.Accepted,
-            "declined" => ShareState.Declined,
-            "left" => ShareState.Left,
-            _ => throw HttpRefusal.BadRequest("The state must be accepted, declined or left."),
-        };
+        var state = model is { State: null, Reminders: not null } ? null : (ShareState?)JsonWords.Read<ShareReply>(model.State, "state");
         var (shares, id) = (client.Shares(call.Subscriber.Id), ShareId.Read(share) ?? throw HttpRefusal.NotFound());
         var isThere = (model.Reminders is not { } isOn || await shares.SwitchRemindersAsync(id, isOn, call.Cancellation))
             && (state is null || await shares.AnswerAsync(requestIds.Next(), call.Device, id, state.Value, call.Cancellation));
@@ -65,20 +51,12 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
     }
 
     private static GivenModel ModelOf(ShareGrant grant) => new(
-        CollectionAddress.KindText(grant.Collection.Kind), grant.Collection.Name, grant.With.Value, TextOf(grant.Access), Lower(grant.State), Lower(grant.Standing));
+        CollectionAddress.KindText(grant.Collection.Kind), grant.Collection.Name, grant.With.Value,
+        JsonWords.Of(grant.Access), JsonWords.Of(grant.State), JsonWords.Of(grant.Standing));
 
     private static ReceivedModel ModelOf(ReceivedShare share) => new(
         share.Link.Id.ToString(), CollectionAddress.KindText(share.Link.Address.Kind), share.Link.Address.Name, share.Link.Owner.Value, share.Link.Name,
-        TextOf(share.Link.Access), Lower(share.Link.State), share.HasReminders);
-
-    private static string TextOf(ShareAccess access) => access switch
-    {
-        ShareAccess.ReadWrite => ReadWrite,
-        ShareAccess.ReadWriteExceptPrivate => ReadWriteExceptPrivate,
-        _ => Read,
-    };
-
-    private static string Lower(Enum value) => value.ToString().ToLowerInvariant();
+        JsonWords.Of(share.Link.Access), JsonWords.Of(share.Link.State), share.HasReminders);
 }
 
 /// <summary>All shares of a subscriber.</summary>
@@ -93,7 +71,9 @@ internal sealed record SharesModel(IReadOnlyList<GivenModel> Given, IReadOnlyLis
 /// <param name="Access">read, read-write-except-private or read-write.</param>
 /// <param name="State">invited, accepted, declined or left.</param>
 /// <param name="Standing">open; paused after a loss, until it is given again; gone while the collection is deleted.</param>
-internal sealed record GivenModel(string Kind, string Collection, string With, string Access, string State, string Standing);
+internal sealed record GivenModel(
+    [property: OneOf<CollectionKind>] string Kind, string Collection, string With, [property: OneOf<ShareAccess>] string Access,
+    [property: OneOf<ShareState>] string State, [property: OneOf<ShareStanding>] string Standing);
 
 /// <summary>Another person's collection.</summary>
 /// <param name="Id">Names the share.</param>
@@ -104,16 +84,26 @@ internal sealed record GivenModel(string Kind, string Collection, string With, s
 /// <param name="Access">read, read-write-except-private or read-write.</param>
 /// <param name="State">invited, accepted, declined or left.</param>
 /// <param name="Reminders">Whether events come with their reminders; null while the collection cannot be read.</param>
-internal sealed record ReceivedModel(string Id, string Kind, string Collection, string Owner, string Name, string Access, string State, bool? Reminders);
+internal sealed record ReceivedModel(
+    string Id, [property: OneOf<CollectionKind>] string Kind, string Collection, string Owner, string Name, [property: OneOf<ShareAccess>] string Access,
+    [property: OneOf<ShareState>] string State, bool? Reminders);
 
 /// <summary>A share that is to be given, or changed.</summary>
 /// <param name="Kind">addressBook or calendar.</param>
 /// <param name="Collection">Its name.</param>
 /// <param name="With">The person's user name; the answer is the same whether somebody has it or not.</param>
 /// <param name="Access">read, read-write-except-private or read-write.</param>
-internal sealed record GiveModel(string Kind, string Collection, string With, string Access);
+internal sealed record GiveModel([property: OneOf<CollectionKind>] string Kind, string Collection, string With, [property: OneOf<ShareAccess>] string Access);
 
 /// <summary>What somebody says to a share.</summary>
 /// <param name="State">accepted, declined or left; left out to leave it as it is.</param>
 /// <param name="Reminders">Whether a calendar that is only read comes with its reminders.</param>
-internal sealed record ShareAnswerModel(string? State = null, bool? Reminders = null);
+internal sealed record ShareAnswerModel([property: OneOf<ShareReply>] string? State = null, bool? Reminders = null);
+
+/// <summary>The states that a recipient can choose.</summary>
+internal enum ShareReply
+{
+    Accepted = ShareState.Accepted,
+    Declined = ShareState.Declined,
+    Left = ShareState.Left,
+}

@@ -1,5 +1,3 @@
-using OrleansPim.Gateway.Requests;
-
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>What changed since a token.</summary>
@@ -13,7 +11,7 @@ internal sealed record SyncPageModel(
 /// <summary>One item that changed.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Deleted">Whether somebody deleted it; never true because it cannot be read.</param>
-/// <param name="Item">The item as it is now, without its body; absent if it was deleted.</param>
+/// <param name="Item">The item, with its body and fields if they were asked for; absent if it was deleted.</param>
 internal sealed record ChangedItemModel(string Name, bool Deleted, ItemModel? Item);
 
 /// <summary>One folder of photos that changed.</summary>

@@ -11,7 +11,15 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Stores the request body as one item, with the validation and streaming of a WebDAV PUT.</summary>
 internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, CollectionDirectory directory)
 {
-    public async Task<Ok<UploadResultModel>> UploadAsync(HttpContext http, string? kind, string? collection, string? name, string? requestId, string? schedule)
+    [HeaderParameter("If-Match", "The ETag that the item must have, with or without quotes, or * if the item must exist.")]
+    [HeaderParameter("If-None-Match", "* if the item must not exist.")]
+    public async Task<Ok<UploadResultModel>> UploadAsync(
+        HttpContext http, [KindParameter] string? kind, [CollectionParameter] string? collection,
+        [TextParameter("The name of the item.", IsRequired = true)] string? name,
+        [TextParameter("A random UUID. A retry with the same id takes effect once and returns the first response.", IsRequired = true, Format = "uuid")]
+        string? requestId,
+        [FlagParameter("For an event, whether to send invitations, cancellations or replies. The stored body may then differ. By default nothing is sent.")]
+        string? schedule)
     {
         var id = JsonParameters.ReadRequestId(Guid.TryParse(requestId, out var parsed) ? parsed : null);
         var (target, item) = (CollectionAddress.Read(kind, collection), ChangeReader.CheckNew(CollectionAddress.ReadItem(name)));

@@ -7,15 +7,15 @@ internal static class CollectionAddress
     private const string Calendar = "calendar";
     private const string Photos = "photos";
 
-    /// <summary>The words for all kinds.</summary>
-    public static string[] Kinds { get; } = [AddressBook, Calendar, Photos];
-
     /// <exception cref="HttpRefusal">It names no collection.</exception>
     public static CollectionId Read(string? kind, string? name)
     {
         var id = new CollectionId(KindOf(kind), name ?? string.Empty);
         return NameRefusal.Of(id) is { } refusal ? throw HttpRefusal.BadRequest(refusal) : id;
     }
+
+    /// <exception cref="HttpRefusal">It names no calendar.</exception>
+    public static CollectionId ReadCalendar(string? name) => Read(Calendar, name);
 
     public static string KindText(CollectionKind kind) => kind switch
     {

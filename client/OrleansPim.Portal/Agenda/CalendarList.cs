@@ -2,6 +2,7 @@ using System.Globalization;
 using NodaTime;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Search;
 using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 

@@ -1,5 +1,6 @@
 using NodaTime;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Search;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 

@@ -1,6 +1,7 @@
 using NodaTime;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Search;
 using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 

@@ -1,5 +1,6 @@
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Search;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Contacts;
@@ -13,7 +14,6 @@ namespace OrleansPim.Portal.Contacts;
 /// <param name="Key">By what its doubles are found.</param>
 internal sealed record ContactDigest(CollectionId Collection, ItemName Name, string Title, string Order, string Words, ContactKey Key) : ItemDigest(Collection, Name)
 {
-    private const int MaximumSearched = 2_000;
     private const int BytesOfString = 32;
 
     /// <summary>Its first phone number; empty if it has none, or is named by it. The same holds for <see cref="Mail"/> and <see cref="Company"/>.</summary>
@@ -58,18 +58,14 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
 
     public static ContactDigest Of(ItemInfo item, ContactFields contact, int? hash = null)
     {
-        var reach = contact.Phones.Concat(contact.Mails).Select(value => value.Text).ToList();
-        string[] names = [contact.Name, contact.Given, contact.Family, contact.Nickname, contact.Company, contact.Job];
         string[] groups = [.. contact.Categories.Take(ContactFields.MaximumValues).Select(name => ItemTitle.Shorten(name))];
-        var searched = string.Join(' ', [.. names, .. reach, .. groups, .. contact.Addresses.Select(ContactFacts.TextOf), contact.Note]);
-        var index = SearchWords.IndexOf(ItemTitle.Cut(searched, MaximumSearched));
         var order = Plain(ItemTitle.Shorten(contact.Family.Length > 0 ? $"{contact.Family} {contact.Given}" : contact.Name));
         return new(
             item.Collection,
             item.Name,
             ItemTitle.Shorten(contact.Name),
             order.Length > 0 && char.IsLetter(order[0]) ? order : $"{char.MaxValue}{order}",
-            string.Join(' ', contact.Phones.Select(number => Digits(ItemTitle.Shorten(number.Text))).Prepend(index)),
+            ContactSearch.IndexOf(contact),
             ContactKey.Of(contact, DifferentPeople.Of(item)))
         {
             Phone = Column(contact.Phones is [var phone, ..] ? phone.Text : string.Empty),
@@ -88,8 +84,6 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
     }
 
     public static string Plain(string text) => string.Join(' ', ColumnWords.Split(text));
-
-    public static string Digits(string text) => new([.. text.Where(char.IsAsciiDigit)]);
 
     /// <summary>What stands for somebody who has no portrait: SH.</summary>
     public static string InitialsOf(string name)
@@ -160,10 +154,8 @@ internal sealed class ContactList : IDigestList<ContactList>
     /// <summary>The contacts that have all words of a text, or are in a group that has them. A number is found however its country is written.</summary>
     public IEnumerable<ContactDigest> Find(string text)
     {
-        const int MaximumWords = 8;
         text = ItemTitle.Shorten(text);
-        var number = text.Any(char.IsLetter) ? string.Empty : ContactKey.NumberOf(text).TrimStart('0');
-        var words = number.Length > 0 ? [new SearchWord(number, number)] : SearchWords.Of(text).Take(MaximumWords).ToArray();
+        var words = ContactSearch.WordsOf(text);
         return words.Length > 0
             ? words.Aggregate(All.AsEnumerable(), Narrow)
             : All.Where(contact => contact.Title.Contains(text, StringComparison.Ordinal));

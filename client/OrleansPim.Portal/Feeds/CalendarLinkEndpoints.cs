@@ -1,5 +1,4 @@
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Gateway.Feeds;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.SignIn;
 
@@ -19,12 +18,11 @@ internal sealed class CalendarLinkEndpoints(FeedsView view) : IPortalArea
         var (comment, calendar, showsDetails) = (visit.Field("for").Trim(), visit.Field("calendar"), visit.Field("show") == "all");
         if (!CalendarLink.IsComment(comment))
             return await view.ShowAsync(visit, ("for", visit.Words["feeds.link.for.wrong", CalendarLink.MaximumCommentLength]));
-        var secret = LinkSecret.Derive(visit.Subscriber.Id, visit.Request, $"{showsDetails}\n{calendar}\n{comment}");
-        var make = new MakeCalendarLink(secret.Hash, new CollectionId(CollectionKind.Calendar, calendar), comment, showsDetails);
-        return await visit.Subscriber.Feeds.ChangeAsync(secret.Request, visit.Author, make, visit.Cancellation) switch
+        var id = new CollectionId(CollectionKind.Calendar, calendar);
+        return await visit.Subscriber.Feeds.CreateLinkAsync(visit.Request, visit.Author, id, comment, showsDetails, visit.Cancellation) switch
         {
-            null => visit.Done(FeedsView.AddressWith(visit, secret), visit.Words["feeds.link.made", comment], null),
-            RefusalReason.LimitReached => await view.ShowAsync(visit, ("for", visit.Words["feeds.full"])),
+            { Path: { } path } => visit.Done(FeedsView.AddressWith(visit, LinkSecret.Find(path)!), visit.Words["feeds.link.made", comment], null),
+            { Refusal: RefusalReason.LimitReached } => await view.ShowAsync(visit, ("for", visit.Words["feeds.full"])),
             _ => await view.ShowAsync(visit, ("calendar", visit.Words["feeds.link.calendar.wrong"])),
         };
     }

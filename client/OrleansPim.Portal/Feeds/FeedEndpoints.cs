@@ -7,7 +7,7 @@ using OrleansPim.Portal.Frame;
 namespace OrleansPim.Portal.Feeds;
 
 /// <summary>Adds, reads, switches and removes outside calendars and the birthdays.</summary>
-internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, OutsideCalendars outside, FeedLimit limit, RequestIdSource requestIds) : IPortalArea
+internal sealed class FeedEndpoints(FeedsView view, FeedProbe probe, OutsideCalendars outside, FeedLimit limit, RequestIdSource requestIds) : IPortalArea
 {
     private const string Switch = "/feeds/switch";
 
@@ -28,14 +28,12 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
     {
         var kept = visit.Info.Collections.FirstOrDefault(one => KeptAddress.Is(one) && one.Id.Name == visit.Field("kept"));
         var typed = kept is null ? visit.Field("url") : KeptAddress.In(kept.Properties[KeptAddress.Source.Expanded]);
-        if (fetcher.Understand(typed, visit.Field("site-user").Trim(), visit.Field("site-password")) is not { } address)
+        var probed = await probe.RunAsync(visit.Subscriber.Id, typed, visit.Field("site-user").Trim(), visit.Field("site-password"), visit.Cancellation);
+        if (probed.Address is not { } address)
             return await RefuseAsync(visit, visit.Words["feeds.add.wrong"], asksForPassword: FeedFetcher.MayHidePassword(typed));
-        if (!limit.TryTake(visit.Subscriber.Id.Value))
+        if (probed.State is not { } state)
             return await RefuseAsync(visit, visit.Words["feeds.too-often"]);
-        var state = await outside.FetchAsync(visit.Subscriber.Id, address, keepsReminders: false).WaitAsync(visit.Cancellation);
-
-        // A calendar that has become empty is added with the events that this gateway still has of it.
-        if (state is not { Trouble: null or FeedTrouble.Empty, Copy: { } copy })
+        if (probed.Copy is not { } copy)
         {
             var asks = state.Trouble is FeedTrouble.NoPassword or FeedTrouble.WrongPassword or FeedTrouble.Forbidden || FeedFetcher.MayHidePassword(typed);
             return await RefuseAsync(visit, visit.Words[$"feeds.trouble.{state.Trouble}"], asks);

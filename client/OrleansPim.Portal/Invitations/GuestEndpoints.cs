@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
@@ -45,13 +44,7 @@ internal sealed class GuestEndpoints(ItemWriter writer) : IPortalArea
         var edit = new ItemEdit(Kind, Apply, Done) { IsScheduled = true, Gone = NotAnswered, Impossible = NotAnswered, Changed = NotAnswered };
         return await writer.SaveAsync(visit, edit);
 
-        byte[]? Apply(byte[] body)
-        {
-            var isThere = instance is not { } name || new EventSeries(body, new DatabaseClock(visit.Words.Zone)).Find(name) is not null;
-            return isThere && ScheduledEvent.TryRead(before = body, user) is { HasOwnAsGuest: true, IsOrganizedByOwn: false, Organizer: not null }
-                ? ScheduleEdit.Answer(body, user, answer, instance?.ToString(ItemAddress.InstanceFormat, CultureInfo.InvariantCulture))
-                : null;
-        }
+        byte[]? Apply(byte[] body) => GuestAnswer.Apply(before = body, user, answer, instance, new DatabaseClock(visit.Words.Zone));
 
         // A form that is sent again finds its first commit, whose answer may have been replaced since.
         IResult Done(WholeItem item, Undo? undo) => undo is null && Apply(item.Body)?.SequenceEqual(item.Body) != true

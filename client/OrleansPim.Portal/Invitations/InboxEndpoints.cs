@@ -1,6 +1,9 @@
+using OrleansPim.Client.Fields;
+using OrleansPim.Client.Invitations;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Formats.Scheduling;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.Agenda;
 using OrleansPim.Portal.Frame;
@@ -21,7 +24,7 @@ internal sealed record OpenEvent(ItemInfo Item, DateTime? Instance, string Organ
 internal sealed record WaitingInvitation(InboxMessage Message, InvitationText? Text);
 
 /// <summary>Lists the open invitations, and answers or drops those of strangers.</summary>
-internal sealed class InboxEndpoints(DigestCache digests, ItemWriter writer) : IPortalArea
+internal sealed class InboxEndpoints(DigestCache digests, LockGuard locks) : IPortalArea
 {
     public const string Address = "/invitations";
 
@@ -81,26 +84,20 @@ internal sealed class InboxEndpoints(DigestCache digests, ItemWriter writer) : I
         return visit.Show<InvitationsPage>(new OpenInvitations([.. events.OfType<OpenEvent>()], waiting, more));
     }
 
-    /// <summary>Storing the event sends the answer and removes the waiting invitation. A declined event is then deleted, which sends nothing.</summary>
     private async Task<IResult> AnswerAsync(Visit visit)
     {
         var (answer, words) = (AnswerButtons.Read(visit), visit.Words);
-        if (CalendarOwner.Of(visit) is not { User: { } user } owner || visit.Collections(CollectionKind.Calendar, "VEVENT") is not [{ Id: var calendar }, ..])
+        if (CalendarOwner.Of(visit) is not { User: not null } owner || visit.Collections(CollectionKind.Calendar, "VEVENT") is not [{ Id: var calendar }, ..])
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.refused");
-        var name = new ItemName($"{ItemWriter.UidOf(visit)}.ics");
-        if (await FindWaitingAsync(visit) is { } message)
-        {
-            var body = ScheduleEdit.Answer(await ReadAsync(visit, message), user, answer, recurrenceId: null);
-            var put = ItemWriter.AsScheduled(await writer.NewPutAsync(visit, calendar, name, body), body) with { MustNotExist = true };
-            await writer.CommitEditAsync(visit, [put]);
-        }
-
-        // A second click finds the event that the first one has stored.
-        if (await WholeItem.FindAsync(visit, calendar, name) is not { } stored)
+        var message = Guid.TryParse(visit.Field("message"), out var id) ? id : Guid.Empty;
+        var reply = new InvitationReply(ItemWriter.IntentionOf(visit), visit.Author, calendar, InvitationAnswers.Of(answer));
+        var scheduling = visit.Subscriber.Scheduling.Within(RequestBudget.Of(visit.Http), changes => locks.Check(visit.Subscriber.Id, changes));
+        var (result, _, body) = await scheduling.StoreAnswerAsync(message, reply, visit.Cancellation);
+        if (result.Refusal is { Reason: not (RefusalReason.ItemMissing or RefusalReason.UidConflict or RefusalReason.PreconditionFailed) } refusal)
+            throw Refusals.Translate(refusal, visit.Subscriber.Id, calendar);
+        if (body is null)
             return visit.Tell(Address, new Notice(words["invitations.not-waiting"], words["invitations.not-waiting.text"], null) { Kind = "wrong" });
-        if (answer == "DECLINED")
-            await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "delete"), [new DeleteItem { Collection = calendar, Name = name }]);
-        var text = owner.Sends ? owner.Confirm(null, stored.Body) : owner.Obstacle!.Text;
-        return GuestEndpoints.Answered(visit, Address, answer, ItemTitle.Of(stored.Body), text);
+        var text = owner.Sends ? owner.Confirm(null, body) : owner.Obstacle!.Text;
+        return GuestEndpoints.Answered(visit, Address, answer, ItemTitle.Of(body), text);
     }
 }

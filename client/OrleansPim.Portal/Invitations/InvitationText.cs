@@ -21,18 +21,7 @@ internal sealed record InvitationText(string Title, IReadOnlyList<Fact> Facts)
         return new(fields.Title, [.. EventFacts.Of(words, series, fields).Select(fact => new Fact(fact.Label, ItemTitle.Cut(fact.Text, length)))]);
     }
 
-    /// <summary>Reads an iTIP request as the event that its recipient would store.</summary>
-    /// <returns><see langword="null"/> if it is no valid event.</returns>
-    public static EventSeries? ReadRequest(byte[] message, string recipient, Words words)
-    {
-        try
-        {
-            var copy = GuestCopy.Write(null, ScheduledEvent.ReadMessage(message, new CalendarUser(recipient, string.Empty, null)));
-            return new EventSeries(copy.Body, new DatabaseClock(words.Zone));
-        }
-        catch (Exception exception) when (ScheduledEvent.IsBadInput(exception))
-        {
-            return null;
-        }
-    }
+    /// <inheritdoc cref="GuestAnswer.ReadRequest"/>
+    public static EventSeries? ReadRequest(byte[] message, string recipient, Words words) =>
+        GuestAnswer.ReadRequest(message, recipient, new DatabaseClock(words.Zone));
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Portal.Items;
@@ -7,7 +8,7 @@ namespace OrleansPim.Portal.Items;
 internal static class ItemAddress
 {
     /// <summary>How an address names one instance of a series.</summary>
-    public const string InstanceFormat = "yyyyMMdd'T'HHmmss";
+    public const string InstanceFormat = GuestAnswer.InstanceFormat;
 
     /// <summary>The page of a contact, an event, a task or a photo.</summary>
     public static string Of(CollectionId collection, ItemName name, string? component = null) => collection.Kind == CollectionKind.Photos

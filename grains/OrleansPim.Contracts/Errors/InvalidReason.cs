@@ -91,7 +91,8 @@ public enum InvalidReason
     Position = 70,
 
     /// <summary>
-    /// The changes since the sync position are no longer known. Sync again without a position, and replace the local copy. The client library reports this.
+    /// The changes since the sync position are no longer known. Sync again without a position. After the last page, delete the local items that
+    /// were not listed, unless they have unsent changes. The client library reports this.
     /// </summary>
     PositionExpired = 71,
 

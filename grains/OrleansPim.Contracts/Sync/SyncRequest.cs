@@ -68,7 +68,8 @@ public sealed record SyncRequest
 
     /// <summary>Returns the request that follows a page. Store it as the sync token. It never skips a change.</summary>
     /// <remarks>
-    /// After <see cref="SyncTokenState.TooOld"/> it starts from the beginning, which reports no deletions: discard the local copy first.
+    /// After <see cref="SyncTokenState.TooOld"/> it starts from the beginning, which reports no deletions: see
+    /// <see cref="InvalidReason.PositionExpired"/> for the local copy.
     /// After <see cref="SyncTokenState.Ahead"/> it is this request again: keep the local copy, and retry later.
     /// </remarks>
     public SyncRequest After(SyncPage page) => page.Token switch

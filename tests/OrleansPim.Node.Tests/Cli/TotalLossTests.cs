@@ -78,7 +78,7 @@ public sealed partial class TotalLossTests
         var open = new List<string>();
         foreach (var (method, path) in routes)
         {
-            using var body = method is "PUT" or "POST" ? new StringContent("{}", null, "application/json") : null;
+            using var body = method is "PUT" or "POST" or "PATCH" ? new StringContent("{}", null, "application/json") : null;
             if ((await phone.SendAsync(method, path, body)).Code != 503)
                 open.Add($"{method} {path}");
         }

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text;
+using OrleansPim.Client.Archive;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;

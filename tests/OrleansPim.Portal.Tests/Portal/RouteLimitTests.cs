@@ -76,7 +76,17 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /import
           POST /photos/{**folder}
         16 KiB
+          PATCH /api/v1/subscribers/{id}/feeds/calendars/{collection}
+          PATCH /api/v1/subscribers/{id}/invitations
+          PATCH /api/v1/subscribers/{id}/profile
+          POST /api/v1/subscribers/{id}/devices
+          POST /api/v1/subscribers/{id}/feeds/calendars
+          POST /api/v1/subscribers/{id}/feeds/links
+          POST /api/v1/subscribers/{id}/invitations/answer
+          POST /api/v1/subscribers/{id}/invitations/resend
+          POST /api/v1/subscribers/{id}/invitations/waiting/{invitation}
           POST /api/v1/subscribers/{id}/restore
+          PUT /api/v1/subscribers/{id}/push
         16384 KiB
           POST /api/v1/subscribers/{id}/changes
         2048 KiB, or streamed files
@@ -103,6 +113,12 @@ public sealed class RouteLimitTests(GatewayHost host)
           * /api/{**path}
           * /feed/{**path}
           DELETE /api/v1/subscribers/{id}/account
+          DELETE /api/v1/subscribers/{id}/devices/{device}
+          DELETE /api/v1/subscribers/{id}/feeds/calendars/{collection}
+          DELETE /api/v1/subscribers/{id}/feeds/links/{link}
+          DELETE /api/v1/subscribers/{id}/invitations/blocked
+          DELETE /api/v1/subscribers/{id}/invitations/waiting/{invitation}
+          DELETE /api/v1/subscribers/{id}/push/{registration}
           DELETE /api/v1/subscribers/{id}/shares/given
           DELETE /dav/push/{id}
           GET /
@@ -116,15 +132,25 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /agenda/{collection}/{item}/edit
           GET /api/v1/openapi.json
           GET /api/v1/subscribers/{id}/account
+          GET /api/v1/subscribers/{id}/busy-time
           GET /api/v1/subscribers/{id}/changes
           GET /api/v1/subscribers/{id}/collections
           GET /api/v1/subscribers/{id}/content
+          GET /api/v1/subscribers/{id}/devices
           GET /api/v1/subscribers/{id}/events
           GET /api/v1/subscribers/{id}/export
+          GET /api/v1/subscribers/{id}/feeds
           GET /api/v1/subscribers/{id}/history
           GET /api/v1/subscribers/{id}/history/changes
+          GET /api/v1/subscribers/{id}/history/content
+          GET /api/v1/subscribers/{id}/invitations
           GET /api/v1/subscribers/{id}/items
+          GET /api/v1/subscribers/{id}/multiget
+          GET /api/v1/subscribers/{id}/occurrences
           GET /api/v1/subscribers/{id}/orders
+          GET /api/v1/subscribers/{id}/profile
+          GET /api/v1/subscribers/{id}/push
+          GET /api/v1/subscribers/{id}/search
           GET /api/v1/subscribers/{id}/shares
           GET /collections
           GET /collections/{kind}/{name}
@@ -168,6 +194,8 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /signed-in
           GET /tasks
           GET /tasks/{collection}/{item}
+          POST /api/v1/subscribers/{id}/devices/{device}/reinstate
+          PUT /api/v1/subscribers/{id}/invitations/blocked
         """;
 
     [Fact]

@@ -32,21 +32,14 @@ internal sealed class PushRegistrations(
     /// <summary>Answers such a POST.</summary>
     public async Task RegisterAsync(DavCall call, DavElement body)
     {
-        if (call.Path.Kind != DavPathKind.Collection || !PushProperties.IsOffered(call.Path.Collection, call.Subscriber.Source?.Origin))
-            throw HttpRefusal.Refused(NotAvailable, "Push is available only for address books and calendars that the service does not generate or fetch.");
+        RequireOffer(call.Subscriber, call.Path.Kind == DavPathKind.Collection ? call.Path.Collection : null);
 
         // DAVx5 names no trigger and no coding, although its own draft asks for both.
         if (body.Find(PushProperties.Named("trigger")) is { } trigger && trigger.Find(PushProperties.Named("content-update")) is null)
             throw HttpRefusal.Refused(NoTrigger, "The only supported trigger is content-update.");
-        var registration = Read(call, body);
-        var result = await call.Subscriber.Push.RegisterAsync(registration, call.Cancellation);
-        if (result.Refusal is { } refusal)
-            throw Translate(refusal);
+        var (id, until) = await RegisterAsync(call.Subscriber, call.Device, call.Path.Collection, Read(body), call.Cancellation);
         var (request, headers) = (call.Http.Request, call.Http.Response.Headers);
-        headers.Location = UriHelper.BuildAbsolute(request.Scheme, request.Host, path: Folder + registration.Id);
-
-        // A silo of an older version ignores the requested expiry. The device must still renew as early as it planned to.
-        var until = registration.RequestedExpiry is { } requested && requested < result.Until ? requested : result.Until;
+        headers.Location = UriHelper.BuildAbsolute(request.Scheme, request.Host, path: Folder + id);
         headers.Expires = until.ToString("R", CultureInfo.InvariantCulture);
         call.Answer(StatusCodes.Status204NoContent);
     }
@@ -74,37 +67,59 @@ internal sealed class PushRegistrations(
         }
     }
 
-    private PushRegistration Read(DavCall call, DavElement body)
+    /// <summary>Checks a subscription, and registers or renews it.</summary>
+    /// <exception cref="HttpRefusal">403 with a precondition of WebDAV-Push, or 404.</exception>
+    public async Task<(PushId Id, DateTimeOffset Until)> RegisterAsync(
+        SubscriberClient subscriber, DeviceId device, CollectionId collection, PushSubscription subscription, CancellationToken cancellationToken)
+    {
+        var (publicKey, authSecret) = (BytesOf(subscription.PublicKey), BytesOf(subscription.AuthSecret));
+        if (!PushEncryption.IsPublicKey(publicKey))
+            throw Invalid("The subscription-public-key must be an uncompressed P-256 point: 65 bytes, in base64url.");
+        if (authSecret.Length != PushRegistration.AuthSecretLength)
+            throw Invalid("The auth-secret must be 16 bytes, in base64url.");
+        if (subscription.Expiry <= time.GetUtcNow())
+            throw Invalid("The value of expires is in the past. Check the device's clock.");
+        var registration = new PushRegistration
+        {
+            Device = device,
+            Collection = collection,
+            Address = CheckAddress(subscription.Resource),
+            PublicKey = publicKey,
+            AuthSecret = authSecret,
+            SenderSecret = KeysOf(subscriber.Id).Secret,
+            RequestedExpiry = subscription.Expiry,
+        };
+        var result = await subscriber.Push.RegisterAsync(registration, cancellationToken);
+        if (result.Refusal is { } refusal)
+            throw Translate(refusal);
+
+        // A silo of an older version ignores the requested expiry. The device must still renew as early as it planned to.
+        return (registration.Id, subscription.Expiry is { } requested && requested < result.Until ? requested : result.Until);
+    }
+
+    public PushKeys KeysOf(SubscriberId subscriber) => PushKeys.Of(options.Value.SyncTokenKey, subscriber);
+
+    /// <exception cref="HttpRefusal">The collection has no push notifications.</exception>
+    public static void RequireOffer(SubscriberClient subscriber, CollectionId? collection)
+    {
+        if (collection is not { } id || !PushProperties.IsOffered(id, subscriber.Source?.Origin))
+            throw HttpRefusal.Refused(NotAvailable, "Push is available only for address books and calendars that the service does not generate or fetch.");
+    }
+
+    private static PushSubscription Read(DavElement body)
     {
         var subscription = body.Find(PushProperties.Named("subscription"))?.Find(PushProperties.Named("web-push-subscription"))
             ?? throw Invalid("The only supported transport is web-push-subscription.");
         if (TextOf(subscription, "content-encoding") is not ("" or PushEncryption.Coding))
             throw Invalid($"The only supported content-encoding is {PushEncryption.Coding}.");
-        var (publicKey, authSecret) = (BytesOf(subscription, "subscription-public-key"), BytesOf(subscription, "auth-secret"));
-        if (!PushEncryption.IsPublicKey(publicKey))
-            throw Invalid("The subscription-public-key must be an uncompressed P-256 point: 65 bytes, in base64url.");
-        if (authSecret.Length != PushRegistration.AuthSecretLength)
-            throw Invalid("The auth-secret must be 16 bytes, in base64url.");
-        return new PushRegistration
-        {
-            Device = call.Device,
-            Collection = call.Path.Collection,
-            Address = CheckAddress(TextOf(subscription, "push-resource")),
-            PublicKey = publicKey,
-            AuthSecret = authSecret,
-            SenderSecret = PushKeys.Of(options.Value.SyncTokenKey, call.Subscriber.Id).Secret,
-            RequestedExpiry = ReadExpiry(TextOf(body, "expires")),
-        };
+        return new PushSubscription(
+            TextOf(subscription, "push-resource"), TextOf(subscription, "subscription-public-key"), TextOf(subscription, "auth-secret"),
+            ReadExpiry(TextOf(body, "expires")));
     }
 
-    private DateTimeOffset? ReadExpiry(string text)
-    {
-        if (text.Length == 0)
-            return null;
-        if (!HeaderUtilities.TryParseDate(text, out var expiry))
-            throw Invalid("The value of expires must be an HTTP date, such as Sun, 06 Nov 2044 08:49:37 GMT.");
-        return expiry > time.GetUtcNow() ? expiry : throw Invalid("The value of expires is in the past. Check the device's clock.");
-    }
+    private static DateTimeOffset? ReadExpiry(string text) => text.Length == 0 ? null
+        : HeaderUtilities.TryParseDate(text, out var expiry) ? expiry
+        : throw Invalid("The value of expires must be an HTTP date, such as Sun, 06 Nov 2044 08:49:37 GMT.");
 
     private string CheckAddress(string text)
     {
@@ -116,8 +131,7 @@ internal sealed class PushRegistrations(
 
     private static string TextOf(DavElement subscription, string name) => subscription.Find(PushProperties.Named(name))?.Text.Trim() ?? string.Empty;
 
-    private static byte[] BytesOf(DavElement subscription, string name) =>
-        TextOf(subscription, name) is var text && Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
+    private static byte[] BytesOf(string text) => Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
 
     private static HttpRefusal Invalid(string message) => HttpRefusal.Refused(InvalidSubscription, message);
 
@@ -129,3 +143,6 @@ internal sealed class PushRegistrations(
         _ => HttpRefusal.Forbidden("This device is signed out."),
     };
 }
+
+/// <summary>A device's Web Push subscription, as it was sent. The keys are in base64url.</summary>
+internal sealed record PushSubscription(string Resource, string PublicKey, string AuthSecret, DateTimeOffset? Expiry);

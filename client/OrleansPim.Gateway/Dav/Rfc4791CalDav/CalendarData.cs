@@ -44,7 +44,7 @@ internal static class CalendarData
 
     private static TimeRange ReadRange(DavElement element)
     {
-        var range = TimeRange.Read(element);
+        var range = TimeRangeElement.Read(element);
         return range.Start == DateTime.MinValue || range.End == DateTime.MaxValue
             ? throw HttpRefusal.BadRequest("A range of instances must have a start and an end.")
             : range;

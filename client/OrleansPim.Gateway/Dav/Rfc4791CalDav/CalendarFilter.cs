@@ -69,7 +69,7 @@ internal sealed class ComponentFilter
         Name = element.Attribute("name")?.ToUpperInvariant()
             ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A comp-filter must have a name.");
         IsNotDefined = element.Find(Known[0]) is not null;
-        _range = element.Find(Known[1]) is { } range ? TimeRange.Read(range) : null;
+        _range = element.Find(Known[1]) is { } range ? TimeRangeElement.Read(range) : null;
         if (_range is not null && !Timed.Contains(Name))
             throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), $"A time-range cannot be applied to {Name}.");
         _properties = [.. element.FindAll(Known[2]).Select(property => new CalendarPropertyFilter(property))];
@@ -131,7 +131,7 @@ internal sealed class CalendarPropertyFilter
         _name = element.Attribute("name")?.ToUpperInvariant()
             ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A prop-filter must have a name.");
         _isNotDefined = element.Find(PropertyName.CalDav("is-not-defined")) is not null;
-        _range = element.Find(PropertyName.CalDav("time-range")) is { } range ? TimeRange.Read(range) : null;
+        _range = element.Find(PropertyName.CalDav("time-range")) is { } range ? TimeRangeElement.Read(range) : null;
         _text = element.Find(PropertyName.CalDav("text-match")) is { } text ? TextMatch.Read(text, CollectionKind.Calendar) : null;
         _parameters =
         [

@@ -1,3 +1,4 @@
+using OrleansPim.Client.Queries;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
@@ -10,7 +11,6 @@ internal static class FloatingClock
 {
     private static readonly PropertyName TimeZone = PropertyName.CalDav("timezone");
     private static readonly PropertyName TimeZoneId = PropertyName.CalDav("timezone-id");
-    private static readonly string CalendarTimeZone = CalDavProperties.TimeZone.Expanded;
 
     public static async ValueTask<ILocalClock> ReadAsync(DavCall call, DavElement body, StepBudget budget)
     {
@@ -27,10 +27,6 @@ internal static class FloatingClock
         }
         var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         var calendar = collections.FirstOrDefault(collection => collection.Id == call.Path.Collection);
-        return Of(calendar, budget) ?? DatabaseClock.Utc;
+        return CalendarProperties.FindClock(calendar, budget) ?? DatabaseClock.Utc;
     }
-
-    /// <summary>The clock of a calendar's own time zone; <see langword="null"/> if it has none.</summary>
-    public static ILocalClock? Of(CollectionInfo? calendar, StepBudget budget) =>
-        calendar?.Properties.GetValueOrDefault(CalendarTimeZone) is { } value ? ClockSet.ReadFloating(DeadPropertyCodec.TextOf(value).Trim(), budget) : null;
 }

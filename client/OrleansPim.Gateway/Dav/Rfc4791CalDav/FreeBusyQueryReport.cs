@@ -1,9 +1,11 @@
 using System.Text;
+using OrleansPim.Client.Invitations;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Rfc3253Reports;
 using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4791CalDav;
@@ -20,12 +22,13 @@ internal sealed class FreeBusyQueryReport(TimeProvider time) : IReport
         var collection = await ReportTarget.CollectionAsync(call, CollectionKind.Calendar);
         if (SchedulingBoxes.Of(call) is not null)
             throw HttpRefusal.Refused(Preconditions.SupportedReport, "Scheduling messages have no busy time. Query a calendar, or POST to the outbox.");
-        var range = TimeRange.Read(body.Find(Range) ?? throw HttpRefusal.BadRequest("A free-busy-query must have a time-range."));
+        var range = TimeRangeElement.Read(body.Find(Range) ?? throw HttpRefusal.BadRequest("A free-busy-query must have a time-range."));
         if (range.Start == DateTime.MinValue || range.End == DateTime.MaxValue)
             throw HttpRefusal.BadRequest("The time-range of a free-busy-query must have a start and an end.");
         var budget = new StepBudget(StepBudget.ForRequest);
         var (busy, floating) = (new BusyTime(range, budget), await FloatingClock.ReadAsync(call, body, budget));
-        await busy.AddAsync(call, collection, floating);
+        if (!await BusySearch.AddAsync(busy, call.Subscriber, collection, floating, bytes: null, RequestBudget.Of(call.Http), call.Cancellation))
+            throw HttpRefusal.NotFound();
 
         // Whoever is told of a part of it takes the rest for free time.
         if (!busy.CanBeTold)

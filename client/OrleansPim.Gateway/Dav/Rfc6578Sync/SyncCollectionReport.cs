@@ -56,7 +56,7 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
         return page.Token switch
         {
             SyncTokenState.Valid => page,
-            SyncTokenState.TooOld => throw Refuse(call, collection, "The sync token is too old. Start a full sync."),
+            SyncTokenState.TooOld => throw Refuse(call, collection, $"The sync token is too old. {SyncPositions.AfterExpiry}"),
             _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is on hold."),
         };
     }

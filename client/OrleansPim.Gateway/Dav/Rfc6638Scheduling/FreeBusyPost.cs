@@ -1,3 +1,4 @@
+using OrleansPim.Client.Invitations;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
@@ -7,7 +8,7 @@ using OrleansPim.Gateway.Requests.Xml;
 namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
 /// <summary>POST to the outbox: returns the busy time of other subscribers (RFC 6638 section 5).</summary>
-internal sealed class FreeBusyPost(PimClient client, GatewayLimits limits, TimeProvider time) : IDavMethod
+internal sealed class FreeBusyPost(GatewayLimits limits, TimeProvider time) : IDavMethod
 {
     public string Verb => "POST";
 
@@ -21,7 +22,7 @@ internal sealed class FreeBusyPost(PimClient client, GatewayLimits limits, TimeP
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var request = FreeBusyRequest.Read(body, new CalendarUser(info.Scheduling!.Address!, string.Empty, info.Id.Value));
         using var place = limits.BusySearches.Reserve(LimitHolder.Of(call.Subscriber.Id), 1);
-        var search = new FreeBusySearch(client, call, request, time);
+        var search = new BusySearch(call.Subscriber, request.Range, RequestBudget.Of(http), time);
 
         // The response is streamed, so that only one person's periods are in memory.
         call.HasBegunAnswer = true;
@@ -32,7 +33,7 @@ internal sealed class FreeBusyPost(PimClient client, GatewayLimits limits, TimeP
         output.Raw(">"u8);
         foreach (var attendee in request.Attendees)
         {
-            Write(output, attendee, await search.FindAsync(attendee));
+            Write(output, attendee, await FindAsync(search, request, attendee, call.Cancellation));
             await output.FlushIfFullAsync(call.Cancellation);
         }
 
@@ -40,7 +41,27 @@ internal sealed class FreeBusyPost(PimClient client, GatewayLimits limits, TimeP
         await output.FlushAsync(call.Cancellation);
     }
 
-    private static void Write(Utf8XmlWriter output, Guest attendee, FreeBusyResult result)
+    /// <returns>The <c>REQUEST-STATUS</c> (RFC 5546 section 3.6), and with a success the busy time as iCalendar text.</returns>
+    private async Task<(string Status, string? Reply)> FindAsync(BusySearch search, FreeBusyRequest request, Guest attendee, CancellationToken stop)
+    {
+        const string Unavailable = "5.1;Service unavailable";
+        try
+        {
+            return await search.FindAsync(attendee.IsValid ? attendee.Key : null, stop) switch
+            {
+                (_, { } busy) => ("2.0;Success", busy.ToReply(time.GetUtcNow().UtcDateTime, request.Uid, request.Organizer, attendee.Line.Value.Trim())),
+                (BusyStatus.Unknown, _) => ("3.7;Invalid calendar user", null),
+                _ => (Unavailable, null),
+            };
+        }
+        catch (HttpRefusal)
+        {
+            // There is no memory for this person's calendars, and the response has begun.
+            return (Unavailable, null);
+        }
+    }
+
+    private static void Write(Utf8XmlWriter output, Guest attendee, (string Status, string? Reply) result)
     {
         output.Raw("<c:response><c:recipient><d:href>"u8);
         output.Text(attendee.Line.Value.Trim());

@@ -1,5 +1,6 @@
+using OrleansPim.Client.Invitations;
+using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Dav.Rfc4791CalDav;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
@@ -15,10 +16,10 @@ internal sealed record FreeBusyRequest(string Uid, string Organizer, TimeRange R
     public const int MaximumLength = 64 * 1024;
 
     /// <summary>The most people in one request.</summary>
-    public const int MaximumAttendees = 50;
+    public const int MaximumAttendees = PersonBusyTime.MaximumPeople;
 
     /// <summary>The longest range, in days.</summary>
-    public const int MaximumDays = 366;
+    public const int MaximumDays = PersonBusyTime.MaximumDays;
 
     /// <summary>The offsets from UTC, in hours, between which a day may begin. Thunderbird asks for days without naming its time zone.</summary>
     private const int EarliestZone = 14, LatestZone = -12;

@@ -1,3 +1,4 @@
+using OrleansPim.Client.Queries;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Requests;
@@ -21,12 +22,8 @@ internal static class SchedulingProperties
             output.Raw($"\"{resource.Item!.ScheduleTag}\"")),
         Settable(DefaultCalendar, IsInbox, HrefOf(CollectionId.Calendar)),
         Settable(Transparency, IsScheduledCalendar, static (resource, _, output) =>
-            output.Raw(CountsAsBusy(resource.Collection!) ? "<c:opaque/>"u8 : "<c:transparent/>"u8)),
+            output.Raw(CalendarProperties.CountsAsBusy(resource.Collection!) ? "<c:opaque/>"u8 : "<c:transparent/>"u8)),
     ];
-
-    /// <summary>Whether a calendar is part of the subscriber's busy time. Shared calendars and feeds never are.</summary>
-    public static bool CountsAsBusy(CollectionInfo calendar) => calendar is { Id.Kind: CollectionKind.Calendar, Origin: null }
-        && calendar.Properties.GetValueOrDefault(Transparency.Expanded)?.Contains("transparent", StringComparison.Ordinal) != true;
 
     // Without scheduling, clients store these as dead properties, which must stay visible.
     private static LiveProperty Settable(

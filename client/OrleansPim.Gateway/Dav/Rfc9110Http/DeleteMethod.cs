@@ -24,7 +24,7 @@ internal sealed class DeleteMethod(RecentDeletions deletions) : IDavMethod
             DavPathKind.Collection => new DeleteCollection { Collection = path.Collection },
             _ => throw HttpRefusal.Forbidden("You cannot delete this resource."),
         };
-        var result = await ScheduleTagFallback.ChangeAsync(call, change);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { Reason: RefusalReason.ItemMissing or RefusalReason.CollectionMissing })
             throw HttpRefusal.NotFound();
         if ((result.Refusal?.Reason, path.Collection) == (RefusalReason.DefaultCollection, CollectionId.Calendar)

@@ -35,7 +35,7 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
         await EarlyRefusal.CheckAsync(call, condition);
         var upload = await uploads.ReadAsync(call);
         var change = NewChange(path, upload, condition, intent) with { FileModifiedAt = modified };
-        var result = await ScheduleTagFallback.ChangeAsync(call, change);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, path.Owner, path.Collection);
         var outcome = result.Outcomes[0];
@@ -92,14 +92,14 @@ internal static class EarlyRefusal
     {
         var path = call.Path;
         var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation);
-        if (!Holds(call, condition, item?.Info))
+        if (!Holds(condition, item?.Info))
             return HttpRefusal.PreconditionFailed();
         return item is null && !await CollectionLookup.ExistsAsync(call, path.Collection)
             ? Refusals.Translate(new ChangeRefusal(0, RefusalReason.CollectionMissing), path.Owner, path.Collection)
             : null;
     }
 
-    private static bool Holds(DavCall call, WriteCondition condition, ItemInfo? item) => item is null
+    private static bool Holds(WriteCondition condition, ItemInfo? item) => item is null
         ? condition is { MustExist: false, IfMatch: null }
-        : !condition.MustNotExist && (condition.IfMatch is not { } tag || tag == item.ETag || ScheduleTagFallback.Matches(call, item, tag));
+        : !condition.MustNotExist && (condition.IfMatch is not { } tag || tag == item.ETag || tag == item.ScheduleTag);
 }

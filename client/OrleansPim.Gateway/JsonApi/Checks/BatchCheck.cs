@@ -56,9 +56,9 @@ internal sealed class BatchCheck(CheckedRequest request) : ChangeCheck
 
     private static bool IsSame(JsonElement sent, Change change) => TextOf(sent, "collection") == change.Collection.Name && (TextOf(sent, "op"), change) switch
     {
-        ("put", PutItem put) => TextOf(sent, "name") == put.Name.Value && HasTag(sent, put.IfMatch)
+        ("put", PutItem put) => TextOf(sent, "name") == put.Name.Value && HasTag(sent, put.IfMatch ?? put.Scheduling?.IfScheduleTagMatch)
             && IsSet(sent, "mustNotExist") == put.MustNotExist && HasBody(sent, put),
-        ("delete", DeleteItem delete) => TextOf(sent, "name") == delete.Name.Value && HasTag(sent, delete.IfMatch),
+        ("delete", DeleteItem delete) => TextOf(sent, "name") == delete.Name.Value && HasTag(sent, delete.IfMatch ?? delete.Scheduling?.IfScheduleTagMatch),
         ("move", MoveItem move) => TextOf(sent, "name") == move.Name.Value && HasTag(sent, move.IfMatch) && IsSet(sent, "overwrite") == move.Overwrite
             && (TextOf(sent, "toCollection") ?? move.Collection.Name) == move.Destination.Name
             && (TextOf(sent, "toName") ?? move.Name.Value) == move.DestinationName.Value,

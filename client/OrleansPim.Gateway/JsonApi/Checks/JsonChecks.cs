@@ -14,6 +14,7 @@ internal static class JsonChecks
         ("GET" or "HEAD", "/collections") => request => new CollectionsCheck(request),
         ("GET" or "HEAD", "/items") => request => new ItemPageCheck(request),
         ("GET" or "HEAD", "/changes") => request => new ChangePageCheck(request),
+        ("GET" or "HEAD", "/multiget") => request => new FoundItemsCheck(request),
         ("GET" or "HEAD", "/content") => request => new ContentCheck(request, BodyForm.Stored),
         ("PUT", "/content") => request => new UploadCheck(request),
         ("POST", "/changes") => request => new BatchCheck(request),

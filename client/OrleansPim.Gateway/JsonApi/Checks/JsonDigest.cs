@@ -16,6 +16,9 @@ internal sealed class JsonDigest
     private ulong _member;
     private ulong _root;
 
+    /// <summary>The number of members.</summary>
+    public int Count { get; private set; }
+
     public bool Matches(JsonDigest other) => (_members, _member, _root) == (other._members, other._member, other._root);
 
     /// <summary>Adds a value of the current member, or of the root object.</summary>
@@ -35,7 +38,7 @@ internal sealed class JsonDigest
 
     public void AddFlag(JsonField field, bool value, bool isRoot = false) => Add(field, value ? "true"u8 : "false"u8, isRoot);
 
-    public void EndMember() => (_members, _member) = ((_members * Prime) + _member + 1, 0);
+    public void EndMember() => (_members, _member, Count) = ((_members * Prime) + _member + 1, 0, Count + 1);
 }
 
 /// <summary>The properties that a <see cref="JsonDigest"/> covers.</summary>
@@ -86,10 +89,13 @@ internal sealed class JsonScanner(bool isList)
     }
 
     /// <summary>Reads the rest, and returns whether the whole response has a digest.</summary>
-    public bool EndsAs(JsonDigest expected, ReadOnlySpan<byte> rest)
+    public bool EndsAs(JsonDigest expected, ReadOnlySpan<byte> rest) => Finish(rest) && Digest.Matches(expected);
+
+    /// <summary>Reads the rest, and returns whether the whole response was JSON.</summary>
+    public bool Finish(ReadOnlySpan<byte> rest)
     {
         Scan(rest, isLast: true);
-        return !_isMalformed && Digest.Matches(expected);
+        return !_isMalformed;
     }
 
     private void Take(ref Utf8JsonReader reader)
@@ -128,9 +134,9 @@ internal sealed class JsonScanner(bool isList)
         -1 when name.SequenceEqual("next"u8) => JsonField.Next,
         1 when name.SequenceEqual("name"u8) => JsonField.Name,
         1 when name.SequenceEqual("kind"u8) => JsonField.Kind,
-        1 when name.SequenceEqual("deleted"u8) => JsonField.Deleted,
-        1 when name.SequenceEqual("body"u8) => JsonField.Body,
-        1 when name.SequenceEqual("bodyBase64"u8) => JsonField.BodyBase64,
+        1 when name.SequenceEqual("deleted"u8) || name.SequenceEqual("missing"u8) => JsonField.Deleted,
+        1 or 2 when !isList && name.SequenceEqual("body"u8) => JsonField.Body,
+        1 or 2 when !isList && name.SequenceEqual("bodyBase64"u8) => JsonField.BodyBase64,
         _ => JsonField.None,
     };
 }

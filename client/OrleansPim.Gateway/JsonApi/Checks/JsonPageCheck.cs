@@ -63,38 +63,87 @@ internal sealed class ItemPageCheck(CheckedRequest request) : JsonPageCheck(Chec
     }
 }
 
-/// <summary>Checks a page of changes, that it starts at the client's token, and that its own token is the page's.</summary>
-internal sealed class ChangePageCheck(CheckedRequest request) : JsonPageCheck(CheckKind.Sync, request)
+/// <summary>Checks a page whose items are read by name. A body must be the one that the grain has under the ETag beside it.</summary>
+/// <param name="kind">What it protects.</param>
+/// <param name="request">The request.</param>
+/// <param name="usuallyHasBodies">Whether the response has bodies without the parameter.</param>
+internal abstract class BodyPageCheck(CheckKind kind, CheckedRequest request, bool usuallyHasBodies) : JsonPageCheck(kind, request)
 {
-    private long _sequence;
+    private readonly bool _hasBodies = bool.TryParse(request.Http.Request.Query["bodies"], out var flag) ? flag : usuallyHasBodies;
+    private readonly Dictionary<(ItemName, ETag), byte[]> _bodies = [];
+
+    public override void Found(CollectionId collection, ItemName name, Item? item)
+    {
+        if (item?.Body is { } body)
+            Downloaded(item.Info, body);
+    }
+
+    public override void Downloaded(ItemInfo item, byte[] body) => _bodies[(item.Name, item.ETag)] = body;
+
+    protected void Expect(JsonDigest digest, string name, bool isGone, ItemInfo? item)
+    {
+        digest.AddText(JsonField.Name, name);
+        digest.AddFlag(JsonField.Deleted, isGone);
+        digest.AddText(JsonField.ETag, item?.ETag.Value);
+        if (_hasBodies && item is not null && _bodies.TryGetValue((item.Name, item.ETag), out var body))
+            digest.Add(JsonField.Body, body);
+        digest.EndMember();
+    }
+}
+
+/// <summary>Checks a page of changes, that it starts at the client's token, and that its own token is the page's.</summary>
+internal sealed class ChangePageCheck(CheckedRequest request) : BodyPageCheck(CheckKind.Sync, request, usuallyHasBodies: false)
+{
+    private SyncPage? _page;
 
     public override void Synced(SyncRequest request, SyncPage? page)
     {
         Require(request.Since <= (ReadSequence(Request.Http.Request.Query["since"]) ?? 0), "a page was skipped");
-        if (page is not { Token: SyncTokenState.Valid })
-            return;
-        (Expected, _sequence) = (new JsonDigest(), page.Sequence);
-        Expected.AddFlag(JsonField.HasMore, page.HasMore, isRoot: true);
-        foreach (var change in page.Changes)
-            Expect(change.Name.Value, change.Info is null, change.Info?.ETag);
-        foreach (var folder in page.Folders ?? [])
-            Expect(folder.Id.Name, folder.Info is null, tag: null);
+        _page = page;
     }
 
     public override void End(ReadOnlySpan<byte> rest)
     {
-        base.End(rest);
-        Require(ReadSequence(Scanner.Next) == _sequence, "the sync token is not that of the last page");
-    }
+        if (_page is { Token: SyncTokenState.Valid } page)
+        {
+            var expected = Expected = new JsonDigest();
+            expected.AddFlag(JsonField.HasMore, page.HasMore, isRoot: true);
+            foreach (var change in page.Changes)
+                Expect(expected, change.Name.Value, change.Info is null, change.Info);
+            foreach (var folder in page.Folders ?? [])
+                Expect(expected, folder.Id.Name, folder.Info is null, item: null);
+        }
 
-    private void Expect(string name, bool isDeleted, ETag? tag)
-    {
-        Expected!.AddText(JsonField.Name, name);
-        Expected.AddFlag(JsonField.Deleted, isDeleted);
-        Expected.AddText(JsonField.ETag, tag?.Value);
-        Expected.EndMember();
+        base.End(rest);
+        Require(ReadSequence(Scanner.Next) == _page?.Sequence, "the sync token is not that of the last page");
     }
 
     private long? ReadSequence(string? token) => Request.Http.RequestServices.GetRequiredService<SyncTokenCodec>()
         .Read(Request.Target.Owner, Request.Target.Collection, token ?? string.Empty)?.Sequence;
+}
+
+/// <summary>Checks a multi-get: it answers the client's first names in order, says whether others are left, and misses only what the grain does.</summary>
+internal sealed class FoundItemsCheck(CheckedRequest request) : BodyPageCheck(CheckKind.Listing, request, usuallyHasBodies: true)
+{
+    private readonly Dictionary<string, ItemInfo?> _found = new(StringComparer.Ordinal);
+
+    public override void Found(CollectionId collection, ItemName name, Item? item)
+    {
+        base.Found(collection, name, item);
+        _found[name.Value] = item?.Info;
+    }
+
+    public override void End(ReadOnlySpan<byte> rest)
+    {
+        var isWellFormed = Scanner.Finish(rest);
+        var (names, expected) = (Request.Http.Request.Query["name"], new JsonDigest());
+        expected.AddFlag(JsonField.HasMore, Scanner.Digest.Count < names.Count, isRoot: true);
+        foreach (var name in names.Take(Math.Max(Scanner.Digest.Count, 1)))
+        {
+            Require(_found.TryGetValue(name!, out var item) && !Request.IsShareUnknown, "an item that the grain did not report");
+            Expect(expected, name!, item is null, item);
+        }
+
+        Require(isWellFormed && Scanner.Digest.Matches(expected), "a page differs from the one that the grain returned");
+    }
 }

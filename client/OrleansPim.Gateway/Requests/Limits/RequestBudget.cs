@@ -1,11 +1,12 @@
 using Microsoft.AspNetCore.Http.Features;
+using OrleansPim.Client.Queries;
 using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Requests.Limits;
 
 /// <summary>The memory that one request has reserved. It is released when the request ends.</summary>
 /// <remarks>Not thread-safe. Until <see cref="SignIn"/>, the request counts as anonymous and uses the share of its IP address.</remarks>
-internal sealed class RequestBudget : IDisposable
+internal sealed class RequestBudget : IReadMemory, IDisposable
 {
     /// <summary>A body counts twice: as it arrived, and as it is passed on. <see cref="ReserveParsed"/> adds what parsing it takes.</summary>
     public const int BodyCopies = 2;

@@ -91,6 +91,7 @@ public sealed class GatewayHost : IAsyncLifetime
         }).AddPimPortal();
         builder.Services.Configure<OutboundOptions>(outbound => outbound.AllowedHosts = "127.0.0.1");
         builder.Services.Configure<PimClientOptions>(client => client.RefusalBudget = client.RetryBudget = TimeSpan.Zero);
+        builder.Services.Configure<PimClientOptions>(client => client.PositionKey = "the key of the positions in these tests");
         builder.Host.UseOrleans(silo => silo.UseLocalhostClustering(_siloPort = FreePort.Take(), FreePort.Take(), First is null ? null : new IPEndPoint(IPAddress.Loopback, First._siloPort)).AddPimGrains()
             .AddIncomingGrainCallFilter(CountAsync));
         UsePatientTimeouts(builder.Services);

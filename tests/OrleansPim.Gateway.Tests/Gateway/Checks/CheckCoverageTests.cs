@@ -35,16 +35,24 @@ public sealed class CheckCoverageTests(GatewayHost host)
         [nameof(CollectionsCheck)] = ["GET /collections"],
         [nameof(ItemPageCheck)] = ["GET /items"],
         [nameof(ChangePageCheck)] = ["GET /changes"],
+        [nameof(FoundItemsCheck)] = ["GET /multiget"],
         [nameof(UploadCheck)] = ["PUT /content"],
         [nameof(BatchCheck)] = ["POST /changes"],
         ["the library checks its pages and bodies"] = ["GET /export"],
         ["a device learns the effect from its next listing, which is checked"] =
-            ["MKCOL", "MKCALENDAR", "POST /import", "POST /restore", "POST /undo", "DELETE /account"],
+        [
+            "MKCOL", "MKCALENDAR", "POST /import", "POST /restore", "POST /undo", "DELETE /account", "POST /invitations/answer",
+            "POST /invitations/waiting/{invitation}", "POST /feeds/calendars", "PATCH /feeds/calendars/{collection}", "DELETE /feeds/calendars/{collection}",
+        ],
         ["no device keeps or drops items by it"] =
         [
             "OPTIONS", "PROPPATCH", "LOCK", "UNLOCK", "ACL", "POST", "free-busy-query", "expand-property", "acl-principal-prop-set", "principal-match",
             "principal-property-search", "principal-search-property-set", "GET /events", "GET /account", "GET /orders", "GET /history",
             "GET /history/changes", "GET /shares", "PUT /shares/given", "DELETE /shares/given", "POST /shares/received/{share}",
+            "GET /history/content", "GET /occurrences", "GET /search", "GET /busy-time", "GET /invitations", "PATCH /invitations", "POST /invitations/resend",
+            "DELETE /invitations/waiting/{invitation}", "PUT /invitations/blocked", "DELETE /invitations/blocked", "GET /profile", "PATCH /profile",
+            "GET /devices", "POST /devices", "DELETE /devices/{device}", "POST /devices/{device}/reinstate", "GET /push", "PUT /push",
+            "DELETE /push/{registration}", "GET /feeds", "POST /feeds/links", "DELETE /feeds/links/{link}",
         ],
     };
 

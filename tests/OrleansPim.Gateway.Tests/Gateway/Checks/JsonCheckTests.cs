@@ -23,19 +23,22 @@ public sealed class JsonCheckTests(FaultyGateway gateway) : IClassFixture<Faulty
     [InlineData("/collections", "name"), InlineData("/collections", "kind")]
     [InlineData("/items", "items"), InlineData("/items", "name"), InlineData("/items", "eTag"), InlineData("/items", "body"), InlineData("/items", "after")]
     [InlineData("/changes", "changes"), InlineData("/changes", "deleted"), InlineData("/changes", "eTag"), InlineData("/changes", "hasMore")]
-    [InlineData("/changes", "next")]
+    [InlineData("/changes", "next"), InlineData("/changes", "body")]
+    [InlineData("/multiget", "items"), InlineData("/multiget", "name"), InlineData("/multiget", "missing"), InlineData("/multiget", "eTag")]
+    [InlineData("/multiget", "body"), InlineData("/multiget", "hasMore")]
     public async Task A_wrong_value_is_answered_with_503(string route, string property)
     {
         var phone = await gateway.Host.NewPhoneAsync();
         foreach (var uid in (string[])["a", "b", "c"])
             await phone.PutCardAsync($"{uid}.vcf", Samples.Card(uid, "Jürgen"));
-        var path = $"{Family.Api(phone)}{route}?{Contacts}&bodies=true&limit=2";
+        var path = $"{Family.Api(phone)}{route}?{Contacts}&bodies=true&{(route == "/multiget" ? "name=a.vcf&name=none.vcf&name=b.vcf" : "limit=2")}";
         (await phone.GetAsync(path)).EnsureSuccess();
 
         gateway.JsonBug = (name, value) => name != property ? value : value switch
         {
             IReadOnlyList<ItemModel> items => items.Skip(1).ToList(),
             IReadOnlyList<ChangedItemModel> changes => changes.Skip(1).ToList(),
+            IReadOnlyList<FoundItemModel> found => found.SkipLast(1).ToList(),
             bool flag => !flag,
             _ => property == "after" ? null : $"x{value}",
         };

@@ -88,7 +88,9 @@ internal sealed record EveryRequest(string Method, string Path, byte[]? Body, pa
         [
             "collections", "export", $"items?{Where}", $"items?{Where}&bodies=true", "items?kind=photos", "items?kind=calendar&collection=none", $"changes?{Where}",
             $"changes?{Where}&since={Uri.EscapeDataString(token)}", $"content?{Where}&name=a.vcf", $"content?{Where}&name=none.vcf", "content?kind=photos&collection=2026&name=a.jpg&size=64",
-            "history", "history/changes?first=2&last=2",
+            "history", "history/changes?first=2&last=2", "history/content?change=2-0&version=after", $"changes?{Where}&bodies=true&fields=true",
+            $"multiget?{Where}&name=a.vcf&name=none.vcf", $"search?{Where}&words=ann", "profile", "devices", "feeds", "invitations",
+            "occurrences?collection=calendar&start=2026-01-01T00:00:00Z&end=2027-01-01T00:00:00Z",
         ];
         foreach (var read in reads)
         {

@@ -9,8 +9,16 @@ internal static class JsonSteps
 {
     public static string Api(this Phone phone, string path) => $"/api/v1/subscribers/{phone.Segment}/{path}";
 
-    public static Task<Answer> PostJsonAsync(this Phone phone, string path, object body) =>
-        phone.SendAsync("POST", phone.Api(path), JsonSerializer.Serialize(body), ("Content-Type", "application/json"));
+    public static Task<Answer> PostJsonAsync(this Phone phone, string path, object body) => phone.SendJsonAsync("POST", path, body);
+
+    public static Task<Answer> SendJsonAsync(this Phone phone, string method, string path, object body) =>
+        phone.SendAsync(method, phone.Api(path), JsonSerializer.Serialize(body), ("Content-Type", "application/json"));
+
+    /// <summary>The body of a read that must succeed.</summary>
+    public static async Task<JsonNode> ReadJsonAsync(this Phone phone, string path) => (await phone.GetAsync(phone.Api(path))).Ok();
+
+    /// <summary>The elements of an array member.</summary>
+    public static List<JsonNode> All(this JsonNode parent, string member) => [.. parent[member]!.AsArray().Select(element => element!)];
 
     public static Task<Answer> BatchAsync(this Phone phone, params object[] changes) => phone.BatchAsync(Guid.NewGuid(), changes);
 

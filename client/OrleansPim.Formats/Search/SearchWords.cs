@@ -1,7 +1,7 @@
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Unicode;
 
-namespace OrleansPim.Portal.Contacts;
+namespace OrleansPim.Formats.Search;
 
 /// <summary>Turns texts into the words that the contact search compares. Müller is found as Muller and as Mueller, and finds both.</summary>
 /// <remarks>Apostrophes are ignored, so O'Brien is one word however it is typed.</remarks>

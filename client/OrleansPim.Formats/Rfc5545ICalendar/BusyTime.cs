@@ -1,12 +1,8 @@
 using System.Globalization;
 using System.Text;
-using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Dav.Dispatch;
-using OrleansPim.Gateway.Dav.Resources;
-using OrleansPim.Gateway.Requests;
 
-namespace OrleansPim.Gateway.Dav.Rfc4791CalDav;
+namespace OrleansPim.Formats.Rfc5545ICalendar;
 
 /// <summary>Collects when events make somebody busy, and puts spans together that touch.</summary>
 /// <param name="range">What is of interest.</param>
@@ -28,7 +24,7 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
     /// <summary>Whether somebody may be busy at other times too, because a limit was reached.</summary>
     public bool IsIncomplete => _cut > 0 || IsOver;
 
-    /// <summary>Whether what there is can be told. An event that repeats without end must not hide the others; but where it is all there is, its rest would be taken for free time.</summary>
+    /// <summary>Whether the result may be shown. An endless event must not hide the others; if it is the only one, its rest would look free.</summary>
     public bool CanBeTold => !IsOver && (_cut == 0 || _whole > 0 || _firm.Count + _tentative.Count == 0);
 
     /// <summary>Whether an event was left out because it cannot be parsed, or its times cannot be computed.</summary>
@@ -40,36 +36,22 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
     /// <summary>The person whose replies count: a declined event is free time, and an open invitation is tentative. By default, replies are ignored.</summary>
     public CalendarUser? Person { get; init; }
 
-    /// <summary>Adds the events of a calendar.</summary>
-    /// <param name="call">The request, with the subscriber whose calendar it is.</param>
-    /// <param name="calendar">The calendar.</param>
-    /// <param name="floating">The clock for times without a zone.</param>
-    /// <param name="reading">Limits the bytes of the bodies; <see langword="null"/> for no limit.</param>
-    public async Task AddAsync(DavCall call, CollectionId calendar, ILocalClock floating, StepBudget? reading = null)
-    {
-        var listing = new ItemListing(call, calendar, withBodies: true);
-        for (ItemPage? page = await listing.FirstAsync(); page is not null && !IsOver; page = await listing.NextAsync(page))
-        {
-            foreach (var item in page.Items)
-            {
-                _isFull |= reading?.TrySpend((int)item.Info.Length) == false;
-                if (item.Info.Component != "VEVENT" || IsOver)
-                    continue;
+    /// <summary>The merged spans in UTC: the firm ones in order, then the tentative ones.</summary>
+    public IEnumerable<(DateTime Start, DateTime End, bool IsTentative)> Spans =>
+        Merge(_firm).Select(span => (span.Start, span.End, false)).Concat(Merge(_tentative).Select(span => (span.Start, span.End, true)));
 
-                // An unreadable event must not hide the others.
-                if (CalendarObject.TryRead(await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation)) is { } read)
-                    TryAdd(read, floating);
-                else
-                    HasUnreadableEvents = true;
-            }
-        }
-    }
+    /// <summary>Records that the caller has reached a limit of its own, and leaves events out.</summary>
+    public void Stop() => _isFull = true;
 
-    private void TryAdd(CalendarObject calendar, ILocalClock floating)
+    /// <summary>Adds a stored event. An unreadable one must not hide the others.</summary>
+    public void TryAdd(ReadOnlyMemory<byte> body, ILocalClock floating)
     {
         try
         {
-            Add(calendar, floating);
+            if (CalendarObject.TryRead(body) is { } calendar)
+                Add(calendar, floating);
+            else
+                HasUnreadableEvents = true;
         }
         catch (ContentFormatException)
         {

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using OrleansPim.Gateway.Requests;
 
-namespace OrleansPim.Gateway.Requests;
+namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>One collection.</summary>
 /// <param name="Kind">addressBook, calendar or photos.</param>
@@ -12,7 +13,8 @@ namespace OrleansPim.Gateway.Requests;
 /// What clients have said about it, such as its name for people and its colour, by <c>{namespace}local</c>: text, or one XML element.
 /// </param>
 internal sealed record CollectionModel(
-    string Kind, string Name, int ItemCount, long Sequence, IReadOnlyList<string> Components, IReadOnlyDictionary<string, string>? Properties = null)
+    [property: OneOf<CollectionKind>] string Kind, string Name, int ItemCount, long Sequence, IReadOnlyList<string> Components,
+    IReadOnlyDictionary<string, string>? Properties = null)
 {
     /// <summary>The name that apps show, as plain text, if one is set.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace OrleansPim.Gateway.ImportExport;
+namespace OrleansPim.Client.Archive;
 
 /// <summary>Where an item lies in an archive: kind, collection and name, each segment escaped, so that no name leads elsewhere.</summary>
 internal static class ArchivePath

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
-using OrleansPim.Gateway.Requests;
 
-namespace OrleansPim.Gateway.ImportExport;
+namespace OrleansPim.Client.Archive;
 
 /// <summary>The list of what an archive holds: the last file that is written, so that an archive without it is incomplete.</summary>
 /// <param name="Subscriber">Whose data.</param>
@@ -9,9 +8,17 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <param name="Collections">All collections, also empty ones.</param>
 /// <param name="Entries">All files.</param>
 internal sealed record Manifest(
-    string Subscriber, DateTimeOffset ExportedAt, IReadOnlyList<CollectionModel> Collections, IReadOnlyList<ManifestEntry> Entries)
+    string Subscriber, DateTimeOffset ExportedAt, IReadOnlyList<ManifestCollection> Collections, IReadOnlyList<ManifestEntry> Entries)
 {
     public const string Path = "manifest.json";
+}
+
+/// <summary>What the archive's list says of one collection. The members are those of <see cref="CollectionInfo"/>.</summary>
+internal sealed record ManifestCollection(
+    string Kind, string Name, int ItemCount, long Sequence, IReadOnlyList<string> Components, IReadOnlyDictionary<string, string>? Properties = null)
+{
+    public static ManifestCollection Of(CollectionInfo info) =>
+        new((info.Id with { Name = string.Empty }).ToPath(), info.Id.Name, info.ItemCount, info.Sequence, info.Components, info.Properties);
 }
 
 /// <summary>What the archive's list says of one file.</summary>

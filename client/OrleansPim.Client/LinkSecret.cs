@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Contracts.Feeds;
 
-namespace OrleansPim.Gateway.Feeds;
+namespace OrleansPim.Client;
 
-/// <summary>The secret of a link to a calendar. It never leaves the gateway but in the link.</summary>
+/// <summary>The secret of a link to a calendar. It never leaves the front end but in the link.</summary>
 /// <param name="Subscriber">Whose calendar it is.</param>
 /// <param name="Secret">32 letters and digits that nobody can guess.</param>
 internal sealed record LinkSecret(SubscriberId Subscriber, string Secret)
@@ -28,7 +28,9 @@ internal sealed record LinkSecret(SubscriberId Subscriber, string Secret)
 
     /// <returns><see langword="null"/> if no link has such an address.</returns>
     public static LinkSecret? Find(string path) =>
-        path.Split('/') is ["", "feed", var token, "calendar.ics"] && OneTimeLink.TryParse(token, out var subscriber, out var secret) ? new(subscriber, secret) : null;
+        path.Split('/') is ["", "feed", var token, "calendar.ics"] && OneTimeLink.TryParse(token, out var subscriber, out var secret)
+            ? new(subscriber, secret)
+            : null;
 
     /// <summary>Without the secret, so that no log shows it.</summary>
     public override string ToString() => nameof(LinkSecret);

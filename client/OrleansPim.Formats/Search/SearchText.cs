@@ -1,8 +1,7 @@
 using System.Text;
 using OrleansPim.Formats.Fields;
-using OrleansPim.Portal.Contacts;
 
-namespace OrleansPim.Portal.Agenda;
+namespace OrleansPim.Formats.Search;
 
 /// <summary>The title, place and note of an event or a task in UTF-8. The first search folds them, so a digest costs little until then.</summary>
 /// <remarks>Thread-safe.</remarks>

@@ -1,0 +1,180 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
+using OrleansPim.Client.Fields;
+using OrleansPim.Client.Invitations;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
+
+namespace OrleansPim.Gateway.JsonApi;
+
+/// <summary>Lists and answers invitations, and finds busy time. A change of the options, the inbox or the blocked senders returns all three.</summary>
+internal sealed class InvitationEndpoints(CollectionDirectory directory, LockGuard locks, GatewayLimits limits)
+{
+    private const string IdText = "The id of a waiting invitation.", SenderText = "The sender's e-mail address.";
+
+    public void Map(JsonRoutes routes)
+    {
+        const int Missing = StatusCodes.Status404NotFound, Full = StatusCodes.Status507InsufficientStorage;
+        int[] writes = [Missing, StatusCodes.Status409Conflict, StatusCodes.Status412PreconditionFailed, StatusCodes.Status423Locked, Full];
+        routes.Get("/invitations", "getInvitations", ListAsync, "Lists the waiting invitations of strangers, the blocked senders and the options.");
+        routes.Map<InvitationOptionsModel>("PATCH", "/invitations", "setInvitationOptions", SetAsync, "Changes the options. Safe to retry.");
+        routes.Map<WaitingAnswerModel>(
+            "POST", "/invitations/waiting/{invitation}", "answerWaitingInvitation", AnswerWaitingAsync,
+            "Answers a stranger's invitation. Unless it is declined, the event is stored in a calendar. Safe to retry.", writes);
+        routes.Map(
+            "DELETE", "/invitations/waiting/{invitation}", "discardInvitation", DiscardAsync,
+            "Discards a stranger's invitation without a reply, if it exists.");
+        routes.Map<EventAnswerModel>(
+            "POST", "/invitations/answer", "answerInvitation", AnswerAsync, "Answers an invitation that is in a calendar. Safe to retry.", writes);
+        routes.Map<ResendModel>(
+            "POST", "/invitations/resend", "resendInvitations", ResendAsync, "Sends an event of the subscriber to all its guests again. Safe to retry.");
+        routes.Map("PUT", "/invitations/blocked", "blockSender", BlockAsync, "Blocks a sender silently, and discards that sender's invitations.", Full);
+        routes.Map("DELETE", "/invitations/blocked", "unblockSender", UnblockAsync, "Lifts the block of a sender.");
+        routes.Get("/busy-time", "getBusyTime", BusyTimeAsync, "Returns when other subscribers are busy, as far as they share that.");
+    }
+
+    public async Task<Ok<InvitationsModel>> ListAsync(HttpContext http)
+    {
+        var call = JsonCall.Of(http);
+        var scheduling = SchedulingOf(call);
+        var (info, inbox) = (await scheduling.GetInfoAsync(call.Cancellation), await scheduling.GetInboxAsync(call.Cancellation));
+        return TypedResults.Ok(new InvitationsModel(
+            info.IsEnabled, info.IsMailEnabled, info.Address, info.SendsNothing, info.SharesBusyTime, await scheduling.ListPendingAsync(call.Cancellation),
+            inbox.BlockedSenders));
+    }
+
+    public async Task<Ok<InvitationsModel>> SetAsync(HttpContext http)
+    {
+        var model = await JsonBody.ReadAsync<InvitationOptionsModel>(http, JsonApiLimits.SettingBytes, "set of options");
+        return await ChangeAsync(http, new SetSchedulingOptions(model.SendsNothing, model.SharesBusyTime));
+    }
+
+    public Task<Ok<InvitationsModel>> DiscardAsync(HttpContext http, [TextParameter(IdText, Format = "uuid")] string invitation) =>
+        ChangeAsync(http, new RemoveInboxMessage(ReadId(invitation), KeepsWaiting: false));
+
+    public Task<Ok<InvitationsModel>> BlockAsync(HttpContext http, [TextParameter(SenderText, IsRequired = true)] string? sender) =>
+        ChangeAsync(http, new BlockSender(sender ?? string.Empty, IsBlocked: true));
+
+    public Task<Ok<InvitationsModel>> UnblockAsync(HttpContext http, [TextParameter(SenderText, IsRequired = true)] string? sender) =>
+        ChangeAsync(http, new BlockSender(sender ?? string.Empty, IsBlocked: false));
+
+    public async Task<Ok<InvitationsModel>> ResendAsync(HttpContext http)
+    {
+        var (call, model) = (JsonCall.Of(http), await JsonBody.ReadAsync<ResendModel>(http, JsonApiLimits.SettingBytes, "request"));
+        var id = JsonParameters.ReadRequestId(model.RequestId).Derive(model.Uid);
+        return await call.Subscriber.Scheduling.ChangeAsync(id, call.Device, new NotifyGuests(model.Uid, null), call.Cancellation) is { } refusal
+            ? throw RefusedException.Of(refusal, "Nothing was sent. The UID must be that of a future event with guests, and sending must be on.")
+            : await ListAsync(http);
+    }
+
+    public async Task<Ok<AnsweredModel>> AnswerAsync(HttpContext http)
+    {
+        var model = await JsonBody.ReadAsync<EventAnswerModel>(http, JsonApiLimits.SettingBytes, "answer");
+        var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.ReadCalendar(model.Collection));
+        var reply = ReplyOf(call, model.RequestId, model.Collection, model.Answer) with
+        {
+            Instance = model.Instance,
+            IfMatch = model.IfMatch is { } tag ? TagText.Read(tag, "ifMatch") : null,
+        };
+        return ModelOf(call, reply, await SchedulingOf(call).AnswerAsync(CollectionAddress.ReadItem(model.Name), reply, call.Cancellation));
+    }
+
+    public async Task<Ok<AnsweredModel>> AnswerWaitingAsync(HttpContext http, [TextParameter(IdText, Format = "uuid")] string invitation)
+    {
+        var (call, model) = (JsonCall.Of(http), await JsonBody.ReadAsync<WaitingAnswerModel>(http, JsonApiLimits.SettingBytes, "answer"));
+        var reply = ReplyOf(call, model.RequestId, model.Collection ?? CollectionId.Calendar.Name, model.Answer);
+        return ModelOf(call, reply, await SchedulingOf(call).AnswerPendingAsync(ReadId(invitation), reply, call.Cancellation));
+    }
+
+    public async Task<Ok<BusyTimeModel>> BusyTimeAsync(
+        HttpContext http,
+        [FromQuery, ListParameter("A person's e-mail address. Repeat it for each one.", PersonBusyTime.MaximumPeople, IsRequired = true)] string[] address,
+        [TextParameter("The start of the range, inclusive.", IsRequired = true, Format = "date-time")] string? start,
+        [TextParameter("The end of the range, exclusive, at most 366 days later.", IsRequired = true, Format = "date-time")] string? end)
+    {
+        var (call, first, last) = (JsonCall.Of(http), JsonParameters.ReadTime(start, nameof(start)), JsonParameters.ReadTime(end, nameof(end)));
+        using var place = limits.BusySearches.Reserve(LimitHolder.Of(call.Subscriber.Id), 1);
+        return TypedResults.Ok(new BusyTimeModel(await SchedulingOf(call).FindBusyTimeAsync(address, first, last, call.Cancellation)));
+    }
+
+    private static Guid ReadId(string text) => Guid.TryParse(text, out var id) ? id : throw HttpRefusal.BadRequest("The id of an invitation is a UUID.");
+
+    private static InvitationReply ReplyOf(JsonCall call, Guid requestId, string calendar, string answer) => new(
+        JsonParameters.ReadRequestId(requestId), call.Device, CollectionAddress.ReadCalendar(calendar),
+        (InvitationAnswer)JsonWords.Read<GivenAnswer>(answer, nameof(answer)));
+
+    private static Ok<AnsweredModel> ModelOf(JsonCall call, InvitationReply reply, AnswerResult result) => result.Change.Refusal is { } refusal
+        ? throw RefusedException.Of(refusal, call.Subscriber.Id, reply.Calendar, index: null)
+        : TypedResults.Ok(new AnsweredModel(result.Change.Sequence, result.Name?.Value));
+
+    private SubscriberScheduling SchedulingOf(JsonCall call) =>
+        call.Subscriber.Scheduling.Within(RequestBudget.Of(call.Http), changes => locks.Check(call.Subscriber.Id, changes));
+
+    private async Task<Ok<InvitationsModel>> ChangeAsync(HttpContext http, SchedulingChange change)
+    {
+        var call = JsonCall.Of(http);
+        return await call.Subscriber.Scheduling.ChangeAsync(call.Device, change, call.Cancellation) switch
+        {
+            null or RefusalReason.ItemMissing => await ListAsync(http),
+            RefusalReason.LimitReached => throw RefusedException.Of(
+                RefusalReason.LimitReached, $"At most {SchedulingLimits.BlockedSenders} senders can be blocked. Unblock some first."),
+            { } refusal => throw RefusedException.Of(refusal, "This service has invitations disabled."),
+        };
+    }
+}
+
+/// <summary>The answers that a guest can give.</summary>
+internal enum GivenAnswer
+{
+    Accepted = InvitationAnswer.Accepted,
+    Tentative = InvitationAnswer.Tentative,
+    Declined = InvitationAnswer.Declined,
+}
+
+/// <summary>What a subscriber can do with invitations, and those that wait.</summary>
+/// <param name="IsEnabled">Whether the service delivers invitations.</param>
+/// <param name="IsMailEnabled">Whether it also reaches guests who are not subscribers.</param>
+/// <param name="Address">The address of the subscriber as an organizer or guest; null if none is confirmed.</param>
+/// <param name="SendsNothing">Whether the subscriber has chosen to send no invitations and no replies.</param>
+/// <param name="SharesBusyTime">Whether all subscribers may read the busy time.</param>
+/// <param name="Waiting">The invitations of strangers, oldest first. Those of known senders are in the default calendar.</param>
+/// <param name="BlockedSenders">The addresses whose invitations are dropped.</param>
+internal sealed record InvitationsModel(
+    bool IsEnabled, bool IsMailEnabled, string? Address, bool SendsNothing, bool SharesBusyTime, IReadOnlyList<PendingInvitation> Waiting,
+    IReadOnlyList<string> BlockedSenders);
+
+/// <summary>The options of invitations. An omitted one stays as it is.</summary>
+/// <param name="SendsNothing">Whether to send no invitations and no replies. Setting it also drops the messages that wait to be sent.</param>
+/// <param name="SharesBusyTime">Whether all subscribers may read the busy time.</param>
+internal sealed record InvitationOptionsModel(bool? SendsNothing = null, bool? SharesBusyTime = null);
+
+/// <summary>The answer to a stranger's invitation.</summary>
+/// <param name="RequestId">A random UUID. A retry with the same id takes effect once.</param>
+/// <param name="Answer">The answer.</param>
+/// <param name="Collection">One of the subscriber's own calendars; by default the one that receives invitations.</param>
+internal sealed record WaitingAnswerModel(Guid RequestId, [property: OneOf<GivenAnswer>] string Answer, string? Collection = null);
+
+/// <summary>The answer to an invitation that is in a calendar.</summary>
+/// <param name="RequestId">A random UUID. A retry with the same id takes effect once.</param>
+/// <param name="Collection">The calendar. In a received share, the answer is that of its owner.</param>
+/// <param name="Name">The name of the event's item.</param>
+/// <param name="Answer">The answer.</param>
+/// <param name="Instance">The "instance" of an occurrence, to answer only that one.</param>
+/// <param name="IfMatch">The ETag of the event that the person has seen.</param>
+internal sealed record EventAnswerModel(
+    Guid RequestId, string Collection, string Name, [property: OneOf<GivenAnswer>] string Answer, string? Instance = null, string? IfMatch = null);
+
+/// <summary>An answer that is committed.</summary>
+/// <param name="Sequence">The entry that holds it.</param>
+/// <param name="Name">The event in the calendar; null for a stranger's invitation that was declined.</param>
+internal sealed record AnsweredModel(long Sequence, string? Name);
+
+/// <summary>The event to send again.</summary>
+/// <param name="RequestId">A random UUID. A retry with the same id sends once.</param>
+/// <param name="Uid">The UID of the event.</param>
+internal sealed record ResendModel(Guid RequestId, string Uid);
+
+/// <summary>The busy time of some people.</summary>
+/// <param name="People">One for each address, in order.</param>
+internal sealed record BusyTimeModel(IReadOnlyList<PersonBusyTime> People);

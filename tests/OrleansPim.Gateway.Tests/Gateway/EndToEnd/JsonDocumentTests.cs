@@ -1,0 +1,103 @@
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Gateway.JsonApi;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Gateway.Sharing;
+
+namespace OrleansPim.Tests.Gateway.EndToEnd;
+
+/// <summary>Goal: the OpenAPI document says what the routes do, and keeps its released names. Method: compare it with all routes of a whole gateway.</summary>
+[Collection(nameof(GatewayTests))]
+public sealed class JsonDocumentTests(GatewayHost host)
+{
+    private const string Root = "/api/v1/subscribers/{id}";
+
+    private const string ReleasedOperations =
+        "getCollections getItems getContent getChanges getEvents getShares giveShare endShare answerShare export change putContent getHistory "
+        + "getHistoryChanges undo import getAccount getOrders deleteAccount restore";
+
+    private const string ReleasedSchemas =
+        "AccountDeletionModel AccountDeviceModel AccountModel AccountOrderModel BatchModel BatchResultModel ChangeCountModel ChangedFolderModel "
+        + "ChangedItemModel ChangeModel CollectionModel GiveModel GivenModel HistoryEventModel HistoryModel ImportedItemModel ImportRefusalModel "
+        + "ImportResultModel ImportUndoModel ItemModel ItemPageModel MassDeletionModel OutcomeModel PastChangeModel PastChangesModel PausedModel "
+        + "ProblemDetails ReceivedModel RestoredModel RestoreModel RestoreUnderWayModel ShareAnswerModel SharesModel SpanModel Stream SyncPageModel "
+        + "UndoModel UndoneModel UploadResultModel";
+
+    private IEnumerable<(string Method, string Path, RouteEndpoint Endpoint)> Routes =>
+        from endpoint in host.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>()
+        where endpoint.RoutePattern.RawText!.StartsWith(Root, StringComparison.Ordinal)
+        from method in endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods
+        where method != "HEAD"
+        select (method, endpoint.RoutePattern.RawText!, endpoint);
+
+    [Fact]
+    public async Task Every_route_and_each_of_its_parameters_has_a_description()
+    {
+        var document = await ReadAsync();
+
+        Assert.All(Routes, route =>
+        {
+            var operation = document["paths"]![route.Path]?[route.Method.ToLowerInvariant()];
+            Assert.NotEmpty((string?)operation?["summary"] ?? string.Empty);
+            Assert.NotEmpty((string?)operation!["operationId"] ?? string.Empty);
+            Assert.All(operation.All("parameters"), parameter => Assert.NotEmpty((string?)parameter["description"] ?? string.Empty));
+            Assert.All(route.Endpoint.Metadata.GetRequiredMetadata<MethodInfo>().GetParameters().Skip(1), parameter =>
+                Assert.Single(parameter.GetCustomAttributes<ParameterAttribute>()));
+        });
+    }
+
+    [Fact]
+    public async Task Released_operations_and_schemas_keep_their_names()
+    {
+        var schemas = (await ReadAsync())["components"]!["schemas"]!.AsObject().Select(schema => schema.Key);
+
+        Assert.Empty(ReleasedOperations.Split(' ').Except(Routes.Select(route => NameOf(route.Endpoint))));
+        Assert.Empty(ReleasedSchemas.Split(' ').Except(schemas));
+    }
+
+    [Fact]
+    public async Task Every_access_level_of_the_document_is_accepted_and_returned()
+    {
+        var (schemas, family) = ((await ReadAsync())["components"]!["schemas"]!.AsObject(), await Family.NewAsync(host));
+        string[] levels = ["read", "read-write", "read-write-except-private"];
+
+        foreach (var model in (string[])["GiveModel", "GivenModel", "ReceivedModel"])
+            Assert.Equal(levels, schemas[model]!["properties"]!["access"]!.All("enum").Select(word => $"{word}"));
+        foreach (var level in levels)
+            Assert.Equal(level, $"{(await family.GiveAsync(level)).Ok()["given"]![0]!["access"]}");
+        var words = schemas.SelectMany(schema => schema.Value!["properties"]?.AsObject() ?? [])
+            .Where(member => member.Key is "op" or "kind" or "access" or "itemKind" or "change" or "state" or "standing");
+        Assert.All(words, member => Assert.NotNull(member.Value!["enum"]));
+    }
+
+    [Fact]
+    public async Task Every_new_route_refuses_an_unknown_parameter()
+    {
+        var phone = await host.NewPhoneAsync();
+
+        foreach (var (method, path, _) in Routes.Where(route => !ReleasedOperations.Split(' ').Contains(NameOf(route.Endpoint))))
+        {
+            var address = phone.Api(path[(Root.Length + 1)..].Replace("{", "", StringComparison.Ordinal).Replace("}", "", StringComparison.Ordinal));
+            var answer = await phone.SendAsync(method, $"{address}?colour=red", "{}", Family.Json);
+            Assert.True(answer.Code == 400 && answer.Text.Contains("Unknown parameter colour", StringComparison.Ordinal), $"{method} {path}: {answer.Text}");
+        }
+    }
+
+    [Theory]
+    [InlineData("items", "colour=red", 200), InlineData("changes", "_=1&_=2", 200)]
+    [InlineData("items", "start=2026-01-01T00:00:00Z", 400), InlineData("items", "fields=true", 400), InlineData("changes", "share=1", 400)]
+    [InlineData("changes", "bodies=maybe", 400), InlineData("changes", "fields=1", 400), InlineData("history", "share=x", 400)]
+    public async Task A_released_route_ignores_only_what_means_nothing_in_the_API(string path, string query, int status)
+    {
+        var phone = await host.NewPhoneAsync();
+
+        Assert.Equal(status, (await phone.GetAsync(phone.Api($"{path}?kind=calendar&collection=calendar&{query}"))).Code);
+    }
+
+    private static string NameOf(RouteEndpoint endpoint) => endpoint.Metadata.GetRequiredMetadata<IEndpointNameMetadata>().EndpointName;
+
+    private async Task<JsonNode> ReadAsync() => (await new Phone(host.Address, SubscriberId.Parse("nobody"), null).GetAsync("/api/v1/openapi.json")).Ok();
+}
