@@ -18,8 +18,6 @@ internal static class ConfirmedAddresses
     public static async Task<AddressOwners> FindOwnersAsync(
         this PimClient client, string address, Func<SubscriberInfo, bool>? wasConfirmed, CancellationToken cancellationToken)
     {
-        // The service looks the address up, and the caller's credential is not valid for other accounts.
-        CallerCredential.Withdraw();
         EmailCandidates candidates;
         try
         {

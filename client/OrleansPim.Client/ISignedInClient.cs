@@ -1,5 +1,3 @@
-using OrleansPim.Client.Sharing;
-
 namespace OrleansPim.Client;
 
 /// <summary>Everything that a signed-in device or person can do, as an interface that tests can substitute.</summary>
@@ -12,12 +10,6 @@ public interface ISignedInClient : ISubscriberClient
 {
     /// <summary>Gets the device whose rights the client has. Pass it as the author of changes.</summary>
     DeviceId Device { get; }
-
-    /// <summary>Gets the client for the collections shared by and with the subscriber.</summary>
-    SubscriberShares Shares { get; }
-
-    /// <summary>Gets the client for the subscriber's invitations.</summary>
-    SubscriberScheduling Scheduling { get; }
 
     /// <summary>Returns a signed, URL-safe string from which <see cref="IPimClient.ResumeSession"/> continues this sign-in. Makes no remote call.</summary>
     /// <param name="lifetime">How long the session can be resumed, at most ten years. It ends earlier with its credential.</param>
@@ -34,7 +26,4 @@ public interface ISignedInClient : ISubscriberClient
 
     /// <summary>Gets the admin actions performed on the account, oldest first.</summary>
     Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(CancellationToken cancellationToken);
-
-    /// <inheritdoc cref="SubscriberClient.DeleteAccountAsync"/>
-    Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken);
 }

@@ -125,11 +125,14 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
 
     /// <summary>Returns the client of a credential that the caller has authenticated. Makes no remote call.</summary>
     internal SignedInClient Bind(CallerCredential credential, bool isForPerson) => new(
-        this, credential, GrainOf(credential.Subscriber), policy.For(new CallerBinding(credential, isForPerson)), requestIds, instruments, options.Value);
+        this, credential, GrainOf(credential.Subscriber), policy.For(new CallerBinding(credential, isForPerson)), requestIds, instruments, options.Value)
+    {
+        Entry = this,
+    };
 
     /// <summary>Returns a client for a subscriber, whose caller is that of a policy.</summary>
     internal SubscriberClient Create(SubscriberId id, CallPolicy calls) =>
-        new(id, GrainOf(id), calls, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);
+        new(id, GrainOf(id), calls, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems) { Entry = this };
 
     /// <inheritdoc cref="ISubscriberGrain.AuthenticateAsync"/>
     internal Task<AuthenticationResult> CheckPasswordAsync(SubscriberId id, string password, bool isForPerson, CancellationToken cancellationToken) =>

@@ -138,6 +138,18 @@ public sealed class SubscriberShares
             ? new SharedCollection(this, _own, OwnerOf(link), link, _client.ReaderFilter) { Language = info.Profile?.Language }
             : new NoCollection(address);
 
+    /// <summary>Returns the history of the subscriber's own changes in a received share, which the subscriber can undo. Use it for one request.</summary>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.CollectionMissing"/>: the share is not accepted, or has ended.</exception>
+    /// <exception cref="UnavailableException">The share is paused, or its owner's ledger cannot be read now.</exception>
+    public async Task<IUndoableHistory> OpenHistoryAsync(ShareId share, CancellationToken cancellationToken)
+    {
+        var info = await _own.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        return Of(info).Links.FirstOrDefault(one => one.Id == share) is { } link
+            && await Open(info, link.Address).DescribeAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false) is not null
+            ? HistoryOf(link)
+            : throw new InvalidException(InvalidReason.CollectionMissing, "No accepted share has this id.");
+    }
+
     /// <summary>Returns these shares for one request that has just read the subscriber's information, which has checked its credential.</summary>
     internal SubscriberShares AfterCheck() => new(_client, _own, _requestIds, _time) { _wasJustChecked = true };
 

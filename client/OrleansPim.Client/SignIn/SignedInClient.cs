@@ -1,5 +1,3 @@
-using OrleansPim.Client.Sharing;
-
 namespace OrleansPim.Client.SignIn;
 
 /// <summary>A <see cref="SubscriberClient"/> whose policy is bound to a credential.</summary>
@@ -9,10 +7,6 @@ internal sealed class SignedInClient(
     : SubscriberClient(credential.Subscriber, grain, policy, requestIds, instruments, options.SubscriberQuota, options.ChecksItems), ISignedInClient
 {
     public DeviceId Device => credential.Device;
-
-    SubscriberShares ISignedInClient.Shares => client.SharesOf(this);
-
-    SubscriberScheduling ISignedInClient.Scheduling => client.SchedulingOf(this);
 
     // Rule L8: whoever has signed in, a sync makes a device delete what the account lacks.
     private SubscriberClient ForDevice => Policy.Binding!.IsForPerson ? client.Bind(credential, isForPerson: false) : this;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Client.Archive;
 using OrleansPim.Gateway.Branding;
-using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
@@ -20,8 +20,16 @@ internal sealed class ExportEndpoint(ArchiveExport export, IOptions<BrandOptions
         RequestBudget.Of(http).ReserveResponse(PageBytes + (EntryBytes * info.Collections.Sum(collection => (long)collection.ItemCount)));
         http.Response.ContentType = "application/zip";
         http.Response.Headers.ContentDisposition = $"attachment; filename=\"{$"{brand.Value.FileStem}-export.zip".TrimStart('-')}\"";
-        if (!HttpMethods.IsHead(http.Request.Method))
-            await export.WriteAsync(subscriber, info, http.Response.Body, http.Abort, http.RequestAborted);
-        return Results.Empty;
+        try
+        {
+            if (!HttpMethods.IsHead(http.Request.Method))
+                await export.WriteAsync(subscriber, info, http.Response.Body, http.RequestAborted);
+            return Results.Empty;
+        }
+        catch
+        {
+            http.Abort();
+            throw;
+        }
     }
 }
