@@ -79,6 +79,9 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
 
     public Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken) => CommitAsync(grain => grain.ResyncAsync(tags, cancellationToken));
 
+    public Task<int> ChangeAccountAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ChangeAccountAsync(requestId, change, cancellationToken));
+
     public Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ReissueLinkAsync(lifetime, cancellationToken));
 

@@ -19,7 +19,8 @@ internal sealed class AuthorizedAttempts<TState, TResult>(Func<TState, Cancellat
             return await call(state, cancellationToken).ConfigureAwait(false);
         }
         catch (InvalidException refusal) when (
-            refusal.Reason is InvalidReason.CredentialRevoked or InvalidReason.NotAuthorized or InvalidReason.AccountDeleted && Volatile.Read(ref _count) > 1)
+            refusal.Reason is InvalidReason.CredentialRevoked or InvalidReason.NotAuthorized or InvalidReason.AccountDeleted or InvalidReason.AccountSuspended
+            && Volatile.Read(ref _count) > 1)
         {
             throw new UnknownOutcomeException($"A retry was refused, and an earlier attempt may have been committed. {refusal.Message}", refusal);
         }

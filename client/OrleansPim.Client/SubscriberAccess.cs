@@ -64,6 +64,10 @@ public sealed class SubscriberAccess
     public Task<long> ResyncDevicesAsync(ResyncTags tags, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ResyncAsync(tags, token), isChange: true, cancellationToken);
 
+    /// <inheritdoc cref="ISubscriberGrain.ChangeAccountAsync"/>
+    public Task<int> ChangeAccountAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ChangeAccountAsync(requestId, change, token), isChange: true, cancellationToken);
+
     /// <inheritdoc cref="ISubscriberGrain.ClaimRollbackAsync"/>
     public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ClaimRollbackAsync(requestId, token), isChange: true, cancellationToken);

@@ -12,6 +12,9 @@ internal static class AccountCommands
     {
         subscriber.Subcommands.Add(Delete(context));
         subscriber.Subcommands.Add(Return(context));
+        subscriber.Subcommands.Add(CarrierCommands.CreatePlan(context));
+        subscriber.Subcommands.Add(CarrierCommands.CreateRecycle(context));
+        subscriber.Subcommands.Add(CarrierCommands.CreateDropOutbox(context));
     }
 
     private static Command Delete(CommandContext context)

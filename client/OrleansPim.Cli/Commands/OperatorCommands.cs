@@ -14,6 +14,8 @@ internal static class OperatorCommands
         command.Subcommands.Add(List(context));
         command.Subcommands.Add(Revoke(context));
         command.Subcommands.Add(Devices(context));
+        command.Subcommands.Add(CarrierCommands.CreateGrant(context));
+        command.Subcommands.Add(CarrierCommands.CreateUndo(context));
         command.Subcommands.Add(NewNodeToken(context));
         return command;
     }
@@ -23,7 +25,7 @@ internal static class OperatorCommands
         var name = Name();
         var role = new Option<string>("--role")
         {
-            Description = "viewer, support, operator or owner. Each role includes the permissions of those before it.",
+            Description = "viewer, support, operator or owner. Each includes those before it. Or program, for the carrier API only.",
             HelpName = "ROLE",
         };
         var days = new Option<int?>("--days") { Description = "The number of days for which the token is valid. Default: 90.", HelpName = "N" };

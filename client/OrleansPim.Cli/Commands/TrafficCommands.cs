@@ -25,7 +25,7 @@ internal static class TrafficCommands
     {
         var list = new Command("list", "List the suspended devices and subscribers.");
         context.SetAction(list, static (client, _, cancellationToken) => client.GetSuspensionsAsync(cancellationToken), PrintSuspensions);
-        return new Command("suspension", "Suspend a device or subscriber that sends too many requests. Phones get status 429 and keep their data.")
+        return new Command("suspension", "Suspend an account, or a device that sends too many requests. Phones get status 429 and keep their data.")
         {
             Change(context, "add", "Suspend a subscriber, or one of its devices.", "Suspended", TrafficCalls.SuspendAsync),
             Change(context, "remove", "End the suspension that was added with the same arguments.", "Still suspended", TrafficCalls.ResumeAsync),
@@ -53,7 +53,7 @@ internal static class TrafficCommands
 
                 if (own.Count == 0)
                     printer.Line("This subscriber now has no suspension.");
-                printer.Hint("Gateways apply a change within 5 seconds; those of another cluster within 70 seconds.");
+                printer.Hint("A change applies within 5 seconds; that of a device in another cluster within 70 seconds.");
             });
         return command;
     }

@@ -20,13 +20,19 @@ internal static class OperatorTables
             printer.Hint(
                 $"The token is shown only once and is valid for {added.Days} {(added.Days == 1 ? "day" : "days")}. "
                 + $"Store it in a file for --token-file, or in PIM_ADMIN_TOKEN.");
+        if (added.Role == "program")
+            printer.Hint($"To let it suspend, delete or downgrade accounts: pim operator grant {added.Name} --accounts N");
     }
 
     public static void Print(Printer printer, IReadOnlyList<OperatorFigures> operators)
     {
         var table = new Table().Border(TableBorder.Rounded).AddColumns("Name", "Role", "Token", "Since", "Added by");
         foreach (var one in operators)
-            table.AddRow(new Text(one.Name), new Text(one.Role), new Text(StateOf(one)), new Text($"{one.NamedAt.UtcDateTime:u}"), new Text(one.NamedBy));
+        {
+            var role = one.Share is { } share ? $"{one.Role}, share {share}" : one.Role;
+            table.AddRow(new Text(one.Name), new Text(role), new Text(StateOf(one)), new Text($"{one.NamedAt.UtcDateTime:u}"), new Text(one.NamedBy));
+        }
+
         printer.Show(table);
         printer.Hint("The node token also grants the role owner.");
         if (operators.Count(static one => one is { Role: "owner", IsValid: true }) < 2)

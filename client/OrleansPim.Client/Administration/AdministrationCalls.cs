@@ -86,7 +86,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => AdministrationError.Denied,
             HttpStatusCode.NotFound => AdministrationError.NotFound,
             HttpStatusCode.Conflict => AdministrationError.Exists,
-            HttpStatusCode.PreconditionFailed => AdministrationError.Refused,
+            HttpStatusCode.PreconditionFailed or HttpStatusCode.TooManyRequests => AdministrationError.Refused,
             HttpStatusCode.ServiceUnavailable => AdministrationError.Unavailable,
             _ => AdministrationError.Unexpected,
         };

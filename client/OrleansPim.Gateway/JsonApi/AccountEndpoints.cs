@@ -20,7 +20,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
             info.CreatedAt,
             info.Sequence,
             info.Bytes,
-            options.Value.SubscriberQuota,
+            info.Plan?.Quota ?? options.Value.SubscriberQuota,
             [.. info.Devices.Select(device => new AccountDeviceModel(device.Id.Value, device.CreatedAt, device.LastUsedAt, device.IsByStaff))],
             [.. info.MassDeletions.Select(deletion => new MassDeletionModel(
                 deletion.Device.Value, CollectionAddress.KindText(deletion.Collection.Kind), deletion.Collection.Name, deletion.Before, deletion.At, deletion.Items, deletion.OutOf))],

@@ -47,6 +47,11 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
             Limit = GatewayLimits.UploadsName,
             RetryAfter = DeviceTraffic.LongestWait,
         },
+        InvalidReason.AccountSuspended => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message)
+        {
+            Limit = GatewayLimits.SuspensionName,
+            RetryAfter = DeviceTraffic.LongestWait,
+        },
         InvalidReason.HistoryReadLimit => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message) { Limit = GatewayLimits.HistoryReadsName },
         InvalidReason.MemoryLimit or InvalidReason.QuotaExceeded => new HttpRefusal(StatusCodes.Status507InsufficientStorage, invalid.Message),
         InvalidReason.ContentMissing => new HttpRefusal(StatusCodes.Status503ServiceUnavailable, invalid.Message),
@@ -65,6 +70,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
             LogOutOfMemory(http.Request.Method, exception);
         if (exception is InvalidException { Reason: InvalidReason.UploadLimit })
             limits.Uploads.Refusals.Add(Exceeded.Share);
+        if (exception is InvalidException { Reason: InvalidReason.AccountSuspended })
+            limits.Suspensions.Refusals.Add(Exceeded.Share);
         if (exception is InvalidException { Reason: InvalidReason.HistoryReadLimit })
             limits.HistoryReads.Refusals.Add(Exceeded.Share);
 

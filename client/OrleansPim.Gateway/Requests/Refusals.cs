@@ -35,8 +35,9 @@ internal static class Refusals
 
     /// <summary>The answer to more than the subscriber may have (RFC 4331 section 6).</summary>
     /// <param name="limit">Of what; <see langword="null"/> if a silo of an older release did not tell.</param>
-    public static HttpRefusal Translate(ReachedLimit? limit) =>
-        new(StatusCodes.Status507InsufficientStorage, Describe(limit), Preconditions.QuotaNotExceeded);
+    public static HttpRefusal Translate(ReachedLimit? limit) => limit is { Kind: LimitKind.FileBytes }
+        ? HttpRefusal.TooLarge(limit.Maximum)
+        : new(StatusCodes.Status507InsufficientStorage, Describe(limit), Preconditions.QuotaNotExceeded);
 
     private static string Describe(ReachedLimit? limit) => FormattableString.Invariant(limit?.Kind switch
     {

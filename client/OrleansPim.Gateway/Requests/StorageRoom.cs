@@ -7,9 +7,12 @@ namespace OrleansPim.Gateway.Requests;
 /// <remarks>A forecast from what is there now: what counts in the end is what the grain decides.</remarks>
 internal sealed record StorageRoom(long Length, long Present, long Quota)
 {
+    /// <summary>Whether the plan's largest file limits <see cref="Length"/>, and not the quota.</summary>
+    private bool IsFileLimit { get; init; }
+
     /// <summary>How long a body may be that is to lie under a name.</summary>
     /// <param name="subscriber">Whose.</param>
-    /// <param name="quota">In bytes.</param>
+    /// <param name="quota">In bytes, unless the account has a plan.</param>
     /// <param name="collection">Where it is to lie.</param>
     /// <param name="name">Under which name.</param>
     /// <param name="length">How long it is said to be.</param>
@@ -21,13 +24,15 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
         if (subscriber.Source is not null)
             return new StorageRoom(quota, 0, quota);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        quota = info.Plan?.Quota ?? quota;
         var room = quota - info.Bytes;
-        if (length <= room)
-            return new StorageRoom(room, info.Bytes, quota);
-        var replaced = await subscriber.GetItemAsync(collection, name, cancellationToken);
 
         // When nothing is left, what is there may still be replaced by something no longer.
-        return new StorageRoom(Math.Max(room, 0) + (replaced?.Info.Length ?? 0), info.Bytes, quota);
+        if (length > room)
+            room = Math.Max(room, 0) + ((await subscriber.GetItemAsync(collection, name, cancellationToken))?.Info.Length ?? 0);
+        return collection.Kind == CollectionKind.Photos && info.Plan?.LargestFile is { } largest && largest < room
+            ? new StorageRoom(largest, info.Bytes, quota) { IsFileLimit = true }
+            : new StorageRoom(room, info.Bytes, quota);
     }
 
     /// <summary>Refuses changes after which more would be stored than may be, in whichever order they are done.</summary>
@@ -35,6 +40,7 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
     public static async Task CheckAsync(SubscriberClient subscriber, long quota, IReadOnlyList<Change> changes, CancellationToken cancellationToken)
     {
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        quota = info.Plan?.Quota ?? quota;
         var lengths = new Dictionary<(CollectionId, ItemName), long>();
         foreach (var change in changes)
         {
@@ -53,5 +59,5 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
     }
 
     /// <summary>The answer to a body for which there is none.</summary>
-    public HttpRefusal Refuse() => Refusals.Translate(new ReachedLimit(LimitKind.Bytes, Present, Quota));
+    public HttpRefusal Refuse() => IsFileLimit ? HttpRefusal.TooLarge(Length) : Refusals.Translate(new ReachedLimit(LimitKind.Bytes, Present, Quota));
 }

@@ -34,6 +34,8 @@ internal sealed class PageFailures(FailureAnswer failures)
             HttpRefusal { Limit: { } limit } busy => RefuseForNow(guest, busy, limit),
             InvalidException { Reason: InvalidReason.HistoryReadLimit } busy =>
                 RefuseForNow(guest, FailureAnswer.Translate(busy), GatewayLimits.HistoryReadsName),
+            InvalidException { Reason: InvalidReason.AccountSuspended } suspended =>
+                RefuseForNow(guest, FailureAnswer.Translate(suspended), GatewayLimits.SuspensionName),
             OtherAccountException => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-account"),
             InvalidException { Reason: InvalidReason.CredentialRevoked } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.signed-out"),
             InvalidException { Reason: InvalidReason.NotAuthorized } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.not-owner"),

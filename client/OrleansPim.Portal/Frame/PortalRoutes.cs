@@ -83,6 +83,9 @@ internal sealed class PortalRoutes(
 
     private async Task<IResult> WithSharedAsync(Visit visit, Func<Visit, Task<IResult>> answer)
     {
+        // Some pages need nothing but the information that the session was checked with.
+        if (visit.Info.Suspension is not null)
+            throw AccountSuspension.Refusal();
         traffic.Admit(visit.Subscriber.Id, visit.DeviceInfo.Id);
         RequestBudget.Of(visit.Http).SignIn(visit.Subscriber.Id);
         await visit.FindSharedAsync(client.Shares(visit.Subscriber.Id));

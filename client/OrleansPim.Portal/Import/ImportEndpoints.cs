@@ -66,7 +66,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
             return await RunAsync(visit, intention, file, call => new ImportRun(visit, call, file, form, time).RunAsync(import, spool));
         }
 
-        spool.IsKept = length > KeptFile.MaximumLength || visit.Info.Bytes + length > options.Value.SubscriberQuota;
+        spool.IsKept = length > KeptFile.MaximumLength || visit.Info.Bytes + length > (visit.Info.Plan?.Quota ?? options.Value.SubscriberQuota);
         return ToPreview(visit, spool.IsKept ? file : new KeptFile(file.Name, await visit.Subscriber.WriteContentAsync(spool.File, visit.Cancellation)), form);
     }
 

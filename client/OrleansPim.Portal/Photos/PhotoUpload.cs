@@ -31,7 +31,8 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
             {
                 refused.Add((file.Name, refusal.Status switch
                 {
-                    StatusCodes.Status413PayloadTooLarge => visit.Words["photo.too-large", visit.Words.Bytes(options.Value.MaximumPhotoLength)],
+                    StatusCodes.Status413PayloadTooLarge => visit.Words[
+                        "photo.too-large", visit.Words.Bytes(Math.Min(options.Value.MaximumPhotoLength, visit.Info.Plan?.LargestFile ?? long.MaxValue))],
                     StatusCodes.Status507InsufficientStorage => visit.Words["photo.no-room"],
                     _ => visit.Words["photo.not-taken"],
                 }));

@@ -34,7 +34,7 @@ internal sealed class SettingsEndpoints(
     {
         var access = visit.Info.Profile is null ? null : await visit.Access().GetAsync(visit.Cancellation);
         var inbox = visit.Scheduling is null ? null : await visit.SchedulingOf().GetInboxAsync(visit.Cancellation);
-        var view = new SettingsView(form, errors, access, options.Value.SubscriberQuota, inbox?.BlockedSenders ?? []);
+        var view = new SettingsView(form, errors, access, visit.Info.Plan?.Quota ?? options.Value.SubscriberQuota, inbox?.BlockedSenders ?? []);
         return visit.Show<SettingsPage>(view, errors.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status422UnprocessableEntity);
     }
 

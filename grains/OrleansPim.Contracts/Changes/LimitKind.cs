@@ -24,4 +24,7 @@ public enum LimitKind
 
     /// <summary>The size of the data that a silo loads into memory, in bytes: names, properties and short bodies. It depends on the memory budget.</summary>
     Memory = 7,
+
+    /// <summary>The size of one photo, video or file, in bytes: <see cref="AccountPlan.LargestFile"/>.</summary>
+    FileBytes = 120,
 }

@@ -112,4 +112,10 @@ public enum InvalidReason
 
     /// <summary>Too many calls are waiting to read the subscriber's history. This reason is transient: retry later.</summary>
     HistoryReadLimit = 90,
+
+    /// <summary>The account is suspended. Keep the local copy and the credential, and retry in a few minutes.</summary>
+    AccountSuspended = 120,
+
+    /// <summary>An older version may still run, and would ignore the change. Run <c>pim upgrade finalize</c> first.</summary>
+    UpgradeNotFinalized = 121,
 }

@@ -44,4 +44,19 @@ public static class AccountOrderKinds
 
     /// <summary>A device's suspension was ended.</summary>
     public const string ResumeDevice = "resume-device";
+
+    /// <summary>The account was deleted.</summary>
+    public const string DeleteAccount = "delete-account";
+
+    /// <summary>The plan was changed.</summary>
+    public const string Plan = "plan";
+
+    /// <summary>The account's number was given to a new account, or taken back.</summary>
+    public const string Number = "number";
+
+    /// <summary>Waiting invitations were discarded.</summary>
+    public const string DropOutbox = "drop-outbox";
+
+    /// <summary>Earlier admin actions were reversed.</summary>
+    public const string UndoActions = "undo-actions";
 }

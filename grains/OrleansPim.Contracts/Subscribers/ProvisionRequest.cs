@@ -29,4 +29,12 @@ public sealed record ProvisionRequest
     /// <summary>Gets a value indicating whether no device has earlier data of this subscriber. After a total loss, other accounts start on hold.</summary>
     [Id(5)]
     public bool IsNew { get; init; }
+
+    /// <summary>Gets the plan, which is committed with the subscriber, or <see langword="null"/> for the deployment's defaults.</summary>
+    [Id(120)]
+    public AccountPlan? Plan { get; init; }
+
+    /// <summary>Gets 2 for the second owner of a recycled number, whose id ends in <c>.2</c>, and so on. It is 0 for every other account.</summary>
+    [Id(121)]
+    public int Generation { get; init; }
 }

@@ -68,6 +68,25 @@ public sealed record SubscriberInfo
     [Id(11)]
     public DateTimeOffset? DeletedAt { get; init; }
 
+    /// <summary>Gets the suspension, or <see langword="null"/> if there is none. It outlasts a deletion and a return.</summary>
+    [Id(120)]
+    public AccountSuspension? Suspension { get; init; }
+
+    /// <summary>Gets the plan, or <see langword="null"/> if the account has the deployment's defaults.</summary>
+    [Id(121)]
+    public AccountPlan? Plan { get; init; }
+
+    /// <summary>Gets the <see cref="ProvisionRequest.Generation"/> of the account.</summary>
+    [Id(122)]
+    public int Generation { get; init; }
+
+    /// <summary>Gets a value indicating whether the account's number has passed to another account. The id stays this account's.</summary>
+    [Id(123)]
+    public bool IsRecycled { get; init; }
+
+    /// <summary>Gets the status.</summary>
+    public AccountStatus Status => DeletedAt is not null ? AccountStatus.Deleted : Suspension is not null ? AccountStatus.Suspended : AccountStatus.Active;
+
     /// <summary>Gets the progress of a running restore, or <see langword="null"/> if there is none.</summary>
     [Id(12)]
     public RestoreUnderWay? Restore { get; init; }

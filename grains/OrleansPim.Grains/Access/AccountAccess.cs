@@ -69,7 +69,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             return new AddDeviceResult(null, RefusalReason.ItemMissing);
         var read = RecoveryCodes.Read(secret);
         var password = AppPassword.Derive(read, attempt, subscriber.Settings.Ids);
-        var result = await RunAsync(NewRequest(), DeviceId.Administration, (state, time) => RedemptionDecider.Decide(state, read, password, time), cancellationToken);
+        var result = await SignInAsync((state, time) => RedemptionDecider.Decide(state, read, password, time), cancellationToken);
         if (result.Credential is null && read.Length != OneTimeLink.SecretLength)
             Failures.Note(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), null);
         return result;
@@ -135,7 +135,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
         ChangeRules.Check(attempt, by);
         return secret.Length != OneTimeLink.SecretLength || await subscriber.TryOpenAsync(cancellationToken) is null
             ? null
-            : await RunAsync(NewRequest(), by, (state, time) => MailedLinks.DecideSignIn(state, secret, attempt, time), cancellationToken);
+            : await SignInAsync((state, time) => MailedLinks.DecideSignIn(state, secret, attempt, time), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.ConfirmEmailAsync"/>
@@ -145,6 +145,9 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="ISubscriberGrain.DismissWelcomeAsync"/>
     public Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>
         RunAsync(NewRequest(), by, (state, _) => PortalLinks.DecideWelcome(state, isDismissed), cancellationToken);
+
+    private Task<TResult> SignInAsync<TResult>(Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide, CancellationToken cancellationToken) =>
+        RunAsync(NewRequest(), DeviceId.Administration, (state, time) => SuspendedAccount.CheckSignIn(state, decide(state, time)), cancellationToken);
 
     private Task<TResult> RunAsync<TResult>(
         RequestId requestId, DeviceId by, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide, CancellationToken cancellationToken)

@@ -67,7 +67,7 @@ internal static class AccountDecider
         if (state.Stored.Deletion is null)
             return Decision<bool>.Nothing(true);
         var subscriber = AccountRecord.Copy(state);
-        subscriber.Profile = past.Stored.Profile;
+        subscriber.Profile = state.Stored.Terms is { IsRecycled: true } ? WithoutNumber(past.Stored.Profile) : past.Stored.Profile;
 
         // An older release has left them where they were.
         subscriber.Grants.AddRange(past.Stored.Grants.Except(state.Stored.Grants));
@@ -78,4 +78,10 @@ internal static class AccountDecider
         subscriber.Deletion = null;
         return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true).EvenIfDeleted();
     }
+
+    // The phone number is another person's now, and so may be an address that the carrier gave with it.
+    private static StoredProfile? WithoutNumber(StoredProfile? profile) => profile is null ? null
+        : profile.IsEmailProvisioned || profile.HasOwnEmail
+            ? new StoredProfile { Name = profile.Name, Language = profile.Language, TimeZone = profile.TimeZone }
+            : new StoredProfile(profile) { Phone = string.Empty };
 }

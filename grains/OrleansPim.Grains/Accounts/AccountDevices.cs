@@ -27,6 +27,8 @@ internal sealed class AccountDevices(
             return AuthenticationResult.Denied;
         }
 
+        if (state.IsSuspended())
+            throw AccountSuspension.Refusal();
         if (TotalLossHold.IsSet(state) && !ImportSignIn.IsAnnounced)
             throw TotalLossHold.Refusal();
         var id = new DeviceId(device.Id);

@@ -49,6 +49,22 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
+    /// <summary>Lets the copy follow a suspension or its end, without loading the bodies of items.</summary>
+    /// <inheritdoc cref="FollowAsync"/>
+    public async Task FollowStatusAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await subscriber.Existence.NoteAsync(
+                async () => NoteOf(await subscriber.ReadEvenIfDeletedAsync(ReadConsistency.Linearizable, needsProperties: false, cancellationToken)),
+                cancellationToken);
+        }
+        catch (Exception exception) when (exception is ReplicationException or UnavailableException)
+        {
+            throw new OutcomeUnknownException($"The status was changed, but the list of suspensions may not show it yet. Try again. {exception.Message}");
+        }
+    }
+
     /// <summary>Makes the copy say what the ledger says.</summary>
     /// <returns>The profile.</returns>
     /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>

@@ -23,6 +23,9 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         ChangeAuthorization.RequireOperator();
         if (request.LinkLifetime is { } lifetime)
             LinkDecider.Check(lifetime);
+        request.Plan?.Check();
+        if (request is not { Plan: null, Generation: 0 })
+            TermsChanges.RequireUpgrade(subscriber.Settings.Regions);
         await _lock.TakeAsync(cancellationToken);
         try
         {
@@ -81,8 +84,9 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         if (state.IsDeleted || DeviceDecider.IsOvertaken(state, request))
             return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false }).EvenIfDeleted();
         var isOnHold = subscriber.Settings.Regions.IsAfterTotalLoss && !request.IsNew;
-        return request.LinkLifetime is { } lifetime
+        var decision = request.LinkLifetime is { } lifetime
             ? LinkDecider.Decide(state, request, AccountAccess.NewLink(subscriber, lifetime), ids.NextId(), recovery, isOnHold)
             : DeviceDecider.Decide(state, request, AppPassword.Generate(ids), ids.NextId(), recovery, isOnHold);
+        return state.Sequence == 0 ? TermsDecider.AddTo(decision, request) : decision;
     };
 }

@@ -114,7 +114,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var condemnationsSeen = ledger.Condemnations;
         using var replay = await subscriber.StartRestoreAsync(ledger);
         var plan = await PlanAsync(ledger, request, identity.Share, cancellationToken);
-        if (request.Quota is { } quota && plan.Exceeds(quota))
+        if ((request.Quota is not null || identity.Share is not null) && ledger.Committed.QuotaOr(request.Quota) is { } quota && plan.Exceeds(quota))
             throw new InvalidException(InvalidReason.QuotaExceeded, "The undo would exceed the storage quota of the collection's owner.");
         _newest = (request.Order, plan.ToResult(withContents: false));
         return await restore.BringBackAsync(ledger, plan.Past, plan.Scope, condemnationsSeen, identity, cancellationToken);

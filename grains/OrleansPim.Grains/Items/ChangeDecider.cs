@@ -70,9 +70,16 @@ internal static class ChangeDecider
     private static ReachedLimit? FindLimit(SubscriberState state, ChangeRequest request, Change change, Step step, EntryStamp stamp, bool mayStore)
     {
         if (!mayStore && change is not (DeleteItem or DeleteCollection))
-            return new ReachedLimit(LimitKind.DeviceBytes, state.Bytes, request.Quota ?? 0);
-        if (StorageQuota.IsExceeded(state, change, request.Quota))
-            return new ReachedLimit(LimitKind.Bytes, state.Bytes, request.Quota ?? 0);
+            return new ReachedLimit(LimitKind.DeviceBytes, state.Bytes, state.HighestQuotaOr(request.Quota ?? 0));
+        if (change is PutItem { Collection.Kind: CollectionKind.Photos, Content.Length: var length }
+            && state.Stored.Terms is { LargestFile: > 0 and var largest } && length > largest)
+        {
+            return new ReachedLimit(LimitKind.FileBytes, length, largest);
+        }
+
+        var quota = state.QuotaOr(request.Quota);
+        if (StorageQuota.IsExceeded(state, change, quota))
+            return new ReachedLimit(LimitKind.Bytes, state.Bytes, quota ?? 0);
         return MayAddProperties(change) && IsOverfull(state, step, stamp)
             ? new ReachedLimit(LimitKind.PropertyBytes, state.PropertyBytes, SubscriberLimits.PropertyBytes)
             : null;

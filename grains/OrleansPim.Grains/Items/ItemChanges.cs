@@ -52,7 +52,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
         long stored = 0;
         var result = await changes.RunAsync(request.RequestId, request.Device, Decide, arrivedAt, condemnationsSeen, cancellationToken);
-        _allowance.Spend(request.Device, request.Quota, stored);
+        _allowance.Spend(request.Device, AllowanceOf(ledger.Committed, request), stored);
         if (stored > 0 && result.IsCommitted && condemnationsSeen is not null && CallerCredential.Announced is { } sender)
             Capacity?.Uploads.Release(sender, [.. request.Changes.OfType<PutItem>().Select(put => put.Content).OfType<ContentReference>()]);
         return result;
@@ -74,7 +74,11 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     /// <summary>Decides a request under the device's write allowance and the silo's limit of a subscriber's size.</summary>
     public Decision<ChangeResult> DecideWithLimits(
         SubscriberState state, ChangeRequest request, DateTimeOffset time, RefusalReason? denial, Amendment? amendment = null) => ChangeDecider.Decide(
-        state, request, time, !_allowance.IsSpent(request.Device, request.Quota), denial, Capacity?.MaximumStateLength, amendment?.Amend);
+        state, request, time, !_allowance.IsSpent(request.Device, AllowanceOf(state, request)), denial, Capacity?.MaximumStateLength, amendment?.Amend);
+
+    // A lower plan must not stop a device for what it stored under a higher one.
+    private static long? AllowanceOf(SubscriberState state, ChangeRequest request) =>
+        state.QuotaOr(request.Quota) is null ? null : state.HighestQuotaOr(request.Quota ?? 0);
 
     /// <inheritdoc cref="ISubscriberGrain.WriteChunkAsync"/>
     public async Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken)

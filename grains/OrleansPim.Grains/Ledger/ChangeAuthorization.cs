@@ -38,7 +38,8 @@ internal readonly struct ChangeAuthorization
 
         // The service asks. With the credential, a deleted account would refuse the read, and a retry would not get its first result.
         CallerCredential.Withdraw();
-        return new ChangeAuthorization(credential, credential.IsValidIn(await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)));
+        var info = SuspendedAccount.Check(await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken));
+        return new ChangeAuthorization(credential, credential.IsValidIn(info));
     }
 
     /// <summary>Refuses every credential. Call it first in a change that only an operator may make.</summary>

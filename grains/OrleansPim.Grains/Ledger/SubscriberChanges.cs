@@ -153,6 +153,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         var before = ledger.Decided;
         var decision = authorization.Decide(before, now, requestId, device, decide);
         decision = DeletedAccount.Check(before, subscriber.Id, requestId, decision);
+        decision = SuspendedAccount.Check(before, subscriber.Id, requestId, decision);
         if (decision.Content is not { } content)
         {
             if (ledger.Committed.Requests.Find(requestId) is null)

@@ -249,7 +249,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         await Loader.DropAsync();
     }
 
-    private SubscriberState Serve(SubscriberState? state) => DeletedAccount.Check(state ?? throw Unknown(), Id);
+    private SubscriberState Serve(SubscriberState? state) => SuspendedAccount.Check(DeletedAccount.Check(state ?? throw Unknown(), Id), Id);
 
     private Ledger<SubscriberState> Serve(Ledger<SubscriberState>? ledger)
     {
@@ -262,9 +262,9 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         if (Revocations is not null)
             await Revocations.ApplyAsync(null, cancellationToken);
         if (await Summaries.TryReadAsync(consistency, needsProperties, cancellationToken) is { } summary)
-            return summary;
+            return summary with { State = SuspendedAccount.Check(summary.State, Id) };
         var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
-        return ledger is null ? null : new SummaryRead(ledger.Committed, ledger.Head);
+        return ledger is null ? null : new SummaryRead(SuspendedAccount.Check(ledger.Committed, Id), ledger.Head);
     }
 
     // Proof of rule L1. ledger.Age counts from the start of the last exchange in which a quorum confirmed the state. So the state includes every commit

@@ -49,11 +49,21 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
         }
 
         _indexedRound = Math.Max(_indexedRound, round);
+
+        // Another activation may have resumed the account.
+        if (IsPaused(ledger.Committed)
+            && (await context.Subscriber.ReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: false, cancellationToken)).IsSuspended())
+        {
+            return OutboxRules.Paused;
+        }
+
         if (OutboxRules.FindWait(ledger.Committed.Scheduling, _lease?.Id, context.Time.GetUtcNow()) is { } wait)
             return wait < OutboxRules.LongestSleep ? wait : OutboxRules.LongestSleep;
         Begin();
         return TimeSpan.Zero;
     }
+
+    private static bool IsPaused(SubscriberState state) => state.IsSuspended() && state.Scheduling.Jobs.Count > 0;
 
     private async Task RunAsync()
     {
@@ -82,6 +92,8 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
     private async Task PassAsync()
     {
         var lease = _lease ??= new OutboxLease(context, _results);
+        if (context.Subscriber.Loader.Current is { IsDropped: false } ledger && IsPaused(ledger.Committed))
+            return;
         if (await lease.TryTakeAsync(_indexedRound))
         {
             var (outbox, now) = ((await lease.ReadAsync()).Scheduling, context.Time.GetUtcNow());

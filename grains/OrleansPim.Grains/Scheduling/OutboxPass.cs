@@ -36,6 +36,8 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
             var state = await lease.ReadAsync();
             if (Find(state, job) is not { } current)
                 return true;
+            if (state.IsSuspended())
+                return false;
             if (OutboxRules.StatusOf(results.StatusesOf(current)[position]) != DeliveryStatus.Waiting)
                 continue;
             var message = new OutgoingMessage(IdOf(job, position), job, messages[position].Message, messages[position].Recipient);

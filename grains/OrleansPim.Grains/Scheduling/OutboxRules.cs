@@ -20,6 +20,9 @@ internal static class OutboxRules
     /// <summary>The longest time that the sweeper leaves a subscriber alone, since a new job may have ended the wait.</summary>
     public static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(10);
 
+    /// <summary>The wait that tells the sweeper that the account is suspended. No other wait has this length.</summary>
+    public static readonly TimeSpan Paused = TimeSpan.FromMinutes(15);
+
     /// <summary>How long a quiet update waits for further replies.</summary>
     public static readonly TimeSpan UpdateDelay = TimeSpan.FromMinutes(1);
 

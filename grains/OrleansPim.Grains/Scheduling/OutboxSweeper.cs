@@ -25,7 +25,7 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
     /// <summary>The number of subscribers with pending messages at the last sweep.</summary>
     public int Pending { get; private set; }
 
-    /// <summary>How long this sweeper has seen the oldest entry, at the last sweep.</summary>
+    /// <summary>How long this sweeper has seen the oldest entry, at the last sweep. The time of a suspension does not count.</summary>
     public TimeSpan OldestAge { get; private set; }
 
     /// <summary>Reads the changed shards, and wakes the subscribers that are due. A shard that cannot be read does not hold up the others.</summary>
@@ -37,7 +37,7 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
         _progress = _shards.Values.SelectMany(shard => shard.Entries).Distinct()
             .ToDictionary(entry => entry, entry => known.GetValueOrDefault(entry) ?? new Progress(time.GetTimestamp()));
         Pending = _progress.Keys.DistinctBy(entry => entry.Subscriber).Count();
-        OldestAge = _progress.Values.Select(progress => time.GetElapsedTime(progress.SeenAt)).DefaultIfEmpty().Max();
+        OldestAge = _progress.Values.Where(progress => !progress.IsPaused).Select(progress => time.GetElapsedTime(progress.SeenAt)).DefaultIfEmpty().Max();
         foreach (var some in _progress.Where(pair => time.GetElapsedTime(pair.Value.SeenAt) >= pair.Value.DueAfter).ToList().Chunk(Concurrency))
             await Task.WhenAll(some.Select(pair => WakeAsync(pair.Key, pair.Value, cancellationToken)));
         if (failure is not null)
@@ -57,6 +57,9 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
             SchedulingLog.WakeFailed(settings.Logger, new LedgerId(entry.Subscriber.Value), exception.Message);
         }
 
+        progress.IsPaused = wait == OutboxRules.Paused;
+        if (progress.IsPaused)
+            progress.SeenAt = settings.Time.GetTimestamp();
         progress.DueAfter = settings.Time.GetElapsedTime(progress.SeenAt) + wait;
     }
 
@@ -111,7 +114,9 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
 
     private sealed class Progress(long seenAt)
     {
-        public long SeenAt => seenAt;
+        public long SeenAt { get; set; } = seenAt;
+
+        public bool IsPaused { get; set; }
 
         public TimeSpan DueAfter { get; set; }
     }

@@ -109,6 +109,10 @@ internal static class StateReads
         MassDeletions = state.SummarizedDeletions
             ?? [.. state.Deletions.Reported.Select(window => window.ToMassDeletion() with { IsSettled = DeletionWindows.IsSettled(state, window) })],
         DeletedAt = state.Stored.Deletion is { } deletion ? StateViews.ToTime(deletion.AtUnixMs) : null,
+        Suspension = state.FindSuspension(),
+        Plan = state.FindPlan(),
+        Generation = state.Stored.Terms?.Generation ?? 0,
+        IsRecycled = state.Stored.Terms is { IsRecycled: true },
     };
 
     /// <summary>All collections, in the order of kind and name.</summary>

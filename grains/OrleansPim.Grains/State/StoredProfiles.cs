@@ -16,8 +16,13 @@ internal static class StoredProfiles
     public static SubscriberProfile Of(SubscriberState state) => ToProfile(Find(state));
 
     /// <summary>The note for a state.</summary>
-    public static ByteString NoteOf(SubscriberState state, bool? isEmailConfirmed) => Find(state) is not { } stored ? ByteString.Empty
-        : (stored.Email.Length > 0 && isEmailConfirmed is { } known ? new StoredProfile(stored) { IsEmailConfirmed = known } : stored).ToByteString();
+    public static ByteString NoteOf(SubscriberState state, bool? isEmailConfirmed)
+    {
+        var note = new StoredProfile(Find(state) ?? new StoredProfile()) { IsSuspended = state.IsSuspended() && !state.IsDeleted };
+        if (note.Email.Length > 0 && isEmailConfirmed is { } known)
+            note.IsEmailConfirmed = known;
+        return note.ToByteString();
+    }
 
     /// <summary>What a note says.</summary>
     /// <exception cref="CorruptReplicasException">It cannot be parsed.</exception>
@@ -26,7 +31,7 @@ internal static class StoredProfiles
         try
         {
             var stored = StoredProfile.Parser.ParseFrom(note);
-            return new ProfileCopy(ToProfile(stored), stored.HasIsEmailConfirmed ? stored.IsEmailConfirmed : null);
+            return new ProfileCopy(ToProfile(stored), stored.HasIsEmailConfirmed ? stored.IsEmailConfirmed : null) { IsSuspended = stored.IsSuspended };
         }
         catch (InvalidProtocolBufferException exception)
         {
@@ -45,4 +50,8 @@ internal static class StoredProfiles
 /// <summary>What the note of an existence record says.</summary>
 /// <param name="Profile">The profile.</param>
 /// <param name="IsEmailConfirmed">Whether the address was confirmed or only typed; <see langword="null"/> if an operator or an older version set it.</param>
-internal sealed record ProfileCopy(SubscriberProfile Profile, bool? IsEmailConfirmed = null);
+internal sealed record ProfileCopy(SubscriberProfile Profile, bool? IsEmailConfirmed = null)
+{
+    /// <summary>Whether the account is suspended and not deleted.</summary>
+    public bool IsSuspended { get; init; }
+}

@@ -28,7 +28,7 @@ internal static class StoredShape
             && (subscriber.Rollback is not { } rollback || (IsTime(rollback.AtUnixMs) && IsTime(rollback.SinceUnixMs)))
         && subscriber.Grants.All(IsRight) && subscriber.ShareLinks.All(IsRight)
             && subscriber.CalendarLinks.All(link => IsTime(link.MadeUnixMs) && IsTime(link.UsedUnixMs)) && subscriber.Feeds.All(IsRight)
-            && subscriber.Deletion is null or { BeforeSequence: >= 0 }
+            && subscriber.Deletion is null or { BeforeSequence: >= 0 } && IsTime(subscriber.Terms?.Suspension?.SinceUnixMs ?? 0)
             && subscriber.FormerLives.All(former => former is { Epoch.Length: IdLength, Sequence: >= 0 }) ? subscriber : throw Refuse("subscriber");
 
     public static StoredDevice Check(StoredDevice? device) =>

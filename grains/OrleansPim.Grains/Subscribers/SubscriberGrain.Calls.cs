@@ -61,6 +61,9 @@ internal sealed partial class SubscriberGrain
 
     public Task ReturnAccountAsync(CancellationToken cancellationToken) => _removal.ReturnAsync(cancellationToken);
 
+    public Task<int> ChangeAccountAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken) =>
+        new TermsChanges(_ledger, _changes, Scheduler).RunAsync(requestId, change, cancellationToken);
+
     public Task<SubscriberStanding> GetStandingAsync(CancellationToken cancellationToken) =>
         RunAndDeactivateAsync(() => _ledger.ExamineAsync(cancellationToken));
 

@@ -70,7 +70,8 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
             throw Fail(blobs, "would have given up a history that is not restored from the vault yet");
 
         // 2. The dropped entries are older than the window. 3. The history is too long, and about half of what is allowed stays.
-        if (beginning.TimeUnixMs >= start && (historyLimit is not { } limit
+        var allowed = current.Stored.Terms?.HighestQuota > historyLimit ? current.Stored.Terms.HighestQuota : historyLimit;
+        if (beginning.TimeUnixMs >= start && (allowed is not { } limit
             || await WeighAsync(blobs, head, beginning, cancellationToken) < (limit / 2) - (limit / 16) + (Math.Max(0, limit - current.Bytes) / 2)))
         {
             throw Fail(blobs, $"would have dropped the history up to entry {beginning.Sequence}, which is within the retention window and the limit");

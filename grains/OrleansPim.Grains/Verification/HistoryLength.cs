@@ -6,7 +6,7 @@ using OrleansPim.Replication.Ledger;
 namespace OrleansPim.Grains.Verification;
 
 /// <summary>Adds up, entry by entry, how much of what is stored for a subscriber is there for going back in time only.</summary>
-/// <param name="limit">How much there may be, in bytes.</param>
+/// <param name="limit">How much there may be, in bytes, unless a plan of the account has ever had a higher quota.</param>
 /// <remarks>
 /// Every body counts from the entry on that replaces or deletes it, beside what entries take themselves. A body that lies under several names counts as
 /// often, though it is stored once. Not thread-safe.
@@ -93,6 +93,7 @@ internal sealed class HistoryLength(long limit)
     // What an entry has made the past is known from the state after it.
     private void Complete(SubscriberState after)
     {
+        limit = after.HighestQuotaOr(limit);
         Bytes += Math.Max(0, _put - (after.Bytes - _before));
         _before = after.Bytes;
         if (_last.Entry.Sequence > 0 && Bytes - (_marks.Count > 0 ? _marks[^1].Bytes : 0) >= limit / MarksPerLimit)

@@ -14,6 +14,19 @@ internal static class AccountActions
     // An operator who can change the e-mail address can have a link sent to it.
     public static ActionKind Profile { get; } = Access("change the profile", AccountOrderKinds.Profile);
 
+    public static ActionKind Delete { get; } =
+        new("delete the account", AuditRule.LogAndNotify, ApprovalRule.AlwaysAndOverLimit) { Category = AccountOrderKinds.DeleteAccount };
+
+    public static ActionKind Return { get; } =
+        new("bring the deleted account back", AuditRule.LogAndNotify, ApprovalRule.OverLimitUnlessOwner) { Category = AccountOrderKinds.ReturnAccount };
+
+    public static ActionKind Suspend { get; } = Access("suspend the account", AccountOrderKinds.Suspend);
+
+    public static ActionKind Resume { get; } = new("end the suspension of the account", AuditRule.LogAndNotify) { Category = AccountOrderKinds.Resume };
+
+    public static ActionKind ReissueLink { get; } =
+        new("make a new link for the account, if it has never had a device", AuditRule.LogAndNotify, ApprovalRule.OverLimit);
+
     public static ActionKind AddDevice(string device) =>
         Access($"make a password for the device {device}", AccountOrderKinds.AddDevice) with { Device = device };
 

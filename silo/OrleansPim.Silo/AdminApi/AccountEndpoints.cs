@@ -4,30 +4,35 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Deletes accounts and brings them back, for operators.</summary>
+/// <summary>Deletes accounts, brings them back and empties their outboxes, for operators.</summary>
 internal static class AccountEndpoints
 {
-    private static readonly ActionKind Return =
-        new("bring the deleted account back", AuditRule.LogAndNotify, ApprovalRule.OverLimitUnlessOwner) { Category = AccountOrderKinds.ReturnAccount };
+    private static readonly ActionKind Drop = AccountActions.Access("discard the waiting invitations", AccountOrderKinds.DropOutbox);
 
     public static void MapAccounts(this IEndpointRouteBuilder routes)
     {
         routes.MapDelete("/subscribers/{id}", DeleteAsync).NeedsToAct(OperatorRole.Support);
         routes.MapPost("/subscribers/{id}/return", ReturnAsync).NeedsToAct(OperatorRole.Support);
+        routes.MapDelete("/subscribers/{id}/outbox", DropOutboxAsync).NeedsToAct(OperatorRole.Operator);
     }
 
+    private static Task<IResult> DropOutboxAsync(string id, AccountControl control, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(Drop, [id], async () =>
+            TypedResults.Ok(new DroppedMessages(id, await control.ChangeAsync(SubscriberId.Parse(id), new DropOutbox(), cancellationToken))));
+
     private static Task<IResult> DeleteAsync(string id, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
-        admin.RunAsync(new ActionKind("delete the account", AuditRule.LogAndNotify, ApprovalRule.Always), [id], async () =>
+        admin.RunAsync(AccountActions.Delete, [id], async () =>
         {
             var deletion = await client.Subscriber(SubscriberId.Parse(id)).DeleteAccountAsync(cancellationToken);
             return TypedResults.Ok(new AccountDeleted(id, deletion.At, deletion.GoneAt));
         });
 
     private static Task<IResult> ReturnAsync(string id, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
-        admin.RunAsync(Return, [id], async () =>
+        admin.RunAsync(AccountActions.Return, [id], async () =>
         {
             await client.Subscriber(SubscriberId.Parse(id)).ReturnAccountAsync(cancellationToken);
             return TypedResults.NoContent();

@@ -20,9 +20,6 @@ internal static class NewSubscribersEndpoint
 {
     private static readonly RoundPace Pace = new(SubscriberListEndpoints.MaximumParallel, SubscriberListEndpoints.Patience);
 
-    private static readonly ActionKind Reissue =
-        new("make a new link for the account, if it has never had a device", AuditRule.LogAndNotify, ApprovalRule.OverLimit);
-
     public static void MapNewSubscribers(this IEndpointRouteBuilder routes)
     {
         routes.MapPost("/subscribers", AddAsync).NeedsToAct(OperatorRole.Operator);
@@ -31,7 +28,7 @@ internal static class NewSubscribersEndpoint
 
     private static Task<IResult> ReissueAsync(
         [FromBody] string[] ids, int days, SubscriberRound round, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
-        admin.RunAsync(Reissue, ids, async () =>
+        admin.RunAsync(AccountActions.ReissueLink, ids, async () =>
         {
             if (days < 1 || days > LinkRequest.MaximumLifetime.Days)
                 throw new InvalidException(InvalidReason.Limit, $"A link must be valid for 1 to {LinkRequest.MaximumLifetime.Days} days.");

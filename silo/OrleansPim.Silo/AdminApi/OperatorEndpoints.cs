@@ -3,6 +3,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi;
 
@@ -42,6 +43,7 @@ internal static class OperatorEndpoints
                 one.Name, one.IsSpare ? OperatorFigures.Spare : NeededRole.NameOf(one.Role), one.IsValid(now), one.NamedAt, one.NamedBy, one.EndsAt, one.RevokedAt)
             {
                 OpenedAt = one.OpenedAt,
+                Share = one.Role == OperatorRole.Program ? one.Share : null,
             }),
 
             // Who has no token here can be revoked all the same, and so has to be seen.
@@ -51,7 +53,8 @@ internal static class OperatorEndpoints
     }
 
     private static Task<IResult> AddAsync(
-        string name, string role, int? days, HttpContext http, OperatorStore operators, AdminRequest admin, CancellationToken cancellationToken)
+        string name, string role, int? days, HttpContext http, OperatorStore operators, AccountControl control, AdminRequest admin,
+        CancellationToken cancellationToken)
     {
         var approval = NeededRole.Find(role) == OperatorRole.Owner ? ApprovalRule.Always : ApprovalRule.Never;
         return admin.RunAsync(new ActionKind($"give {name} a token with the role {role}", Approval: approval), async () =>
@@ -63,6 +66,9 @@ internal static class OperatorEndpoints
                 throw new InvalidException(InvalidReason.Limit, $"Unknown role '{role}'. Valid roles: {roles}.");
             }
 
+            // Version 0.5.0 cannot read a list that has this role.
+            if (known == OperatorRole.Program)
+                control.RequireUpgrade();
             var validity = days ?? DefaultDays;
             if (validity is < 1 or > MaximumDays)
                 throw new InvalidException(InvalidReason.Limit, $"A token must be valid for 1 to {MaximumDays} days.");

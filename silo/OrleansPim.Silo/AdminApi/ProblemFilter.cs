@@ -58,7 +58,8 @@ internal sealed partial class ProblemFilter(Readiness readiness, ILogger<Problem
     {
         InvalidException { Reason: InvalidReason.UnknownSubscriber } => Problem(StatusCodes.Status404NotFound, exception),
         InvalidException { Reason: InvalidReason.ReleaseInUse or InvalidReason.NotHeld or InvalidReason.NotDeleted or InvalidReason.HistoryLost } => Problem(StatusCodes.Status412PreconditionFailed, exception),
-        InvalidException { Reason: InvalidReason.AccountDeleted } => Problem(StatusCodes.Status412PreconditionFailed, exception),
+        InvalidException { Reason: InvalidReason.AccountDeleted or InvalidReason.UpgradeNotFinalized } =>
+            Problem(StatusCodes.Status412PreconditionFailed, exception),
         InvalidException { Reason: InvalidReason.HistoryReadLimit } => Unavailable(context, exception.Message),
         InvalidException => Problem(StatusCodes.Status400BadRequest, exception),
         UnavailableException or ConflictException => Unavailable(context, exception.Message),

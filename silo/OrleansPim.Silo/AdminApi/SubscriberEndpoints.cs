@@ -181,6 +181,8 @@ internal static class SubscriberEndpoints
         [.. info.MassDeletions.Select(Figures)])
     {
         DeletedAt = info.DeletedAt,
+        Suspension = info.Suspension,
+        Plan = info.Plan,
         Profile = info.Profile,
         Restore = info.Restore is { } restore ? new RestoreFigures(restore.Since, restore.Done, restore.Total) : null,
     };

@@ -1,11 +1,11 @@
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Actions;
+using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers.Accounts;
 using OrleansPim.Silo.Subscribers.Traffic;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -13,12 +13,10 @@ namespace OrleansPim.Silo.AdminApi;
 /// <summary>Lists the busiest subscribers, and suspends or resumes a device or subscriber.</summary>
 internal static class TrafficEndpoints
 {
-    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(3);
-
     public static void MapTraffic(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/top", GetTopAsync).Needs(OperatorRole.Support);
-        routes.MapGet("/suspensions", (SuspensionStore store, CancellationToken stop) => store.ReadAsync(stop)).Needs(OperatorRole.Support);
+        routes.MapGet("/suspensions", (string? after, SuspensionList list, CancellationToken stop) => list.ReadAsync(after, stop)).Needs(OperatorRole.Support);
         foreach (var pattern in (string[])["/subscribers/{id}/suspension", "/subscribers/{id}/devices/{device}/suspension"])
         {
             routes.MapPut(pattern, SuspendAsync).NeedsToAct(OperatorRole.Operator);
@@ -35,53 +33,57 @@ internal static class TrafficEndpoints
             totals.Gateways, [.. totals.Devices.Select(one => new DeviceRequests(one.Subscriber.Value, one.Device.Value, one.Requests, one.Refused))]);
     }
 
-    private static Task<IResult> SuspendAsync([AsParameters] Call call, PimClient client, TimeProvider time) =>
-        call.Admin.RunAsync(call.Action("suspend", AccountOrderKinds.Suspend, AccountOrderKinds.SuspendDevice), [call.Id], async () =>
-        {
-            var (subscriber, device) = (SubscriberId.Parse(call.Id), call.Device);
-            if (await FindAsync(client.Subscriber(subscriber), time, call.Http.RequestAborted) is { } info
-                && device is not null && !info.Devices.Any(one => one.Id == device))
-            {
-                return TypedResults.Problem($"Subscriber {subscriber} has no device {device}.", statusCode: StatusCodes.Status404NotFound);
-            }
-
-            return await call.PublishAsync(await call.Store.AddAsync(subscriber, device, Caller.Of(call.Http).Name, call.Http.RequestAborted));
-        });
-
-    private static Task<IResult> ResumeAsync([AsParameters] Call call) => call.Admin.RunAsync(
-        call.Action("end the suspension of", AccountOrderKinds.Resume, AccountOrderKinds.ResumeDevice) with { Approval = ApprovalRule.Never },
-        [call.Id],
-        async () => await call.PublishAsync(await call.Store.RemoveAsync(SubscriberId.Parse(call.Id), call.Device, call.Http.RequestAborted)));
-
-    // The lookup only catches typing errors. A subscriber that is overloaded or on hold cannot answer, and must be suspended all the same.
-    private static async Task<SubscriberInfo?> FindAsync(SubscriberClient subscriber, TimeProvider time, CancellationToken cancellationToken)
+    // The account is read to catch typing errors, and for an undo. One that is overloaded or on hold cannot answer, and must be suspended all the same.
+    private static async Task<IResult> SuspendAsync([AsParameters] Call call)
     {
-        using var timeout = new CancellationTokenSource(LookupTimeout, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        try
+        var (before, by, stop) = (await call.FindAsync(), Caller.Of(call.Http), call.Http.RequestAborted);
+        var kind = call.Device is { } label
+            ? AccountActions.Access($"suspend the device {label}", AccountOrderKinds.SuspendDevice) with { Device = label.Value }
+            : AccountActions.Suspend with { Before = before is null ? null : AccountSnapshot.Of(before) };
+        return await call.Admin.RunAsync(kind, [call.Id], async () =>
         {
-            return await subscriber.GetInfoAsync(ReadConsistency.Bounded, stop.Token);
-        }
-        catch (Exception exception) when (exception is (PimException and not InvalidException) or OperationCanceledException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return null;
-        }
+            var (id, device) = (SubscriberId.Parse(call.Id), call.Device);
+            if ((before ?? await call.Control.TryReadAsync(id, stop)) is { } info && device is not null && !info.Devices.Any(own => own.Id == device))
+                return TypedResults.Problem($"Subscriber {id} has no device {device}.", statusCode: StatusCodes.Status404NotFound);
+            await (device is { } one ? call.Control.SetDeviceAsync(id, one, by.Name, stop) : call.Control.SuspendAsync(id, by, stop));
+            return await call.AnswerAsync(id);
+        });
     }
 
-    private sealed record Call(string Id, HttpContext Http, AdminRequest Admin, SuspensionStore Store, IGrainFactory Grains)
+    private static async Task<IResult> ResumeAsync([AsParameters] Call call)
+    {
+        var kind = call.Device is { } label
+            ? new ActionKind($"end the suspension of the device {label}", AuditRule.LogAndNotify)
+            {
+                Category = AccountOrderKinds.ResumeDevice,
+                Device = label.Value,
+            }
+            : AccountActions.Resume with { Before = await call.FindAsync() is { } before ? AccountSnapshot.Of(before) : null };
+        return await call.Admin.RunAsync(kind, [call.Id], async () =>
+        {
+            var (id, stop) = (SubscriberId.Parse(call.Id), call.Http.RequestAborted);
+            await (call.Device is { } device ? call.Control.SetDeviceAsync(id, device, by: null, stop) : call.Control.ResumeAsync(id, false, stop));
+            return await call.AnswerAsync(id);
+        });
+    }
+
+    private sealed record Call(string Id, HttpContext Http, AdminRequest Admin, AccountControl Control, SuspensionList List)
     {
         public DeviceId? Device => Http.GetRouteValue("device") is string label ? SubscriberEndpoints.Device(label) : null;
 
-        public ActionKind Action(string verb, string accountKind, string deviceKind) => Device is { } device
-            ? AccountActions.Access($"{verb} the device {device}", deviceKind) with { Device = device.Value }
-            : AccountActions.Access($"{verb} the account", accountKind);
-
-        /// <summary>Makes the stored list available to this cluster's gateways.</summary>
-        public async Task<IResult> PublishAsync(IReadOnlyList<SuspensionEntry> own)
+        /// <summary>Returns the account; <see langword="null"/> if it is unknown or cannot be read now.</summary>
+        public async Task<SubscriberInfo?> FindAsync()
         {
-            await Grains.GetGrain<ITrafficAdministrationGrain>(0).ReloadAsync(Http.RequestAborted);
-            return TypedResults.Ok(own);
+            try
+            {
+                return await Control.TryReadAsync(SubscriberId.Parse(Id), Http.RequestAborted);
+            }
+            catch (InvalidException exception) when (exception.Reason is InvalidReason.UnknownSubscriber or InvalidReason.SubscriberId)
+            {
+                return null;
+            }
         }
+
+        public async Task<IResult> AnswerAsync(SubscriberId id) => TypedResults.Ok(await List.ReadOwnAsync(id, await FindAsync(), Http.RequestAborted));
     }
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using OrleansPim.Replication;
 using OrleansPim.Silo.AdminApi;
+using OrleansPim.Silo.AdminApi.Carrier;
 using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.AdminApi.Debugging;
 using OrleansPim.Silo.AdminApi.Keys;
@@ -144,6 +145,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         {
             shared.Share<DrillRecord>();
             builder.Services.AddDesk(shared);
+            builder.Services.AddCarrierDocument();
         }
 
         if (HoldsLedgers)
@@ -180,6 +182,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         else
         {
             application.MapDesk(gate);
+            application.MapOpenApi(CarrierDocument.Route);
         }
 
         return application;
@@ -197,6 +200,8 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
     private void MapAdministration(RouteGroupBuilder administration)
     {
         administration.MapOperators();
+        administration.MapCredentials();
+        administration.MapCarrier();
         administration.MapAuditLog();
         administration.MapApprovals();
         administration.MapSubscribers();

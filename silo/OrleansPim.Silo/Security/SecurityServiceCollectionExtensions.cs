@@ -41,6 +41,6 @@ internal static class SecurityServiceCollectionExtensions
 
     /// <summary>Passes on the services that the admin API needs.</summary>
     public static void ShareSecurity(this SharedServices shared) => shared
-        .Share<BearerToken>().Share<OperatorStore>().Share<ApprovalStore>().Share<ListedSubscribers>().Share<SuspensionStore>()
+        .Share<BearerToken>().Share<OperatorStore>().Share<ApprovalStore>().Share<ListedSubscribers>()
         .Share<AuditLog>().Share<AuditLogMemory>().Share<AdminActions>().Share<LastUseNote>().Share<AccountLimit>();
 }

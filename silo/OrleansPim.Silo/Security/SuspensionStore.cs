@@ -6,8 +6,11 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Silo.Security;
 
-/// <summary>The suspended devices and subscribers: one register for the deployment, so that a suspension needs nothing of the subscriber's grain.</summary>
-/// <remarks>Thread-safe. Every method throws <see cref="ReplicationException"/> without a quorum, and may be repeated.</remarks>
+/// <summary>The gateways' list of suspensions: one register for the deployment, which needs nothing of a subscriber's grain.</summary>
+/// <remarks>
+/// It has the suspended devices, and the suspensions of accounts until their ledgers can take them.
+/// Thread-safe. Every method throws <see cref="ReplicationException"/> without a quorum, and may be repeated.
+/// </remarks>
 internal sealed class SuspensionStore(DocumentPool documents, TimeProvider time)
 {
     /// <summary>The most suspensions. Every gateway fetches all of them.</summary>
@@ -32,6 +35,10 @@ internal sealed class SuspensionStore(DocumentPool documents, TimeProvider time)
     public Task<IReadOnlyList<SuspensionEntry>> RemoveAsync(SubscriberId subscriber, DeviceId? device, CancellationToken cancellationToken) =>
         ChangeAsync(subscriber, list => list.FirstOrDefault(Is(subscriber, device)) is { } entry ? [.. list.Except([entry])] : list, cancellationToken);
 
+    /// <summary>Removes one entry, but not a later suspension of the same account.</summary>
+    public Task RemoveAsync(SuspensionEntry entry, CancellationToken cancellationToken) =>
+        _document.ChangeAsync(list => list.Contains(entry) ? [.. list.Except([entry])] : list, cancellationToken);
+
     private static Func<SuspensionEntry, bool> Is(SubscriberId subscriber, DeviceId? device) =>
         entry => entry.Subscriber == subscriber.Value && entry.Device == device?.Value;
 
@@ -39,7 +46,7 @@ internal sealed class SuspensionStore(DocumentPool documents, TimeProvider time)
         SubscriberId subscriber, Func<IReadOnlyList<SuspensionEntry>, IReadOnlyList<SuspensionEntry>?> change, CancellationToken cancellationToken)
     {
         var list = await _document.ChangeAsync(change, cancellationToken)
-            ?? throw new InvalidException(InvalidReason.Limit, $"A deployment can have at most {MaximumCount} suspensions. End one first.");
+            ?? throw new InvalidException(InvalidReason.Limit, $"The gateways' list has room for {MaximumCount} suspensions. End one first.");
         return [.. list.Where(entry => entry.Subscriber == subscriber.Value)];
     }
 }

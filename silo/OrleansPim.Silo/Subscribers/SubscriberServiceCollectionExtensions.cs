@@ -9,6 +9,7 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Subscribers.Accounts;
 using OrleansPim.Silo.Subscribers.Garbage;
 using OrleansPim.Silo.Subscribers.Search;
 
@@ -28,6 +29,8 @@ internal static class SubscriberServiceCollectionExtensions
         services.AddSingleton<ImpactSurvey>();
         services.AddSingleton<RecoveryRound>();
         services.AddSingleton<MissingDataRound>();
+        if (role != NodeRole.Vault)
+            services.AddPeriodicJob<AccountControl>().AddSingleton<AccountNumbers>().AddSingleton<SuspensionList>().AddSingleton<ActionUndo>();
 
         // A gateway holds no ledgers.
         if (!role.HoldsLedgers())
@@ -58,7 +61,11 @@ internal static class SubscriberServiceCollectionExtensions
     {
         shared.Share<SubscriberRound>();
         if (role != NodeRole.Vault)
+        {
             shared.Share<PimClient>().Share<IGrainFactory>().Share<SubscriberListing>().Share<SubscriberSearch>().Share<ImpactSurvey>();
+            shared.Share<AccountControl>().Share<AccountNumbers>().Share<SuspensionList>().Share<ActionUndo>();
+        }
+
         if (role.HoldsLedgers())
             shared.Share<RecoveryRound>().Share<SubscriberVerification>().Share<SubscriberGarbage>().Share<GarbageSweep>().Share<MissingDataRound>();
     }

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Client;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Subscribers.Traffic;
@@ -38,6 +40,24 @@ public sealed class SuspensionTests(SharedChromium chromium) : IClassFixture<Sha
         await Assert.ThrowsAnyAsync<PimException>(() => grain.ReloadAsync(Stop));
         await Assert.ThrowsAnyAsync<PimException>(() => ExchangeAsync(first));
         Assert.Equal(429, await PollAsync(ann));
+    }
+
+    [Fact]
+    public async Task Session_of_a_suspended_account_gets_the_page_that_says_so_and_goes_on_afterwards()
+    {
+        await using var host = new GatewayHost();
+        await host.InitializeAsync();
+        host.Cluster.Regions.RequiresReader6 = true;
+        var ann = await host.NewPhoneAsync("ann");
+        using var browser = await host.SignInAsync(ann);
+        var (access, ids) = (host.Services.GetRequiredService<PimClient>().Subscriber(ann.Subscriber).Access, new RequestIdSource());
+
+        await access.ChangeAccountAsync(ids.Next(), new SuspendAccount(new AccountSuspension(DateTimeOffset.UnixEpoch, "olga", IsByProgram: false)), Stop);
+
+        foreach (var page in (string[])["/", "/contacts", "/settings"])
+            Assert.Contains("Access suspended", (await browser.GetAsync(page)).Text, StringComparison.Ordinal);
+        await access.ChangeAccountAsync(ids.Next(), new ResumeAccount(IsByProgram: false), Stop);
+        Assert.DoesNotContain("Access suspended", (await browser.GetAsync("/contacts")).Text, StringComparison.Ordinal);
     }
 
     [Fact, Trait("Category", "Integration")]

@@ -2,7 +2,7 @@ namespace OrleansPim.Client.Administration;
 
 /// <summary>An operator who has been issued an admin API token.</summary>
 /// <param name="Name">The operator's name.</param>
-/// <param name="Role"><c>viewer</c>, <c>support</c>, <c>operator</c> or <c>owner</c>.</param>
+/// <param name="Role"><c>program</c>, <c>viewer</c>, <c>support</c>, <c>operator</c> or <c>owner</c>.</param>
 /// <param name="IsValid">Whether the token is currently valid.</param>
 /// <param name="NamedAt">The time the token was issued.</param>
 /// <param name="NamedBy">The issuer of the token.</param>
@@ -19,4 +19,7 @@ public sealed record OperatorFigures(
 
     /// <summary>Gets the time a break-glass token was first used, or <see langword="null"/> if it is unused.</summary>
     public DateTimeOffset? OpenedAt { get; init; }
+
+    /// <summary>Gets the <see cref="ProgramShare.Accounts"/> of a program, or <see langword="null"/> for a person.</summary>
+    public int? Share { get; init; }
 }

@@ -26,6 +26,12 @@ public sealed record SubscriberFigures(
     /// <summary>Gets the time the account was deleted, or <see langword="null"/> if it is not deleted.</summary>
     public DateTimeOffset? DeletedAt { get; init; }
 
+    /// <inheritdoc cref="SubscriberInfo.Suspension"/>
+    public AccountSuspension? Suspension { get; init; }
+
+    /// <inheritdoc cref="SubscriberInfo.Plan"/>
+    public AccountPlan? Plan { get; init; }
+
     /// <summary>Gets the restore in progress, or <see langword="null"/> if there is none.</summary>
     public RestoreFigures? Restore { get; init; }
 

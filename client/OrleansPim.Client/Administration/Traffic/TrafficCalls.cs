@@ -13,10 +13,28 @@ public static class TrafficCalls
     /// <summary>Gets all suspensions.</summary>
     /// <param name="client">The node.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public static Task<IReadOnlyList<SuspensionEntry>> GetSuspensionsAsync(this AdministrationClient client, CancellationToken cancellationToken) =>
-        client.Calls.SendAsync<IReadOnlyList<SuspensionEntry>>(HttpMethod.Get, "admin/suspensions", null, cancellationToken);
+    public static async Task<IReadOnlyList<SuspensionEntry>> GetSuspensionsAsync(this AdministrationClient client, CancellationToken cancellationToken)
+    {
+        // Version 0.5.0 ignores the cursor, and repeats its only page.
+        var all = new List<SuspensionEntry>();
+        await foreach (var page in Paging.ReadAsync((string? after) => ReadAsync(after), NextOf).ConfigureAwait(false))
+            all.AddRange(page);
+        return all;
 
-    /// <summary>Makes all gateways refuse a device or subscriber with status 429. The call may be repeated.</summary>
+        async Task<List<SuspensionEntry>> ReadAsync(string? after) =>
+        [
+            .. (await client.Calls.SendAsync<IReadOnlyList<SuspensionEntry>>(
+                HttpMethod.Get, after is null ? "admin/suspensions" : $"admin/suspensions?after={Uri.EscapeDataString(after)}", null, cancellationToken)
+                .ConfigureAwait(false)).Where(entry => after is null || (entry.Device is null && string.CompareOrdinal(entry.Subscriber, after) > 0)),
+        ];
+
+        static string? NextOf(List<SuspensionEntry> page) =>
+            page.Where(entry => entry.Device is null).Select(entry => entry.Subscriber).ToList() is { Count: >= SubscriberList.MaximumLimit } ids
+                ? ids.Max(StringComparer.Ordinal)
+                : null;
+    }
+
+    /// <summary>Suspends a device or subscriber, which then gets status 429. The call may be repeated.</summary>
     /// <param name="client">The node.</param>
     /// <param name="id">The subscriber's id.</param>
     /// <param name="device">The device's label, or <see langword="null"/> for the subscriber.</param>

@@ -34,7 +34,7 @@ internal static class WebDavProperties
         },
         new(PropertyName.Dav("quota-used-bytes"), HasQuota, static (_, context, output) => output.Number(context.Info!.Bytes)),
         new(PropertyName.Dav("quota-available-bytes"), HasQuota, static (_, context, output) =>
-            output.Number(Math.Max(0, context.Options.SubscriberQuota - context.Info!.Bytes))),
+            output.Number(Math.Max(0, (context.Info!.Plan?.Quota ?? context.Options.SubscriberQuota) - context.Info.Bytes))),
     ];
 
     private static LiveProperty OfItem(string local, Action<ItemInfo, Utf8XmlWriter> write) =>

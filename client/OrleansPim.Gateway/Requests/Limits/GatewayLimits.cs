@@ -124,7 +124,7 @@ internal sealed class GatewayLimits
     /// <summary>The reads of a history that a silo has refused.</summary>
     public RefusalCounter HistoryReads { get; } = new(HistoryReadsName);
 
-    /// <summary>The suspensions of <see cref="DeviceTraffic"/>.</summary>
+    /// <summary>The requests of suspended devices and accounts.</summary>
     public RefusalCounter Suspensions { get; } = new(SuspensionName);
 
     private static IEnumerable<Measurement<long>> Read(string name, OutcomeCounter<Exceeded> refusals) =>

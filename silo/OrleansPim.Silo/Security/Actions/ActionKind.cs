@@ -17,8 +17,11 @@ internal sealed record ActionKind(string Description, AuditRule Audit = AuditRul
     /// <summary>The label of the device that the action concerns; it is only logged if it is valid.</summary>
     public string? Device { get; init; }
 
-    /// <summary>Whether the action counts towards the hourly limit of an owner, too.</summary>
-    public bool HurtsMany => Approval is ApprovalRule.OverLimit or ApprovalRule.OverLimitPerList;
+    /// <inheritdoc cref="AuditRecord.Before"/>
+    public AccountSnapshot? Before { get; init; }
+
+    /// <summary>Whether the action counts towards the hourly limit of an owner, too, and towards the share of a program.</summary>
+    public bool HurtsMany => Approval is ApprovalRule.OverLimit or ApprovalRule.OverLimitPerList or ApprovalRule.AlwaysAndOverLimit;
 }
 
 /// <summary>How an admin action is written to the audit log. It is always written before the work begins.</summary>
@@ -37,7 +40,7 @@ internal enum AuditRule
     LogApprovalOnly,
 }
 
-/// <summary>When an admin action needs two-person approval.</summary>
+/// <summary>When a person's admin action needs two-person approval. A program never asks for one: its share limits it.</summary>
 internal enum ApprovalRule
 {
     /// <summary>Never.</summary>
@@ -54,4 +57,7 @@ internal enum ApprovalRule
 
     /// <summary>As soon as there are two owners, because the action affects many subscribers or cannot be undone.</summary>
     Always,
+
+    /// <summary>Both <see cref="Always"/> and <see cref="OverLimit"/>, so that it is limited with a single owner too.</summary>
+    AlwaysAndOverLimit,
 }

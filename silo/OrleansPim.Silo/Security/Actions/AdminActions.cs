@@ -19,6 +19,9 @@ internal sealed class AdminActions(
     /// <summary>The member of a refusal that names the pending approval.</summary>
     public const string ApprovalMember = "approval";
 
+    /// <summary>The member of a refusal that tells a program its cause.</summary>
+    public const string ReasonMember = "reason";
+
     /// <summary>Does the work of an action, unless the action has to be approved first.</summary>
     /// <returns>The answer of the work, or the refusal.</returns>
     /// <exception cref="InvalidException">The list or the reason is not acceptable, or too many approvals are pending.</exception>
@@ -34,6 +37,8 @@ internal sealed class AdminActions(
     private async Task<IResult?> AdmitAsync(AdminAction action, CancellationToken cancellationToken)
     {
         var record = RecordOf(action);
+        if (action.Actor.IsProgram)
+            return await AdmitProgramAsync(action, record, cancellationToken);
         var (pending, isClaimed) = await AskAsync(action, record, cancellationToken);
         if (pending is not null)
         {
@@ -60,6 +65,42 @@ internal sealed class AdminActions(
         return null;
     }
 
+    // No person watches a program, so it is refused instead of waiting for an approval. Its actions are routine, and no alert counts them.
+    private async Task<IResult?> AdmitProgramAsync(AdminAction action, AuditRecord record, CancellationToken cancellationToken)
+    {
+        if (!record.HurtsMany)
+        {
+            await (action.Kind.Audit == AuditRule.LogHourly ? audit.AddRoutineAsync(record, cancellationToken) : audit.AddAsync(record, cancellationToken));
+            return null;
+        }
+
+        var share = action.Actor.Share;
+        var (isWithin, isClaimed) = await ClaimAsync(record, share, cancellationToken);
+        if (isWithin)
+        {
+            await audit.TellAsync(record, cancellationToken);
+            return null;
+        }
+
+        meter.AddBeyondLimit();
+        var refused = record with { Id = ids.NextId(), What = $"was refused: its share of {share} accounts is used up", For = [], IsTold = false, Kind = null };
+        await (isClaimed ? audit.AddAsync(refused with { Undone = record.Id }, cancellationToken) : audit.AddRoutineAsync(refused, cancellationToken));
+        return TypedResults.Problem(
+            $"The program {record.By} may suspend, delete or downgrade {share} accounts within 24 hours, and this would be one more. Nothing was changed. "
+            + $"Try again later, or ask an owner to run: pim operator grant {record.By} --accounts N",
+            statusCode: StatusCodes.Status429TooManyRequests,
+            extensions: [new(ReasonMember, "shareExceeded")]);
+    }
+
+    // Actions can arrive at the same moment, here or at other silos: the one that is logged later counts the earlier ones.
+    private async Task<(bool IsWithin, bool IsClaimed)> ClaimAsync(AuditRecord record, int maximum, CancellationToken cancellationToken)
+    {
+        if (await limit.IsExceededAsync(record, maximum, isClaimed: false, cancellationToken))
+            return (false, false);
+        await audit.ClaimAsync(record, cancellationToken);
+        return (!await limit.IsExceededAsync(record, maximum, isClaimed: true, cancellationToken), true);
+    }
+
     // The vault's process only reads the regions, so it can neither log nor ask for approval. The same request to a silo has done both.
     private async Task<IResult?> AdmitReadOnlyAsync(AdminAction action, CancellationToken cancellationToken)
     {
@@ -78,21 +119,15 @@ internal sealed class AdminActions(
     {
         var rule = action.Kind.Approval;
         var (whom, list) = ScopeOf(action, record);
-        if (rule == ApprovalRule.Always)
-            return (await approvals.AskAsync(record, whom, list, cancellationToken), false);
-        if (rule == ApprovalRule.Never || (rule == ApprovalRule.OverLimitUnlessOwner && !AccountLimit.IsFor(record.Role)))
+        if (rule is ApprovalRule.Always or ApprovalRule.AlwaysAndOverLimit && await approvals.AskAsync(record, whom, list, cancellationToken) is { } pending)
+            return (pending, false);
+        if (rule is ApprovalRule.Never or ApprovalRule.Always || (rule == ApprovalRule.OverLimitUnlessOwner && !AccountLimit.IsFor(record.Role)))
             return (null, false);
 
         // The last part of a long list is short, and must not run before the other parts.
-        var isClaimed = !(list?.Digest.Count > limit.Maximum || await limit.IsExceededAsync(record, isClaimed: false, cancellationToken));
-        if (isClaimed)
-        {
-            // Actions can arrive at the same moment, here or at other silos: the one that is logged later counts the earlier ones.
-            await audit.ClaimAsync(record, cancellationToken);
-            if (!await limit.IsExceededAsync(record, isClaimed, cancellationToken))
-                return (null, isClaimed);
-        }
-
+        var (isWithin, isClaimed) = list?.Digest.Count > limit.Maximum ? (false, false) : await ClaimAsync(record, limit.Maximum, cancellationToken);
+        if (isWithin)
+            return (null, isClaimed);
         meter.AddBeyondLimit();
         if (rule == ApprovalRule.OverLimitPerList && record.Role != OperatorRole.Support)
             return (await approvals.AskForMoreAsync(record, whom, list, cancellationToken), isClaimed);
@@ -113,6 +148,7 @@ internal sealed class AdminActions(
             Kind = kind.Category,
             Device = kind.Device is { } device && DeviceId.IsValid(device) ? device : null,
             HurtsMany = kind.HurtsMany,
+            Before = kind.Before,
         };
     }
 

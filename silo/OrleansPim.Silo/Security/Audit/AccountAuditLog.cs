@@ -53,7 +53,8 @@ internal sealed class AccountAuditLog(DocumentPool documents)
 
     private static IReadOnlyList<AuditRecord> Add(IReadOnlyList<AuditRecord> orders, AuditRecord order)
     {
-        var told = order with { What = AuditRecord.Shorten(order.What), For = [], Request = string.Empty, Why = order.IsReasonTold ? order.Why : null };
+        var why = order.IsReasonTold ? order.Why : null;
+        var told = order with { What = AuditRecord.Shorten(order.What), For = [], Request = string.Empty, Why = why, Before = null };
         return orders.Count < MaximumCount ? [.. orders, told] : [.. orders.Take(FirstCount), .. orders.Skip(FirstCount + 1), told];
     }
 

@@ -5,61 +5,61 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>To how many accounts one person may do something within an hour without a second one.</summary>
-/// <remarks>Thread-safe. Counted from the trail, so at every silo and gateway together.</remarks>
+/// <summary>Limits the accounts that one credential acts on: those of a person within an hour, and those that a program locks out within a day.</summary>
+/// <remarks>Thread-safe. It counts from the audit log, so at every silo and gateway together.</remarks>
 internal sealed class AccountLimit(AuditLog trail, IOptions<AdministrationOptions> options)
 {
-    /// <summary>The time in which accounts are counted.</summary>
+    /// <summary>The period in which a person's accounts are counted.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromHours(1);
 
-    /// <summary>How many may be.</summary>
+    private readonly RecentActions _recent = new(trail);
+
+    /// <summary>The limit of a person.</summary>
     public int Maximum => options.Value.AccountsPerHour;
 
-    /// <summary>Whether all that this role does to accounts counts; of owners only what hurts many does, and the same order again and again.</summary>
-    public static bool IsFor(OperatorRole role) => role < OperatorRole.Owner;
+    /// <summary>Whether all that this role does to accounts counts. Otherwise only what hurts many does, and an owner's repetition of one action.</summary>
+    public static bool IsFor(OperatorRole role) => role is > OperatorRole.Program and < OperatorRole.Owner;
 
-    /// <summary>Whether an order goes beyond it.</summary>
-    /// <param name="order">The order.</param>
-    /// <param name="isClaimed">Whether it is noted down already: only what was noted down before it counts then, so that of many at once as many pass as may.</param>
+    /// <summary>Whether an action exceeds a limit.</summary>
+    /// <param name="order">The action.</param>
+    /// <param name="maximum">The limit, in accounts.</param>
+    /// <param name="isClaimed">Whether it is logged already. Only earlier entries count then, so that of many at once as many pass as may.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    public async Task<bool> IsExceededAsync(AuditRecord order, bool isClaimed, CancellationToken cancellationToken)
+    /// <exception cref="ReplicationException">The audit log cannot be read now.</exception>
+    public async Task<bool> IsExceededAsync(AuditRecord order, int maximum, bool isClaimed, CancellationToken cancellationToken)
     {
-        // A claim that is not found counted nobody.
-        return await CountAsync(order, isClaimed, cancellationToken) is not { } count || count > Maximum;
+        // A claim that is not found counted nobody. The sum spares a long run of actions the set of all their accounts.
+        return await FindCountedAsync(order, isClaimed, cancellationToken) is not { } counted
+            || (counted.Sum(one => one.For.Count) > maximum && CountAccounts(counted) > maximum);
     }
 
-    /// <summary>How many somebody has helped within the hour; beyond <see cref="Maximum"/> not all are counted.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    public Task<int?> CountAsync(Caller caller, DateTimeOffset now, CancellationToken cancellationToken) =>
-        CountAsync(new AuditRecord(Guid.Empty, now, caller.Name, caller.Role, What: "", Request: "", Why: null, For: []), isClaimed: false, cancellationToken);
-
-    private async Task<int?> CountAsync(AuditRecord order, bool isClaimed, CancellationToken cancellationToken)
+    /// <summary>The number of accounts that count towards a caller's limit.</summary>
+    /// <exception cref="ReplicationException">The audit log cannot be read now.</exception>
+    public async Task<int?> CountAsync(Caller caller, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var (accounts, undone, counts) = (order.For.ToHashSet(), new HashSet<Guid>(), !isClaimed);
-        for (long? page = null; accounts.Count <= Maximum;)
-        {
-            var read = await trail.ReadAsync(page, cancellationToken);
-            var orders = read.Entries.Reverse().Select(entry => entry.Read()).OfType<AuditRecord>().Where(one => one.At > order.At - Window).ToList();
-            foreach (var one in orders)
-            {
-                // That an order was not done is noted down after it, so it is read before.
-                if (one.Undone is { } id)
-                    undone.Add(id);
-                if (counts && Counts(one, order) && !undone.Contains(one.Id))
-                    accounts.UnionWith(one.For);
-                counts |= one.Id == order.Id;
-            }
-
-            // One order alone may be older: it was noted down late.
-            if (read.Pages == 0 || (orders.Count == 0 && read.Entries.Count > 0))
-                break;
-            page = read.Pages;
-        }
-
-        return counts ? accounts.Count : null;
+        var nothing = new AuditRecord(Guid.Empty, now, caller.Name, caller.Role, What: "", Request: "", Why: null, For: []);
+        return await FindCountedAsync(nothing, isClaimed: false, cancellationToken) is { } counted ? CountAccounts(counted) : null;
     }
+
+    private static int CountAccounts(List<AuditRecord> actions) => actions.SelectMany(action => action.For).Distinct().Count();
 
     private static bool Counts(AuditRecord earlier, AuditRecord order) =>
-        earlier.By == order.By && earlier.IsTold && (IsFor(order.Role) || earlier.HurtsMany || earlier.What == order.What);
+        earlier.IsTold && (IsFor(order.Role) || earlier.HurtsMany || earlier.What == order.What);
+
+    private async Task<List<AuditRecord>?> FindCountedAsync(AuditRecord order, bool isClaimed, CancellationToken cancellationToken)
+    {
+        var (counted, undone, counts) = (new List<AuditRecord> { order }, new HashSet<Guid>(), !isClaimed);
+        var period = order.Role == OperatorRole.Program ? RecentActions.LongestPeriod : Window;
+        foreach (var one in await _recent.ReadAsync(order.By, order.At, period, cancellationToken))
+        {
+            // The entry that cancels a claim is logged after it, so it is read before.
+            if (one.Undone is { } id)
+                undone.Add(id);
+            if (counts && Counts(one, order) && !undone.Contains(one.Id))
+                counted.Add(one);
+            counts |= one.Id == order.Id;
+        }
+
+        return counts ? counted : null;
+    }
 }

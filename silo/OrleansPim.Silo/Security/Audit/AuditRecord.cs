@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Security.Audit;
@@ -31,17 +32,21 @@ internal sealed record AuditRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReasonTold { get; init; }
 
-    /// <inheritdoc cref="Contracts.Subscribers.AccountOrder.Kind"/>
+    /// <inheritdoc cref="AccountOrder.Kind"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Kind { get; init; }
 
-    /// <inheritdoc cref="Contracts.Subscribers.AccountOrder.Device"/>
+    /// <inheritdoc cref="AccountOrder.Device"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Device { get; init; }
 
-    /// <inheritdoc cref="Contracts.Subscribers.AccountOrder.LastUsedAt"/>
+    /// <inheritdoc cref="AccountOrder.LastUsedAt"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LastUsedAt { get; init; }
+
+    /// <summary>The account as it was before a change of its status or plan, for an undo; <see langword="null"/> if it was not read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AccountSnapshot? Before { get; init; }
 
     /// <summary>Whether it hurts if it is done to many.</summary>
     public bool HurtsMany { get; init; }
@@ -54,4 +59,14 @@ internal sealed record AuditRecord(
 
     /// <summary>Whether it was noted down on the quorum only after it was done, because no quorum answered.</summary>
     public bool IsLate { get; init; }
+}
+
+/// <summary>The status and the plan of an account, as the audit log stores them.</summary>
+internal sealed record AccountSnapshot(
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] AccountSuspension? Suspension,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] AccountPlan? Plan,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsDeleted,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsRecycled)
+{
+    public static AccountSnapshot Of(SubscriberInfo info) => new(info.Suspension, info.Plan, info.DeletedAt is not null, info.IsRecycled);
 }

@@ -8,6 +8,12 @@ internal sealed record Caller(string Name, OperatorRole Role)
     /// <summary>Whether it is the spare token, which only approves what others order.</summary>
     public bool IsSpare { get; init; }
 
+    /// <inheritdoc cref="OperatorEntry.Share"/>
+    public int Share { get; init; }
+
+    /// <summary>Whether the caller is a program.</summary>
+    public bool IsProgram => Role == OperatorRole.Program;
+
     /// <summary>Whoever has the node's own token.</summary>
     public static Caller WithNodeToken { get; } = new(OperatorName.OfNodeToken, OperatorRole.Owner);
 

@@ -4,6 +4,15 @@ namespace OrleansPim.Silo.Security.Roles;
 /// <param name="Role">The least of the roles that may use it.</param>
 internal sealed record NeededRole(OperatorRole Role)
 {
+    /// <summary>Whether the role <see cref="OperatorRole.Program"/> may use the route too.</summary>
+    public bool AdmitsPrograms { get; init; }
+
+    /// <summary>The roles of people, lowest first.</summary>
+    public static IEnumerable<OperatorRole> OfPeople => Enum.GetValues<OperatorRole>().Where(role => role != OperatorRole.Program);
+
+    /// <summary>Whether a role may use the route.</summary>
+    public bool Admits(OperatorRole role) => role == OperatorRole.Program ? AdmitsPrograms : role >= Role;
+
     /// <summary>How people and settings write a role.</summary>
     public static string NameOf(OperatorRole role) => role.ToString().ToLowerInvariant();
 

@@ -19,9 +19,8 @@ internal sealed partial class OperatorGate(
     /// <summary>Answers 401 or 403, with the role that is needed, or lets the request pass.</summary>
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        // A route that declares nothing is nobody's but an owner's.
-        var needed = context.GetEndpoint() is { } endpoint ? endpoint.Metadata.GetMetadata<NeededRole>()?.Role ?? OperatorRole.Owner : OperatorRole.Viewer;
-        var role = NeededRole.NameOf(needed);
+        var needed = FindNeed(context.GetEndpoint());
+        var role = NeededRole.NameOf(needed.Role);
         SignInFinding finding;
         try
         {
@@ -55,7 +54,7 @@ internal sealed partial class OperatorGate(
             return;
         }
 
-        if (finding.Role is not { } has || has < needed)
+        if (finding.Role is not { } has || !needed.Admits(has))
         {
             var his = finding.Role is { } one ? $"the role {NeededRole.NameOf(one)}" : "no role";
             LogRefused(name, his, context.Request.Method, (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText, role);
@@ -74,9 +73,15 @@ internal sealed partial class OperatorGate(
             return;
         }
 
-        context.Features.Set(name == OperatorName.OfNodeToken ? Caller.WithNodeToken : new Caller(name, has) { IsSpare = finding.IsSpare });
+        var caller = new Caller(name, has) { IsSpare = finding.IsSpare, Share = finding.Share };
+        context.Features.Set(name == OperatorName.OfNodeToken ? Caller.WithNodeToken : caller);
         await next(context);
     }
+
+    // A route that declares nothing is nobody's but an owner's. Without a route, the answer is only 404, 405 or 415.
+    private static NeededRole FindNeed(Endpoint? endpoint) => endpoint is RouteEndpoint
+        ? endpoint.Metadata.GetMetadata<NeededRole>() ?? new NeededRole(OperatorRole.Owner)
+        : new NeededRole(OperatorRole.Viewer) { AdmitsPrograms = true };
 
     private async Task<SignInFinding> FindAsync(HttpContext context)
     {
@@ -87,7 +92,7 @@ internal sealed partial class OperatorGate(
         if (company.IsOn && SingleSignOn.HasForm(token))
             return await FindSignedInAsync(context);
         if (await operators.FindAsync(token, context.RequestAborted) is { } caller)
-            return new SignInFinding(caller.Name, caller.Role) { IsSpare = caller.IsSpare };
+            return new SignInFinding(caller.Name, caller.Role) { IsSpare = caller.IsSpare, Share = caller.Share };
         return await operators.FindFormerAsync(token, context.RequestAborted) is { } former
             ? SignInFinding.Unknown($"{former.Name}'s token {former.End}.") with { Former = former }
             : SignInFinding.Unknown("");

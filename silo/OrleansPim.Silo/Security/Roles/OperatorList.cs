@@ -69,6 +69,13 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
         ? this with { Entries = [.. Entries.Select(one => one.Name == name ? one with { OpenedAt = now } : one)] }
         : this;
 
+    /// <summary>Sets the share of a program.</summary>
+    /// <returns>The new list; this list if it has that share; <see langword="null"/> if no program of that name has a valid token.</returns>
+    public OperatorList? Grant(string name, int share, DateTimeOffset now) =>
+        Entries.FirstOrDefault(one => one.Name == name && one.Role == OperatorRole.Program && one.IsValid(now)) is not { } program ? null
+        : program.Share == share ? this
+        : this with { Entries = [.. Entries.Select(one => one == program ? one with { Share = share } : one)] };
+
     /// <summary>Adds an operator. A name may be reused once its token is revoked or expired.</summary>
     /// <returns>The new list; this list if it already has the token; <see langword="null"/> if the name has another valid token.</returns>
     /// <exception cref="InvalidException">The list is full.</exception>
@@ -145,6 +152,10 @@ internal sealed record OperatorEntry(string Name, OperatorRole Role, string Toke
 
     /// <summary>Whether this is a break-glass token: it is kept sealed on paper, belongs to no person, and can only approve the actions of others.</summary>
     public bool IsSpare { get; init; }
+
+    /// <summary>The number of accounts that a program may lock out within 24 hours. A new token begins with 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Share { get; init; }
 
     /// <summary>When a break-glass token was first used; <see langword="null"/> if it is unused.</summary>
     public DateTimeOffset? OpenedAt { get; init; }

@@ -6,6 +6,9 @@ namespace OrleansPim.Silo.Security.Roles;
 [JsonConverter(typeof(JsonStringEnumConverter<OperatorRole>))]
 internal enum OperatorRole
 {
+    /// <summary>A program of the carrier. It may use only the routes that <see cref="NeededRole.AdmitsPrograms"/>, and is no part of the ranking.</summary>
+    Program = -1,
+
     /// <summary>Sees how the service is and who is affected.</summary>
     Viewer = 1,
 

@@ -40,7 +40,7 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
         // Everybody is told before it does anything.
         if (entry is { IsSpare: true, OpenedAt: null })
             await ChangeAsync(list => list.Open(entry.Name, time.GetUtcNow()), cancellationToken);
-        return new Caller(entry.Name, entry.MayActAs) { IsSpare = entry.IsSpare };
+        return new Caller(entry.Name, entry.MayActAs) { IsSpare = entry.IsSpare, Share = entry.Share };
     }
 
     /// <summary>Finds out whose token this was, if it opens nothing any more.</summary>
@@ -86,6 +86,12 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
         if (!ReferenceEquals(known.Remember(owner, now), known))
             await ChangeAsync(list => list.Remember(owner, now), cancellationToken);
     }
+
+    /// <summary>Sets the share of a program.</summary>
+    /// <returns><see langword="false"/> if no program of that name has a valid token.</returns>
+    /// <exception cref="ReplicationException">Nothing was done, or it cannot be told.</exception>
+    public async Task<bool> GrantAsync(string name, int share, CancellationToken cancellationToken) =>
+        await ChangeAsync(list => list.Grant(name, share, time.GetUtcNow()), cancellationToken) is not null;
 
     /// <summary>Makes somebody's token worthless, and keeps an owner out who comes by the company's sign-in.</summary>
     /// <returns><see langword="false"/> if there is nobody of that name.</returns>

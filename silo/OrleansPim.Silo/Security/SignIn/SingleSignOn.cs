@@ -83,12 +83,13 @@ internal sealed class SingleSignOn(IOptions<OpenIdOptions> options, TimeProvider
                 + $"1 to {OperatorName.MaximumLength} characters from a-z 0-9 . _ @ -.");
 
         // Whole values only: a "project owner" of something else is no owner here.
-        var roles = person.FindAll(_options.RoleClaim).Select(claim => NeededRole.Find(claim.Value)).OfType<OperatorRole>().ToList();
+        var roles = person.FindAll(_options.RoleClaim).Select(claim => NeededRole.Find(claim.Value)).OfType<OperatorRole>()
+            .Intersect(NeededRole.OfPeople).ToList();
         return roles.Count > 0
             ? new SignInFinding(name, roles.Max())
             : new SignInFinding(name, null,
                 $"The claim {_options.RoleClaim} of your SSO token contains none of "
-                + $"{string.Join(", ", Enum.GetValues<OperatorRole>().Select(NeededRole.NameOf))}.");
+                + $"{string.Join(", ", NeededRole.OfPeople.Select(NeededRole.NameOf))}.");
     }
 
     private bool CheckTimes(DateTime? from, DateTime? until, SecurityToken token)
@@ -127,6 +128,9 @@ internal sealed class SingleSignOn(IOptions<OpenIdOptions> options, TimeProvider
 /// <param name="Trouble">What is wrong, for the person.</param>
 internal sealed record SignInFinding(string? Name, OperatorRole? Role, string Trouble = "")
 {
+    /// <inheritdoc cref="Caller.Share"/>
+    public int Share { get; init; }
+
     /// <summary>Whose token it was, if it is one that opens nothing any more.</summary>
     public OperatorEntry? Former { get; init; }
 

@@ -6,8 +6,8 @@ namespace OrleansPim.Silo.Subscribers.Search;
 
 /// <summary>What a search knows of one subscriber. Immutable.</summary>
 /// <remarks>
-/// One array, since there may be millions: the number of stamps, the stamps, the email address's key, and as lines of UTF-8 the id, the folded words and
-/// the phone number's digits.
+/// One array, since there may be millions: the number of stamps with a flag, the stamps, the email address's key, and as lines of UTF-8 the id, the folded
+/// words and the phone number's digits.
 /// </remarks>
 internal readonly struct IndexEntry
 {
@@ -23,13 +23,15 @@ internal readonly struct IndexEntry
     /// <summary>The array's header, and the references to it: in the index, in a running round, and with a key in two <see cref="EmailTable"/>s.</summary>
     private const int Overhead = 24 + 8 + 8 + (2 * 12);
 
+    private const int SuspendedFlag = 128;
+
     private readonly byte[] _bytes;
 
-    private IndexEntry(ReadOnlySpan<int> stamps, int emailKey, ReadOnlySpan<byte> lines)
+    private IndexEntry(ReadOnlySpan<int> stamps, int emailKey, ReadOnlySpan<byte> lines, bool isSuspended = false)
     {
         // A collection expression would allocate four times as much.
         _bytes = new byte[1 + ((stamps.Length + 1) * sizeof(int)) + lines.Length];
-        _bytes[0] = (byte)stamps.Length;
+        _bytes[0] = (byte)(stamps.Length | (isSuspended ? SuspendedFlag : 0));
         MemoryMarshal.AsBytes(stamps).CopyTo(_bytes.AsSpan(1));
         MemoryMarshal.Write(_bytes.AsSpan(1 + (stamps.Length * sizeof(int))), in emailKey);
         lines.CopyTo(_bytes.AsSpan(^lines.Length));
@@ -42,10 +44,10 @@ internal readonly struct IndexEntry
     public bool IsNobody => !Text.Contains((byte)'\n');
 
     /// <summary>All that is searched.</summary>
-    public ReadOnlySpan<byte> Text => _bytes.AsSpan(1 + ((_bytes[0] + 1) * sizeof(int)));
+    public ReadOnlySpan<byte> Text => _bytes.AsSpan(1 + ((StampCount + 1) * sizeof(int)));
 
     /// <summary>The <see cref="HashOf"/> the email address, plus its <see cref="RankBits"/>.</summary>
-    public int EmailKey => MemoryMarshal.Read<int>(_bytes.AsSpan(1 + (_bytes[0] * sizeof(int))));
+    public int EmailKey => MemoryMarshal.Read<int>(_bytes.AsSpan(1 + (StampCount * sizeof(int))));
 
     /// <summary>Of the phone number.</summary>
     public ReadOnlySpan<byte> Digits => Text[(Text.LastIndexOf((byte)'\n') + 1)..];
@@ -53,18 +55,24 @@ internal readonly struct IndexEntry
     /// <summary>The most memory that it takes, in bytes.</summary>
     public int Memory => Overhead + ((_bytes.Length + 7) & ~7);
 
+    /// <summary>Whether the existence record says that the account is suspended.</summary>
+    public bool IsSuspended => (_bytes[0] & SuspendedFlag) != 0;
+
+    private int StampCount => _bytes[0] & ~SuspendedFlag;
+
     /// <summary>Makes one.</summary>
     /// <param name="id">Who.</param>
     /// <param name="profile">What was read; <see langword="null"/> if there is nobody.</param>
     /// <param name="isEmailConfirmed"><see langword="null"/> if an operator or an older version set the address.</param>
-    public static IndexEntry Of(string id, SubscriberProfile? profile, bool? isEmailConfirmed = null)
+    /// <param name="isSuspended">Whether the account is suspended.</param>
+    public static IndexEntry Of(string id, SubscriberProfile? profile, bool? isEmailConfirmed = null, bool isSuspended = false)
     {
         if (profile is null)
             return new IndexEntry([], NoEmail, Encoding.ASCII.GetBytes(id));
         string[] words = [SearchText.Fold(profile.Name ?? ""), SearchText.FoldSpelledOut(profile.Name ?? ""), SearchText.Fold(profile.Email ?? "")];
         var lines = $"{id}\n{string.Join(' ', words.Distinct())}\n{SearchText.DigitsOf(profile.Phone ?? "")}";
         var rank = isEmailConfirmed switch { true => 1, null => 2, false => 3 };
-        return new IndexEntry([], profile.Email is { } address ? HashOf(address) | rank : NoEmail, Encoding.UTF8.GetBytes(lines));
+        return new IndexEntry([], profile.Email is { } address ? HashOf(address) | rank : NoEmail, Encoding.UTF8.GetBytes(lines), isSuspended);
     }
 
     /// <summary>A hash of an address, ignoring case. It differs between processes, so a user cannot choose an address that collides.</summary>
@@ -72,12 +80,12 @@ internal readonly struct IndexEntry
 
     /// <summary>The same with what tells whether it has to be read again.</summary>
     /// <param name="stamps">For each region a hash of the existence record's version, as it was listed before it was read; with none it is read again.</param>
-    public IndexEntry Stamped(ReadOnlySpan<int> stamps) => new(stamps, EmailKey, Text);
+    public IndexEntry Stamped(ReadOnlySpan<int> stamps) => new(stamps, EmailKey, Text, IsSuspended);
 
     /// <summary>Whether no region that answers lists another version than when it was read.</summary>
     public bool IsCurrent(ReadOnlySpan<int> stamps)
     {
-        if (_bytes[0] != stamps.Length)
+        if (StampCount != stamps.Length)
             return false;
         for (var region = 0; region < stamps.Length; region++)
         {

@@ -18,7 +18,12 @@ internal sealed class ProfileSource(LedgerSettings settings, PimClient client)
     public async Task<ProfileCopy?> ReadAsync(string id, CancellationToken cancellationToken)
     {
         var (exists, copy) = await ReadCopyAsync(id, cancellationToken);
-        return exists ? copy ?? new(await client.Subscriber(SubscriberId.Parse(id)).PublishProfileAsync(cancellationToken)) : null;
+        if (!exists || copy is not null)
+            return exists ? copy : null;
+
+        // The copy has more than the profile.
+        var profile = await client.Subscriber(SubscriberId.Parse(id)).PublishProfileAsync(cancellationToken);
+        return (await ReadCopyAsync(id, cancellationToken)).Copy ?? new ProfileCopy(profile);
     }
 
     /// <summary>Whether there is such a subscriber, and the copy of the profile if there is one.</summary>

@@ -135,7 +135,7 @@ internal sealed class SubscriberIndex(
     private async Task<IndexEntry?> ReadEntryAsync(string id, CancellationToken cancellationToken)
     {
         var copy = await profiles.ReadAsync(id, cancellationToken);
-        return IndexEntry.Of(id, copy?.Profile, copy?.IsEmailConfirmed);
+        return IndexEntry.Of(id, copy?.Profile, copy?.IsEmailConfirmed, copy is { IsSuspended: true });
     }
 
     private sealed record Listed(string Id, int[] Stamps)

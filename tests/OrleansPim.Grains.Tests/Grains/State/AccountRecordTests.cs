@@ -186,6 +186,9 @@ public sealed class AccountRecordTests
         record.Rollback = new StoredRollback { AtUnixMs = Time, SinceUnixMs = Time, Claim = Bytes(16) };
         record.Resync = new StoredResync { Sequence = Sequence, Stamp = Time, PhotoStamp = Time };
         record.AwaitsData = true;
+        var suspension = new StoredSuspension { SinceUnixMs = Time, By = new string('b', AccountSuspension.MaximumNameLength), IsByProgram = true };
+        record.Terms = new StoredTerms { Suspension = suspension, EndedUnixMs = Time, Generation = 100, IsRecycled = true }
+            .With(new AccountPlan { Name = new string('p', AccountPlan.MaximumNameLength), Quota = AccountPlan.MaximumQuota, LargestFile = 1 << 30 });
         record.Profile = new StoredProfile { Name = text, Email = text, OwnEmail = text, Phone = text };
         (record.Profile.IsEmailProvisioned, record.Profile.IsOwnEmailProvisioned) = (true, true);
         (record.Profile.Language, record.Profile.TimeZone) = (new string('l', 30), new string('z', text.Length));

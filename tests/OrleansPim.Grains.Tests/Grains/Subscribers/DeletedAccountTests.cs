@@ -86,6 +86,7 @@ public sealed class DeletedAccountTests
         ["PreviewUndo"] = () => Ann.PreviewUndoAsync(Undo, Stop),
         ["RevertRelease"] = () => Ann.RevertReleaseAsync(new RevertRequest { Release = "0.9" }, Stop),
         ["Resync"] = () => Ann.ResyncAsync(ResyncTags.Renew, Stop),
+        ["ChangeAccount"] = () => Ann.ChangeAccountAsync(Id, new SetPlan(new AccountPlan { Name = "S" }), Stop),
         ["SettleDeletions"] = () => Ann.SettleDeletionsAsync(Id, Phone, [1], isOnPurpose: true, Stop),
         ["ClaimDeletions"] = () => Ann.ClaimDeletionsAsync(Id, [1], Stop),
         ["ClaimRollback"] = () => Ann.ClaimRollbackAsync(Id, Stop),
@@ -193,7 +194,7 @@ public sealed class DeletedAccountTests
         await ThrowsAsync(InvalidReason.AccountDeleted, Throwing[method]);
         var refusal = await CredentialWorld.RefusalAsync(_credential, Throwing[method]);
 
-        Assert.Equal(method is "RevertRelease" or "Resync" ? InvalidReason.NotAuthorized : InvalidReason.CredentialRevoked, refusal);
+        Assert.Equal(method is "RevertRelease" or "Resync" or "ChangeAccount" ? InvalidReason.NotAuthorized : InvalidReason.CredentialRevoked, refusal);
         Assert.Equal(sequence, await SequenceAsync());
     });
 
@@ -213,6 +214,31 @@ public sealed class DeletedAccountTests
         await DeleteAsync(situation);
 
         await Working[method]();
+    });
+
+    /// <summary>Rule L9. A new method is called here too, unless it is named as one that no device of the account calls.</summary>
+    [Theory, InlineData(Situation.InMemory), InlineData(Situation.NotInMemory)]
+    public Task Suspended_account_refuses_every_call_of_its_devices(Situation situation) => GrainScheduler.RunAsync(async () =>
+    {
+        string[] ofOthers =
+            ["UndoShared", "FindByAddress", "GetStanding", "GetReleases", "PreviewLoss", "AcceptLoss", "AcceptLossFrom", "Release", "PublishProfile"];
+        await FillAsync();
+        await Ann.ChangeAccountAsync(Id, new SuspendAccount(new AccountSuspension(DateTimeOffset.UnixEpoch, "olga", IsByProgram: false)), Stop);
+        var (sequence, served) = (await SequenceAsync(), new List<string>());
+        var calls = Throwing.Concat(Refusing).Concat(Working).ExceptBy(ofOthers, call => call.Key).ToDictionary();
+        calls["SetProfile"] = () => Ann.SetProfileAsync(Id, Phone, new SubscriberProfile { Name = "Ann" }, Stop);
+
+        foreach (var (method, call) in calls)
+        {
+            if (situation == Situation.NotInMemory)
+                _world.Activate("ann");
+            var failure = await CredentialWorld.CallAsync(_credential, () => Record.ExceptionAsync(call).AsTask());
+            if (failure is not InvalidException { Reason: InvalidReason.AccountSuspended or InvalidReason.NotAuthorized })
+                served.Add($"{method}: {failure?.Message}");
+        }
+
+        Assert.True(served.Count == 0, string.Join('\n', served));
+        Assert.Equal(sequence, await SequenceAsync());
     });
 
     /// <summary>A gateway lists a phone's collections from the status.</summary>
@@ -307,6 +333,7 @@ public sealed class DeletedAccountTests
 
     private async Task FillAsync()
     {
+        _world.Cluster.Regions.RequiresReader6 = true;
         await _world.ProvisionAsync("ann");
         await _world.ProvisionAsync("bob");
         _password = (await Ann.AddDeviceAsync(Id, new DeviceId("tablet"), Stop)).Credential!.Password;

@@ -1,3 +1,7 @@
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Accounts;
+using OrleansPim.Grains.State;
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
@@ -37,6 +41,18 @@ public sealed class RequestCountTests
     });
 
     [Fact]
+    public Task Cold_poll_learns_the_status_and_the_plan_from_one_read_of_each_store() => GrainScheduler.RunAsync(async () =>
+    {
+        var plan = new AccountPlan { Name = "S", Quota = AccountPlan.MinimumLimit };
+        await ProvisionAsync(new SetPlan(plan), new SuspendAccount(new AccountSuspension(_cluster.Time.GetUtcNow(), "billing", IsByProgram: true)));
+
+        var state = await _cold.Ledger.ReadOutlineAsync(ReadConsistency.Bounded, CancellationToken.None);
+
+        Assert.Equal((true, true, plan), (state.IsSummary, state.IsSuspended(), state.FindPlan()));
+        Assert.All(_stores, store => Assert.Equal((1, 0), (store.Reads, store.Writes)));
+    });
+
+    [Fact]
     public Task A_commit_in_steady_state_is_one_conditional_write_for_each_store_and_no_read() => GrainScheduler.RunAsync(async () =>
     {
         await ProvisionAsync();
@@ -59,11 +75,13 @@ public sealed class RequestCountTests
         Assert.All(_stores, store => Assert.Equal((reads, 5), (store.Reads, store.Writes)));
     });
 
-    private async Task ProvisionAsync()
+    private async Task ProvisionAsync(params AccountChange[] changes)
     {
         var elsewhere = new SubscriberWorld(_cluster, _cluster.NewProcess());
         await elsewhere.ProvisionAsync();
         await elsewhere.ChangeAsync(StateWorld.NewContact("before"));
+        foreach (var (change, id) in changes.Select(change => (change, new RequestId(_cluster.Ids.NextId()))))
+            await elsewhere.Changes.RunAsync(id, DeviceId.Administration, (state, _) => TermsDecider.Decide(state, id, change), CancellationToken.None);
         await elsewhere.Ledger.FlushAsync(TimeSpan.FromSeconds(1));
     }
 }

@@ -3,6 +3,7 @@ using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Verification;
 using OrleansPim.TestKit;
@@ -73,6 +74,26 @@ public sealed class HistoryLimitTests
         await _world.HistoryRestore.RunAsync(new RestoreRequest { Sequence = sequence }, Stop);
 
         Assert.Equal(there, await _world.CountItemsAsync());
+    });
+
+    [Fact]
+    public Task History_may_use_the_highest_quota_that_the_account_ever_had() => GrainScheduler.RunAsync(async () =>
+    {
+        await _world.ProvisionAsync();
+        await SetQuotaAsync(10 * AccountPlan.MinimumLimit);
+        await ChangeManyTimesAsync(NewPhotoAsync, count: 50);
+        await SetQuotaAsync(AccountPlan.MinimumLimit);
+
+        await CollectAsync(Limit);
+
+        Assert.Equal(50, ContentCount());
+        Assert.Null((await _world.Ledger.OpenFreshAsync(ReadConsistency.Linearizable, Stop)).Head.Beginning);
+
+        Task<int> SetQuotaAsync(long quota)
+        {
+            var (id, change) = (new RequestId(_world.Cluster.Ids.NextId()), new SetPlan(new AccountPlan { Quota = quota }));
+            return _world.Changes.RunAsync(id, DeviceId.Administration, (state, _) => TermsDecider.Decide(state, id, change), Stop);
+        }
     });
 
     [Fact]

@@ -103,12 +103,27 @@ public sealed class RouteRolesTests(RunningNode node)
         "POST /admin/vault/runs: operator",
         "PUT /admin/clock: operator",
         "PUT /admin/drill: operator",
+        "GET /admin/v1/accounts/{id}: operator",
+        "GET /admin/v1/numbers/{number}: operator",
+        "GET /admin/v1/share: operator",
+        "PUT /admin/v1/accounts/{id}: operator",
+        "DELETE /admin/v1/accounts/{id}: operator",
+        "POST /admin/v1/accounts/{id}/link: operator",
+        "PUT /admin/v1/accounts/{id}/plan: operator",
+        "POST /admin/v1/accounts/{id}/return: operator",
+        "PUT /admin/v1/accounts/{id}/suspension: operator",
+        "DELETE /admin/v1/accounts/{id}/suspension: operator",
+        "PUT /admin/v1/accounts/{id}/successor: operator",
+        "DELETE /admin/v1/accounts/{id}/successor: operator",
+        "DELETE /admin/subscribers/{id}/outbox: operator",
         "DELETE /admin/operators/{name}: owner",
         "GET /admin/vault/recovery-key: owner",
         "POST /admin/approvals/{approval}: owner",
         "POST /admin/operators/{name}/spare: owner",
         "POST /admin/operators/{name}: owner",
         "POST /admin/token: owner",
+        "POST /admin/operators/{name}/undo: owner",
+        "PUT /admin/operators/{name}/share: owner",
         "PUT /admin/vault/recovery-key: owner",
     ];
 
@@ -143,7 +158,9 @@ public sealed class RouteRolesTests(RunningNode node)
                 var needed = Agreed.Single(line => line.StartsWith($"{NameOf(route)}: ", StringComparison.Ordinal)).Split(": ")[1];
                 var (status, answer) = await KnockAsync(route, token!);
 
-                Assert.Equal((NameOf(route), role, role >= NeededRole.Find(needed) ? 200 : 403), (NameOf(route), role, status));
+                // A program may use the carrier API, and nothing else.
+                var isOpen = role == OperatorRole.Program ? NameOf(route).Contains(" /admin/v1/", StringComparison.Ordinal) : role >= NeededRole.Find(needed);
+                Assert.Equal((NameOf(route), role, isOpen ? 200 : 403), (NameOf(route), role, status));
                 Assert.True(status == 200 || answer.Contains($"needs the role {needed}", StringComparison.Ordinal), answer);
             }
         }

@@ -43,6 +43,29 @@ public sealed class RestoredTrustTests : IAsyncDisposable
         Assert.Equal(0, (await CommandLine.RunAsync(_node, "audit", "verify")).ExitCode);
     }
 
+    [Fact]
+    public async Task Suspensions_plans_recycled_numbers_and_the_share_of_a_program_come_back()
+    {
+        await _node.InitializeAsync();
+        var password = await ReadAsync("password", "subscriber", "add", Subscriber);
+        await NameAsync("billing", "program");
+        string[] commands =
+        [
+            "operator grant billing --accounts 7", $"suspension add {Subscriber}", $"subscriber plan {Subscriber} --quota 5GiB",
+            "subscriber add 4917", "subscriber delete 4917", "subscriber recycle 4917", "vault run",
+        ];
+        foreach (var line in commands)
+            (await CommandLine.RunAsync(_node, line.Split(' '))).Succeeded();
+
+        await LoseAndRestoreAsync();
+
+        Assert.Contains("account is suspended", await ReadOrdersAsync(password), StringComparison.Ordinal);
+        Assert.Matches($"{Subscriber} .*admin.token", (await CommandLine.RunAsync(_node, "suspension", "list")).Output);
+        Assert.Contains("quota 5", (await CommandLine.RunAsync(_node, "subscriber", "plan", Subscriber)).Output, StringComparison.Ordinal);
+        Assert.Matches("already belongs to the account 4917.2", (await CommandLine.RunAsync(_node, "subscriber", "recycle", "4917")).Output);
+        Assert.Contains("\"share\": 7", (await CommandLine.RunAsync(_node, "operator", "list", "--json")).Output, StringComparison.Ordinal);
+    }
+
     /// <summary>As a vault is that a release before this one wrote.</summary>
     [Fact]
     public async Task Where_the_vault_has_no_operators_the_restore_names_who_there_was_by_the_record_and_who_may_act_now()

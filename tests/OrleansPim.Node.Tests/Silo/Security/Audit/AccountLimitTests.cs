@@ -93,7 +93,7 @@ public sealed class AccountLimitTests
         var exceeded = await _cluster.DriveAsync(Task.WhenAll(orders.Select(async order =>
         {
             await _trail.AddAsync([order], CancellationToken.None);
-            return await _limit.IsExceededAsync(order, isClaimed: true, CancellationToken.None);
+            return await _limit.IsExceededAsync(order, _limit.Maximum, isClaimed: true, CancellationToken.None);
         })));
 
         Assert.Equal(3, exceeded.Count(one => !one));
@@ -109,7 +109,23 @@ public sealed class AccountLimitTests
         await AddAsync(NewOrder("ann", "ask for a second person") with { IsTold = false, Undone = undone.Id });
 
         Assert.False(await IsExceededAsync(NewOrder("ann", "add", "s3")));
-        Assert.True(await _cluster.DriveAsync(_limit.IsExceededAsync(NewOrder("ann", "add", "s3"), isClaimed: true, CancellationToken.None)));
+        Assert.True(await _cluster.DriveAsync(_limit.IsExceededAsync(NewOrder("ann", "add", "s3"), 3, isClaimed: true, CancellationToken.None)));
+    }
+
+    [Fact]
+    public async Task Program_is_limited_for_a_day_in_the_accounts_that_it_locks_out()
+    {
+        const int Share = 2 * AuditPage.MaximumCount;
+        await AddAsync([.. Enumerable.Range(0, Share).SelectMany(number => new[] { OfProgram($"s{number}"), OfProgram($"r{number}", hurts: false) })]);
+        _cluster.Time.Advance(TimeSpan.FromHours(23));
+
+        Assert.True(await IsExceededAsync(OfProgram("new"), Share));
+        Assert.False(await IsExceededAsync(OfProgram("s0"), Share));
+        Assert.False(await IsExceededAsync(OfProgram("new"), Share + 1));
+        _cluster.Time.Advance(TimeSpan.FromHours(1));
+        Assert.False(await IsExceededAsync(OfProgram("new"), 1));
+
+        AuditRecord OfProgram(string id, bool hurts = true) => NewOrder("billing", $"{hurts}", id) with { Role = OperatorRole.Program, HurtsMany = hurts };
     }
 
     private AuditRecord NewOrder(string by, string what, params string[] subscribers) =>
@@ -117,5 +133,6 @@ public sealed class AccountLimitTests
 
     private Task AddAsync(params AuditRecord[] orders) => _cluster.DriveAsync(_trail.AddAsync(orders, CancellationToken.None));
 
-    private Task<bool> IsExceededAsync(AuditRecord order) => _cluster.DriveAsync(_limit.IsExceededAsync(order, isClaimed: false, CancellationToken.None));
+    private Task<bool> IsExceededAsync(AuditRecord order, int maximum = 3) =>
+        _cluster.DriveAsync(_limit.IsExceededAsync(order, maximum, isClaimed: false, CancellationToken.None));
 }

@@ -1,0 +1,16 @@
+namespace OrleansPim.Client.Administration;
+
+/// <summary>An account as the carrier API shows it: status, plan and storage use, without any content.</summary>
+/// <param name="Id">The permanent id, which is also the user name.</param>
+/// <param name="Number">The id of the first owner of the account's number. It differs from the id only for a later owner.</param>
+/// <param name="Status">The status.</param>
+/// <param name="CreatedAt">When the account was provisioned.</param>
+/// <param name="Plan">The plan.</param>
+/// <param name="UsedBytes">The bytes that count towards the quota.</param>
+/// <param name="Suspension">The suspension, if there is one.</param>
+/// <param name="Deletion">The deletion, if the account is deleted.</param>
+/// <param name="IsRecycled">Whether the number has passed to another account.</param>
+/// <param name="IsOnHold">Whether the account was created after a total loss, and waits for the data of its devices.</param>
+public sealed record Account(
+    string Id, string Number, AccountStatus Status, DateTimeOffset CreatedAt, AccountPlan Plan, long UsedBytes, AccountSuspension? Suspension,
+    AccountDeletion? Deletion, bool IsRecycled, bool IsOnHold);

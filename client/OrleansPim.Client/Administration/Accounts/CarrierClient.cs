@@ -1,0 +1,64 @@
+namespace OrleansPim.Client.Administration;
+
+/// <summary>The carrier API, for billing programs. Every call may be repeated, and fails with an <see cref="AdministrationException"/>.</summary>
+/// <remarks>Thread-safe. It never retries. It needs a token with the role <c>program</c>, <c>operator</c> or <c>owner</c>.</remarks>
+public sealed class CarrierClient
+{
+    private readonly AdministrationCalls _calls;
+
+    /// <summary>Creates a client.</summary>
+    /// <param name="http">An HTTP client whose base address is the admin API of a node.</param>
+    /// <param name="token">The bearer token.</param>
+    public CarrierClient(HttpClient http, string token) => _calls = new AdministrationCalls(http, token);
+
+    /// <summary>Creates a client with the address and the token of another.</summary>
+    public CarrierClient(AdministrationClient client) => _calls = client.Calls;
+
+    /// <summary>Creates an account, unless it exists. A deleted account gives <see cref="AdministrationError.Exists"/>.</summary>
+    public Task<ProvisionedAccount> ProvisionAsync(string id, NewAccount account, CancellationToken cancellationToken) =>
+        _calls.SendAsync<ProvisionedAccount>(HttpMethod.Put, PathOf(id), account, cancellationToken);
+
+    /// <summary>Gets an account, also a deleted one.</summary>
+    public Task<Account> GetAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Get, id, "", cancellationToken);
+
+    /// <summary>Gets the account of a number's latest owner.</summary>
+    public Task<Account> GetByNumberAsync(string number, CancellationToken cancellationToken) =>
+        _calls.SendAsync<Account>(HttpMethod.Get, $"admin/v1/numbers/{AdministrationCalls.Segment(number)}", null, cancellationToken);
+
+    /// <summary>Creates a new setup link for an account that has never had a device.</summary>
+    public Task<SetupLink> CreateLinkAsync(string id, int days, CancellationToken cancellationToken) =>
+        _calls.SendAsync<SetupLink>(HttpMethod.Post, $"{PathOf(id)}/link", new SetupLinkRequest(days), cancellationToken);
+
+    /// <summary>Replaces the plan.</summary>
+    public Task<Account> SetPlanAsync(string id, AccountPlan plan, CancellationToken cancellationToken) =>
+        _calls.SendAsync<Account>(HttpMethod.Put, $"{PathOf(id)}/plan", plan, cancellationToken);
+
+    /// <summary>Suspends an account.</summary>
+    public Task<Account> SuspendAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Put, id, "/suspension", cancellationToken);
+
+    /// <summary>Ends a suspension. A program cannot end that of a person (<see cref="AdministrationError.Refused"/>).</summary>
+    public Task<Account> ResumeAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Delete, id, "/suspension", cancellationToken);
+
+    /// <summary>Deletes an account. It can be returned for 30 days.</summary>
+    public Task<Account> DeleteAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Delete, id, "", cancellationToken);
+
+    /// <summary>Returns a deleted account, with its data and device passwords.</summary>
+    public Task<Account> ReturnAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Post, id, "/return", cancellationToken);
+
+    /// <summary>Gives the number of a deleted account to a new account, which gets an id of its own.</summary>
+    public Task<ProvisionedAccount> RecycleAsync(string id, NewAccount successor, CancellationToken cancellationToken) =>
+        _calls.SendAsync<ProvisionedAccount>(HttpMethod.Put, $"{PathOf(id)}/successor", successor, cancellationToken);
+
+    /// <summary>Gives a recycled number back to an account. Delete the account of the later owner first.</summary>
+    public Task<Account> ReclaimNumberAsync(string id, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Delete, id, "/successor", cancellationToken);
+
+    /// <summary>Gets the share of the calling program.</summary>
+    public Task<ProgramShare> GetShareAsync(CancellationToken cancellationToken) =>
+        _calls.SendAsync<ProgramShare>(HttpMethod.Get, "admin/v1/share", null, cancellationToken);
+
+    private static string PathOf(string id) => $"admin/v1/accounts/{AdministrationCalls.Segment(id)}";
+
+    private Task<Account> SendAsync(HttpMethod method, string id, string part, CancellationToken cancellationToken) =>
+        _calls.SendAsync<Account>(method, PathOf(id) + part, null, cancellationToken);
+}

@@ -1,0 +1,11 @@
+namespace OrleansPim.Contracts.Subscribers;
+
+// The status and the plan.
+public partial interface ISubscriberGrain
+{
+    /// <summary>Changes the status or the plan. Only an operator may call it, and only after the upgrade to 0.6.0 is finalized.</summary>
+    /// <returns>The number of messages that this attempt has dropped; 0 except for <see cref="DropOutbox"/>.</returns>
+    [Alias("ChangeAccount")]
+    Task<int> ChangeAccountAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation does not support a status or a plan.");
+}

@@ -1,0 +1,37 @@
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.Scheduling;
+
+namespace OrleansPim.Grains.Accounts;
+
+/// <summary>Commits the changes of an account's status and plan.</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChanges changes, SubscriberScheduler scheduler)
+{
+    /// <summary>Refuses terms while a version that would ignore them may still serve.</summary>
+    /// <exception cref="InvalidException">The upgrade is not finalized.</exception>
+    public static void RequireUpgrade(Replication.Regions.RegionSet regions)
+    {
+        if (!regions.RequiresReader6)
+        {
+            throw new InvalidException(
+                InvalidReason.UpgradeNotFinalized, "Version 0.5.0 would ignore this change. Upgrade all processes, and then run: pim upgrade finalize");
+        }
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.ChangeAccountAsync"/>
+    public async Task<int> RunAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken)
+    {
+        ChangeAuthorization.RequireOperator();
+        ChangeRules.Check(requestId, DeviceId.Administration);
+        TermsDecider.Check(change);
+        RequireUpgrade(subscriber.Settings.Regions);
+        var dropped = await changes.RunAsync(
+            requestId, DeviceId.Administration, (state, _) => TermsDecider.Decide(state, requestId, change), cancellationToken);
+        if (change is ResumeAccount && subscriber.Loader.Current?.Committed is { Scheduling.Jobs.Count: > 0 })
+            scheduler.Delivery.Begin();
+        if (change is SuspendAccount or ResumeAccount or PublishStatus)
+            await new ProfileChanges(subscriber, changes).FollowStatusAsync(cancellationToken);
+        return dropped;
+    }
+}

@@ -1,0 +1,136 @@
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security;
+using OrleansPim.Silo.Security.Audit;
+
+namespace OrleansPim.Silo.Subscribers.Accounts;
+
+/// <summary>Returns an account to the status, the plan and the devices that it had before a credential's actions.</summary>
+/// <remarks>
+/// The audit log records that an action began, not how it ended. So each step compares the account with the earlier state, and an undo can be repeated.
+/// It deletes no account that was ever used. Thread-safe.
+/// </remarks>
+internal sealed class ActionUndo(PimClient client, AccountControl control, AccountNumbers numbers, SuspensionStore store)
+{
+    /// <summary>How far the clocks of the audit log and of a ledger may differ, plus the time that a revocation takes.</summary>
+    private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+
+    /// <summary>Undoes the actions on one account, or only reports the steps.</summary>
+    public async Task<UndoneAccount> RunAsync(SubscriberId id, IEnumerable<PastAction> actions, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var (undone, left) = (new List<string>(), new List<string>());
+        try
+        {
+            // The number comes before the return, which then keeps the profile. A deleted account takes no other change.
+            foreach (var action in actions.OrderBy(one => (one.Subject != AccountOrderKinds.Number, one.Subject != AccountOrderKinds.DeleteAccount)))
+            {
+                var step = action.IsOverruled
+                    ? Step.Leave("a later action has changed it again")
+                    : await PlanAsync(await control.ReadAsync(id, cancellationToken), action, cancellationToken);
+                if (step is { Run: null })
+                    left.Add($"{action.First.What}: {step.Text}");
+                else if (step is { Run: { } run } && (isDryRun || await TryRunAsync(run, action, left)))
+                    undone.Add(step.Text);
+            }
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        {
+            // An action is logged before its id is looked up.
+        }
+
+        return new UndoneAccount(id.Value, undone, left, Failure: null);
+    }
+
+    private static async Task<bool> TryRunAsync(Func<Task> run, PastAction action, List<string> left)
+    {
+        try
+        {
+            await run();
+            return true;
+        }
+        catch (InvalidException refusal)
+        {
+            left.Add($"{action.First.What}: {refusal.Message}");
+            return false;
+        }
+    }
+
+    // Returns null if the account is as it was.
+    private async Task<Step?> PlanAsync(SubscriberInfo account, PastAction action, CancellationToken stop)
+    {
+        var (id, first) = (account.Id, action.First);
+        var before = first.Before ?? new AccountSnapshot(null, null, IsDeleted: first.Kind == AccountOrderKinds.ReturnAccount, IsRecycled: false);
+        return action.Subject switch
+        {
+            AccountOrderKinds.Suspend => PlanSuspension(account, before.Suspension, stop),
+            AccountOrderKinds.Plan => account.Plan == before.Plan
+                ? null
+                : new Step("restore the plan", () => control.ChangeAsync(id, new SetPlan(before.Plan ?? AccountPlan.Default), stop)),
+            AccountOrderKinds.DeleteAccount when before.IsDeleted => account.DeletedAt is null ? Step.Leave("an undo deletes no account") : null,
+            AccountOrderKinds.DeleteAccount => account.DeletedAt >= first.At - Tolerance
+                ? new Step("return the account", () => client.Subscriber(id).ReturnAccountAsync(stop))
+                : null,
+            AccountOrderKinds.Number when account.IsRecycled == before.IsRecycled => null,
+            AccountOrderKinds.Number when account.IsRecycled => await PlanReclaimAsync(account, stop),
+            _ when first is { Kind: AccountOrderKinds.SuspendDevice, Device: { } label } =>
+                (await store.ReadAsync(stop)).Any(one => one.Subscriber == id.Value && one.Device == label && one.By == first.By && one.Since >= first.At)
+                    ? new Step($"resume the device {label}", () => control.SetDeviceAsync(id, new DeviceId(label), by: null, stop))
+                    : null,
+            _ when first is { Kind: AccountOrderKinds.RevokeDevice, Device: { } label } => await PlanDeviceAsync(account, new DeviceId(label), first.At, stop),
+            _ => Step.Leave("this command cannot undo it"),
+        };
+    }
+
+    private Step? PlanSuspension(SubscriberInfo account, AccountSuspension? before, CancellationToken stop)
+    {
+        if (account.Suspension?.By == before?.By)
+            return null;
+        return before is null
+            ? new Step("end the suspension", () => control.ResumeAsync(account.Id, isByProgram: false, stop))
+            : new Step($"restore the suspension by {before.By}", async () =>
+            {
+                // A program's suspension does not replace a person's.
+                if (account.Suspension is not null)
+                    await control.ResumeAsync(account.Id, isByProgram: false, stop);
+                await control.SuspendAsync(account.Id, before, stop);
+            });
+    }
+
+    private async Task<Step> PlanReclaimAsync(SubscriberInfo former, CancellationToken stop)
+    {
+        var owner = await numbers.FindOwnerAsync(former, stop);
+        if (owner is { DeletedAt: null } and not { Devices.Count: 0, Bytes: 0 })
+            return Step.Leave($"the account {owner.Id} is in use");
+        return new Step(owner is null ? "take the number back" : $"take the number back from the unused account {owner.Id}", async () =>
+        {
+            if (owner is { DeletedAt: null })
+                await client.Subscriber(owner.Id).DeleteAccountAsync(stop);
+            await numbers.ReclaimAsync(former, stop);
+        });
+    }
+
+    // A device that the subscriber has signed out must stay out, even if an operator tried to revoke it too.
+    private async Task<Step?> PlanDeviceAsync(SubscriberInfo account, DeviceId device, DateTimeOffset revokedAt, CancellationToken stop)
+    {
+        if (account.Devices.Any(one => one.Id == device))
+            return null;
+        var subscriber = client.Subscriber(account.Id);
+        var signOut = (await subscriber.Access.GetAsync(stop)).SignedOut.FirstOrDefault(one => one.Device.Id == device);
+        if (signOut is null || signOut.By != DeviceId.Administration || (signOut.At - revokedAt).Duration() > Tolerance)
+            return Step.Leave("the account has no matching sign-out; see pim device return");
+        return new Step($"reinstate the device {device}", async () =>
+        {
+            if (await subscriber.ReturnDeviceAsync(device, stop) is { } refusal)
+                throw new InvalidException(InvalidReason.Argument, $"The device cannot be reinstated ({refusal}).");
+        });
+    }
+
+    /// <summary>One step, or without work the reason why an action stays.</summary>
+    private sealed record Step(string Text, Func<Task>? Run)
+    {
+        public static Step Leave(string reason) => new(reason, null);
+    }
+}
