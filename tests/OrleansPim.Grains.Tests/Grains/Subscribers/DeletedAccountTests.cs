@@ -223,7 +223,10 @@ public sealed class DeletedAccountTests
     public Task Suspended_account_refuses_every_call_of_its_devices(Situation situation) => GrainScheduler.RunAsync(async () =>
     {
         string[] ofOthers =
-            ["UndoShared", "FindByAddress", "GetStanding", "GetReleases", "PreviewLoss", "AcceptLoss", "AcceptLossFrom", "Release", "PublishProfile"];
+        [
+            "UndoShared", "FindByAddress", "GetStanding", "GetReleases", "PreviewLoss", "AcceptLoss", "AcceptLossFrom", "Release", "PublishProfile",
+            "FindLink", "OpenCalendarLink", "OpenInvitation",
+        ];
         await FillAsync();
         await Ann.ChangeAccountAsync(Id, new SuspendAccount(new AccountSuspension(DateTimeOffset.UnixEpoch, "olga", IsByProgram: false)), Stop);
         var (sequence, served) = (await SequenceAsync(), new List<string>());
