@@ -28,6 +28,10 @@ public sealed class RouteCredentialTests
         ["GET /pages.css"] = NoData,
         ["GET /news.js"] = NoData,
         ["GET /scripts/{name}"] = NoData,
+        ["GET /brand/{name}"] = NoData,
+        ["POST /api/v1/token-exchange"] = SignIn,
+        ["GET /sign-in/provider"] = SignIn,
+        ["GET /sign-in/provider/callback"] = SignIn,
         ["GET /account"] = SignIn,
         ["GET /sign-in"] = SignIn,
         ["POST /sign-in"] = SignIn,
@@ -117,7 +121,7 @@ public sealed class RouteCredentialTests
         request.Headers.Authorization = Phone.Credential(phone.Subscriber.Value, phone.Password);
         request.Headers.Add("Cache-Control", "no-cache");
         request.Headers.Add("Destination", $"{phone.Contacts}b.vcf");
-        if (method is "POST" or "PUT")
+        if (method is "POST" or "PUT" or "PATCH")
         {
             var type = accepted?.FirstOrDefault(one => !one.Contains('*', StringComparison.Ordinal)) ?? "application/json";
             request.Content = pattern.RawText!.StartsWith("/api/", StringComparison.Ordinal) ? new StringContent("{}", Encoding.UTF8, type)
