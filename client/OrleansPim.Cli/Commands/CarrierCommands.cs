@@ -93,7 +93,7 @@ internal static class CarrierCommands
         var since = new MomentOption("--since", context.Environment) { Description = "The start of the period.", Required = true };
         var until = new MomentOption("--until", context.Environment) { Description = "The end of the period. By default, now." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only list the steps." };
-        var command = new Command("undo", "Reverse the suspensions, plans, deletions, recycled numbers and revocations of an operator or program.")
+        var command = new Command("undo", "Reverse what an operator or a program did to the status, plan, number, devices and profile of accounts.")
         {
             name, since, until, dryRun,
         };

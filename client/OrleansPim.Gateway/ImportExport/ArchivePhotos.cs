@@ -55,8 +55,8 @@ internal sealed class ArchivePhotos
             _tally.Skip(file.Path, reason);
         else if (ForeignPhoto.Find(file.Path) is not var (folder, name))
             _tally.Skip(file.Path, SkipReason.InvalidName);
-        else if (file.Length > _maximumLength)
-            throw HttpRefusal.TooLarge(_maximumLength);
+        else if (await StorageRoom.FindLargestFileAsync(_call.Subscriber, _maximumLength, file.Length, _call.Cancellation) is var limit && file.Length > limit)
+            throw HttpRefusal.TooLarge(limit);
         else
             await ImportAsync(file, folder, name);
     }

@@ -97,7 +97,9 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
     private async Task<PutItem> NewPutAsync(ArchiveFile file, CollectionId collection, ItemName name, string? contentType)
     {
         var isPhoto = collection.Kind == CollectionKind.Photos;
-        var limit = isPhoto ? options.MaximumPhotoLength : options.MaximumItemLength;
+        var limit = isPhoto
+            ? await StorageRoom.FindLargestFileAsync(call.Subscriber, options.MaximumPhotoLength, file.Length, call.Cancellation)
+            : options.MaximumItemLength;
         var room = file.Length <= PutItem.MaximumInlineLength
             ? new StorageRoom(PutItem.MaximumInlineLength, 0, options.SubscriberQuota)
             : await StorageRoom.FindAsync(call.Subscriber, options.SubscriberQuota, collection, name, file.Length, call.Cancellation);

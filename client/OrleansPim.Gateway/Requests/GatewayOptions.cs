@@ -30,7 +30,7 @@ public sealed class GatewayOptions
     [Range(16 * 1024, 64 * 1024 * 1024)]
     public int MaximumItemLength { get; set; } = 10 * 1024 * 1024;
 
-    /// <summary>Gets or sets the maximum size of a photo or video, in bytes, from 1 MiB to 1 GiB. The default is 100 MiB.</summary>
+    /// <summary>Gets or sets the maximum size of a photo or video unless a plan sets it, in bytes, from 1 MiB to 1 GiB. The default is 100 MiB.</summary>
     /// <remarks>Silos refuse more than 128 MiB until the upgrade from version 0.2.0 is finalized.</remarks>
     [Range(1024 * 1024, (int)ContentReference.MaximumLength)]
     public int MaximumPhotoLength { get; set; } = 100 * 1024 * 1024;

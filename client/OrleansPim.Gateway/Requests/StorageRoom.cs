@@ -35,6 +35,13 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
             : new StorageRoom(room, info.Bytes, quota);
     }
 
+    /// <summary>Returns the limit for reading a photo or video: the plan's largest file, or else the deployment's.</summary>
+    /// <remarks>A file that is known to be within the deployment's limit needs no call. <see cref="FindAsync"/> and the grain apply a lower plan.</remarks>
+    public static async ValueTask<long> FindLargestFileAsync(SubscriberClient subscriber, long usual, long? length, CancellationToken cancellationToken) =>
+        length <= usual || subscriber.Source is not null
+            ? usual
+            : (await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken)).Plan?.LargestFile ?? usual;
+
     /// <summary>Refuses changes after which more would be stored than may be, in whichever order they are done.</summary>
     /// <exception cref="HttpRefusal">507.</exception>
     public static async Task CheckAsync(SubscriberClient subscriber, long quota, IReadOnlyList<Change> changes, CancellationToken cancellationToken)

@@ -31,8 +31,7 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
             {
                 refused.Add((file.Name, refusal.Status switch
                 {
-                    StatusCodes.Status413PayloadTooLarge => visit.Words[
-                        "photo.too-large", visit.Words.Bytes(Math.Min(options.Value.MaximumPhotoLength, visit.Info.Plan?.LargestFile ?? long.MaxValue))],
+                    StatusCodes.Status413PayloadTooLarge => visit.Words["photo.too-large", visit.Words.Bytes(LargestFileOf(visit))],
                     StatusCodes.Status507InsufficientStorage => visit.Words["photo.no-room"],
                     _ => visit.Words["photo.not-taken"],
                 }));
@@ -54,12 +53,14 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
         return visit.Tell(ItemAddress.OfFolder(folder), refused.Count > 0 || entries.Count + known == 0 ? notice with { Kind = "wrong" } : notice);
     }
 
+    private long LargestFileOf(Visit visit) => visit.Info.Plan?.LargestFile ?? options.Value.MaximumPhotoLength;
+
     /// <returns>The sequence of its entry; <see langword="null"/> if the same photo is there already.</returns>
     /// <exception cref="HttpRefusal">It is not taken.</exception>
     private async Task<long?> StoreAsync(Visit visit, RequestId form, CollectionId folder, SentFile file)
     {
         var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw HttpRefusal.BadRequest("The file name is not a valid item name.");
-        var limit = options.Value.MaximumPhotoLength;
+        var limit = LargestFileOf(visit);
         var room = await StorageRoom.FindAsync(visit.Subscriber, options.Value.SubscriberQuota, folder, name, 0, visit.Cancellation);
         var limited = room.Length < limit ? new LimitedStream(file.Body, room.Length, room.Refuse) : new LimitedStream(file.Body, limit);
         PhotoBody photo;

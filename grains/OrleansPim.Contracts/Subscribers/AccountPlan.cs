@@ -24,7 +24,7 @@ public sealed record AccountPlan
     [Id(1)]
     public long? Quota { get; init; }
 
-    /// <summary>Gets the size of the largest photo, video or file that can be uploaded, in bytes. A gateway's own limit applies too.</summary>
+    /// <summary>Gets the size of the largest photo, video or file that can be uploaded, in bytes.</summary>
     [Id(2)]
     public long? LargestFile { get; init; }
 

@@ -26,6 +26,8 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
         ChangeRules.Check(requestId, DeviceId.Administration);
         TermsDecider.Check(change);
         RequireUpgrade(subscriber.Settings.Regions);
+        if (change is RevertAccess revert)
+            return await new AccessReversal(subscriber, changes).RunAsync(revert, cancellationToken);
         var dropped = await changes.RunAsync(
             requestId, DeviceId.Administration, (state, _) => TermsDecider.Decide(state, requestId, change), cancellationToken);
         if (change is ResumeAccount && subscriber.Loader.Current?.Committed is { Scheduling.Jobs.Count: > 0 })

@@ -34,10 +34,10 @@ internal static class CredentialEndpoints
             throw new InvalidException(InvalidReason.Limit, $"The parameter accounts must be 0 to {ProgramShare.Maximum}.");
 
         // One owner may lower a share at once.
-        var present = (await operators.GetAsync(stop)).Entries.FirstOrDefault(one => one.Name == name)?.Share ?? 0;
-        var approval = share > present ? ApprovalRule.Always : ApprovalRule.Never;
+        var raises = share > (await operators.GetAsync(stop)).ShareOf(name, time.GetUtcNow());
+        var approval = raises ? ApprovalRule.Always : ApprovalRule.Never;
         var kind = new ActionKind($"let the program {name} lock out {share} accounts a day", Approval: approval);
-        return await admin.RunAsync(kind, async () => await operators.GrantAsync(name, share, stop)
+        return await admin.RunAsync(kind, async () => await operators.GrantAsync(name, share, isApproved: raises, stop)
             ? TypedResults.Ok(new ProgramShare(share, await limit.CountAsync(new Caller(name, OperatorRole.Program), time.GetUtcNow(), stop) ?? 0))
             : TypedResults.Problem($"No program named {name} has a valid token.", statusCode: StatusCodes.Status404NotFound));
     }

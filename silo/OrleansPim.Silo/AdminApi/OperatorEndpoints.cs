@@ -52,12 +52,15 @@ internal static class OperatorEndpoints
         ]);
     }
 
-    private static Task<IResult> AddAsync(
-        string name, string role, int? days, HttpContext http, OperatorStore operators, AccountControl control, AdminRequest admin,
+    private static async Task<IResult> AddAsync(
+        string name, string role, int? days, HttpContext http, OperatorStore operators, AccountControl control, TimeProvider time, AdminRequest admin,
         CancellationToken cancellationToken)
     {
-        var approval = NeededRole.Find(role) == OperatorRole.Owner ? ApprovalRule.Always : ApprovalRule.Never;
-        return admin.RunAsync(new ActionKind($"give {name} a token with the role {role}", Approval: approval), async () =>
+        var by = Caller.Of(http).Name;
+        var asks = NeededRole.Find(role) is { } wanted
+            && (wanted == OperatorRole.Owner || (await operators.GetAsync(cancellationToken)).NeedsApproval(name, wanted, by, time.GetUtcNow()));
+        var approval = asks ? ApprovalRule.Always : ApprovalRule.Never;
+        return await admin.RunAsync(new ActionKind($"give {name} a token with the role {role}", Approval: approval), async () =>
         {
             Check(name);
             if (NeededRole.Find(role) is not { } known)
@@ -72,7 +75,9 @@ internal static class OperatorEndpoints
             var validity = days ?? DefaultDays;
             if (validity is < 1 or > MaximumDays)
                 throw new InvalidException(InvalidReason.Limit, $"A token must be valid for 1 to {MaximumDays} days.");
-            var token = await operators.AddAsync(name, known, Caller.Of(http).Name, TimeSpan.FromDays(validity), cancellationToken);
+            var token = await (asks
+                ? operators.AddAsync(name, known, by, TimeSpan.FromDays(validity), cancellationToken)
+                : operators.AddUnapprovedAsync(name, known, by, TimeSpan.FromDays(validity), cancellationToken));
             return Answer(name, role, token, validity);
         });
     }

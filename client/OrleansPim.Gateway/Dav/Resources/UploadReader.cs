@@ -168,15 +168,14 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
     private async Task<Upload> ReadPhotoAsync(DavCall call)
     {
         var http = call.Http;
-        if (http.Request.ContentLength > _options.MaximumPhotoLength)
-            throw HttpRefusal.TooLarge(_options.MaximumPhotoLength);
+        var limit = await StorageRoom.FindLargestFileAsync(call.Subscriber, _options.MaximumPhotoLength, http.Request.ContentLength, call.Cancellation);
+        if (http.Request.ContentLength > limit)
+            throw HttpRefusal.TooLarge(limit);
         var room = http.Request.ContentLength <= PutItem.MaximumInlineLength ? null : await FindRoomAsync(call);
         if (http.Request.ContentLength > room?.Length)
             throw room.Refuse();
         var body = BodyReader.OpenUpload(http);
-        var limited = room?.Length < _options.MaximumPhotoLength
-            ? new LimitedStream(body, room.Length, room.Refuse)
-            : new LimitedStream(body, _options.MaximumPhotoLength);
+        var limited = room?.Length < limit ? new LimitedStream(body, room.Length, room.Refuse) : new LimitedStream(body, limit);
         await using (limited)
         {
             var photo = await PhotoBody.ReadAsync(call.Subscriber, limited, call.Cancellation);

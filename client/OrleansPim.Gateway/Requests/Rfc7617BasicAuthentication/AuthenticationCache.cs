@@ -3,12 +3,13 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 /// <summary>Remembers which credentials were right: so that guessing locks out nobody, and for a while without asking the grain, if that is wanted.</summary>
 /// <remarks>
-/// Thread-safe. Only successes are remembered. The grain still checks the credential of each call, so a revoked password reads for
+/// Thread-safe. Only correct passwords are remembered. The grain still checks the credential of each call, so a revoked password reads for
 /// <see cref="GatewayOptions.AuthenticationCacheDuration"/> only on a silo before 0.6.0.
 /// </remarks>
 internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time)
@@ -16,9 +17,13 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
     /// <summary>The most credentials remembered at once, however large the budget is.</summary>
     public const int MaximumEntries = 65_536;
 
+    /// <summary>How often in a minute a password of a suspended account is sent to the grain. A device that waits as it is told stays below it.</summary>
+    private const int SuspendedChecks = 5;
+
     private static readonly TimeSpan ActiveTime = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<CredentialFingerprint, Entry> _entries = new();
+    private readonly KeyedCounter<CredentialFingerprint> _suspended = new(TimeSpan.FromMinutes(1), MaximumEntries / 8, time);
     private readonly Lock _makingRoom = new();
     private readonly int _capacity = (int)Math.Clamp(CacheBudget.Of(options.Value).Credentials / CacheBudget.EntryOverhead, 4, MaximumEntries);
     private readonly TimeSpan _duration = options.Value.AuthenticationCacheDuration;
@@ -45,6 +50,12 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
 
     /// <summary>Notes that the grain denied the credentials.</summary>
     public void Remove(CredentialFingerprint fingerprint) => _entries.TryRemove(fingerprint, out _);
+
+    /// <summary>Notes that the grain refused the credentials because their account is suspended.</summary>
+    public void AddSuspended(CredentialFingerprint fingerprint) => _suspended.Add(fingerprint);
+
+    /// <summary>Whether that happened so often in this minute that the grain is not asked again.</summary>
+    public bool IsSuspended(CredentialFingerprint fingerprint) => _suspended.CountOf(fingerprint) >= SuspendedChecks;
 
     private bool IsFresh(Entry entry) => time.GetElapsedTime(entry.ConfirmedAt) < _duration;
 

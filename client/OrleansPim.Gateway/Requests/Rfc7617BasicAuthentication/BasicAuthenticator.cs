@@ -79,6 +79,9 @@ internal sealed partial class BasicAuthenticator(
             throw throttle.Refuse(http, user);
         }
 
+        if (cache.IsSuspended(fingerprint))
+            throw AccountSuspension.Refusal();
+
         // Changes, and devices in the middle of a sync, are left to the silo.
         var isNewPoll = RequestPurpose.Of(http.Request) == CallPurpose.Read && !cache.IsActive(fingerprint);
 
@@ -104,7 +107,7 @@ internal sealed partial class BasicAuthenticator(
 
         async Task<AcceptedPassword?> TryAsync(SubscriberId id)
         {
-            if (await AskAsync(id, credentials.Password, isForPerson, isNewPoll, http.RequestAborted) is { Device: { } known } answer)
+            if (await AskAsync(id, credentials.Password, fingerprint, isForPerson, isNewPoll, http.RequestAborted) is { Device: { } known } answer)
                 return new AcceptedPassword(id, known, answer);
             LogDeniedSubscriber(id);
             return null;
@@ -112,7 +115,7 @@ internal sealed partial class BasicAuthenticator(
     }
 
     private async Task<AuthenticationResult> AskAsync(
-        SubscriberId subscriber, string password, bool isForPerson, bool isNewPoll, CancellationToken cancellationToken)
+        SubscriberId subscriber, string password, CredentialFingerprint fingerprint, bool isForPerson, bool isNewPoll, CancellationToken cancellationToken)
     {
         if (isNewPoll)
             overload.Enter();
@@ -120,6 +123,8 @@ internal sealed partial class BasicAuthenticator(
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (isNewPoll)
             overload.Record(wasRefused: answer.Exception?.InnerException is { } failure && CallPolicy.RetryAfterOf(failure) is not null);
+        if (answer.Exception?.InnerException is InvalidException { Reason: InvalidReason.AccountSuspended })
+            cache.AddSuspended(fingerprint);
         return await answer;
     }
 

@@ -38,6 +38,12 @@ internal static class CarrierDocument
         foreach (var server in document.Servers ?? [])
             server.Url = server.Url?.TrimEnd('/');
         document.Components ??= new OpenApiComponents();
+        foreach (var (name, schema) in document.Components.Schemas ?? new Dictionary<string, IOpenApiSchema>())
+        {
+            foreach (var (field, property) in schema.Properties ?? new Dictionary<string, IOpenApiSchema>())
+                property.Description = CarrierFields.Descriptions.GetValueOrDefault($"{name}.{field}");
+        }
+
         document.Components.SecuritySchemes = new Dictionary<string, IOpenApiSecurityScheme>
         {
             [Scheme] = new OpenApiSecurityScheme { Type = SecuritySchemeType.Http, Scheme = "bearer", Description = "From pim operator add --role program." },

@@ -139,9 +139,17 @@ internal static class CarrierEndpoints
     public static async Task<IResult> ReclaimAsync([AsParameters] AccountCall call, AccountNumbers numbers)
     {
         var former = await call.ReadToChangeAsync();
-        return former.IsRecycled
-            ? await RunAsync(call, NumberAction("give the number back to the account"), former, () => numbers.ReclaimAsync(former, call.Stop))
-            : Answer(former);
+        if (!former.IsRecycled)
+            return Answer(former);
+
+        // An undo finds the account that loses the number by an entry of its own.
+        return await numbers.FindOwnerAsync(former, call.Stop) is { DeletedAt: not null } owner
+            ? await call.Admin.RunAsync(
+                NumberAction("give the number back to an earlier account") with { Before = AccountSnapshot.Of(owner) }, [owner.Id.Value], GiveBackAsync)
+            : await GiveBackAsync();
+
+        Task<IResult> GiveBackAsync() =>
+            RunAsync(call, NumberAction("give the number back to the account"), former, () => numbers.ReclaimAsync(former, call.Stop));
     }
 
     private static ActionKind NumberAction(string text) =>

@@ -19,6 +19,9 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
     /// <summary>The maximum number of entries, including revoked ones.</summary>
     public const int MaximumCount = 1_000;
 
+    /// <summary>The tokens that act on accounts which one of two owners may create alone. Each has an hourly limit of its own.</summary>
+    public const int StaffTokensOfOne = 10;
+
     /// <summary>The list without operators.</summary>
     public static OperatorList Empty { get; } = new([]);
 
@@ -42,6 +45,19 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
     /// </summary>
     public bool HasApprover(string by, DateTimeOffset now) =>
         by == OperatorName.OfNodeToken ? AsksForTwo(now) : OwnersAt(now).Exists(one => !OperatorName.IsSamePerson(one, by));
+
+    /// <summary>Whether a new token needs approval, because its creator could otherwise multiply the hourly limit on accounts.</summary>
+    /// <remarks>An ended token counts for another hour, like its actions. Until then, its name cannot take it out of the count with another role.</remarks>
+    public bool NeedsApproval(string name, OperatorRole role, string by, DateTimeOffset now)
+    {
+        var counted = Entries.Where(one => IsStaff(one.Role) && OperatorName.IsSamePerson(one.NamedBy, by) && (one.RevokedAt ?? one.EndsAt) > now.AddHours(-1));
+        return AsksForTwo(now) && (IsStaff(role) ? counted.Count(one => one.Name != name) >= StaffTokensOfOne : counted.Any(one => one.Name == name));
+
+        static bool IsStaff(OperatorRole kind) => kind is OperatorRole.Support or OperatorRole.Operator;
+    }
+
+    /// <summary>The share of a program; 0 if no program of that name has a valid token.</summary>
+    public int ShareOf(string name, DateTimeOffset now) => Entries.FirstOrDefault(one => one.Name == name && one.IsValid(now))?.Share ?? 0;
 
     /// <summary>Whether at least one named owner counts.</summary>
     public bool HasOwner(DateTimeOffset now) => OwnersAt(now).Count > 0;

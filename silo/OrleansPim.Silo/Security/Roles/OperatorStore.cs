@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Clustering.Documents;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 
@@ -70,12 +71,21 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     /// <returns>The token, which nobody can read again; <see langword="null"/> if the name is taken.</returns>
     /// <exception cref="ReplicationException">Nothing was done, or it cannot be told.</exception>
     public Task<string?> AddAsync(string name, OperatorRole role, string by, TimeSpan validity, CancellationToken cancellationToken) =>
-        AddAsync(now => new OperatorEntry(name, role, string.Empty, now, by, now + validity), cancellationToken);
+        AddAsync(now => new OperatorEntry(name, role, string.Empty, now, by, now + validity), isApproved: true, cancellationToken);
+
+    /// <summary>Names somebody, unless that <see cref="OperatorList.NeedsApproval"/> by now. So simultaneous requests cannot all pass.</summary>
+    /// <inheritdoc cref="AddAsync(string, OperatorRole, string, TimeSpan, CancellationToken)"/>
+    /// <exception cref="InvalidException">It needs approval.</exception>
+    public Task<string?> AddUnapprovedAsync(string name, OperatorRole role, string by, TimeSpan validity, CancellationToken cancellationToken) =>
+        AddAsync(now => new OperatorEntry(name, role, string.Empty, now, by, now + validity), isApproved: false, cancellationToken);
 
     /// <summary>Makes a spare token, which belongs to nobody and works until it is revoked: an envelope is opened years later, and just when nobody can make another.</summary>
     /// <inheritdoc cref="AddAsync(string, OperatorRole, string, TimeSpan, CancellationToken)"/>
     public Task<string?> AddSpareAsync(string name, string by, CancellationToken cancellationToken) =>
-        AddAsync(now => new OperatorEntry(name, OperatorRole.Viewer, string.Empty, now, by, DateTimeOffset.MaxValue) { IsSpare = true }, cancellationToken);
+        AddAsync(
+            now => new OperatorEntry(name, OperatorRole.Viewer, string.Empty, now, by, DateTimeOffset.MaxValue) { IsSpare = true },
+            isApproved: true,
+            cancellationToken);
 
     /// <summary>Remembers an owner who came by the company's sign-in, so that grave orders need two people once there are two.</summary>
     /// <exception cref="ReplicationException">It cannot be remembered now.</exception>
@@ -90,8 +100,10 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     /// <summary>Sets the share of a program.</summary>
     /// <returns><see langword="false"/> if no program of that name has a valid token.</returns>
     /// <exception cref="ReplicationException">Nothing was done, or it cannot be told.</exception>
-    public async Task<bool> GrantAsync(string name, int share, CancellationToken cancellationToken) =>
-        await ChangeAsync(list => list.Grant(name, share, time.GetUtcNow()), cancellationToken) is not null;
+    /// <exception cref="InvalidException">It would raise the share without approval, because the token or its share has just changed.</exception>
+    public async Task<bool> GrantAsync(string name, int share, bool isApproved, CancellationToken cancellationToken) => await ChangeAsync(
+        list => isApproved || share <= list.ShareOf(name, time.GetUtcNow()) ? list.Grant(name, share, time.GetUtcNow()) : throw Unapproved(),
+        cancellationToken) is not null;
 
     /// <summary>Makes somebody's token worthless, and keeps an owner out who comes by the company's sign-in.</summary>
     /// <returns><see langword="false"/> if there is nobody of that name.</returns>
@@ -99,12 +111,18 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     public async Task<bool> RevokeAsync(string name, CancellationToken cancellationToken) =>
         await ChangeAsync(list => list.Revoke(name, time.GetUtcNow()), cancellationToken) is not null;
 
-    private async Task<string?> AddAsync(Func<DateTimeOffset, OperatorEntry> name, CancellationToken cancellationToken)
+    private async Task<string?> AddAsync(Func<DateTimeOffset, OperatorEntry> name, bool isApproved, CancellationToken cancellationToken)
     {
         var (token, now) = (TokenPrefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)), time.GetUtcNow());
         var entry = name(now) with { TokenHash = HashOf(token) };
-        return await ChangeAsync(list => list.Add(entry, now), cancellationToken) is null ? null : token;
+        return await ChangeAsync(Add, cancellationToken) is null ? null : token;
+
+        OperatorList? Add(OperatorList list) =>
+            isApproved || !list.NeedsApproval(entry.Name, entry.Role, entry.NamedBy, now) ? list.Add(entry, now) : throw Unapproved();
     }
+
+    private static InvalidException Unapproved() =>
+        new(InvalidReason.Limit, "The list of operators has just changed, so this action needs approval now. Run the command again in a few seconds.");
 
     private static string HashOf(string token) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 

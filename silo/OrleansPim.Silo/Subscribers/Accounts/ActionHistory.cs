@@ -6,7 +6,7 @@ namespace OrleansPim.Silo.Subscribers.Accounts;
 
 /// <summary>What one credential did to one part of an account in a period.</summary>
 /// <param name="Subject">The part. Actions with the same subject reverse each other.</param>
-/// <param name="First">The first such action, whose <see cref="AuditRecord.Before"/> is the state to return to.</param>
+/// <param name="First">The first such action since another credential's. Its <see cref="AuditRecord.Before"/> is the state to return to.</param>
 /// <param name="IsOverruled">Whether another credential, or this one after the period, has acted on that part since.</param>
 internal sealed record PastAction(string Subject, AuditRecord First, bool IsOverruled);
 
@@ -42,10 +42,12 @@ internal static class ActionHistory
             var (subject, isOwn) = (SubjectOf(record), record.By == period.By && !(record.At > period.Until));
             foreach (var id in record.For.Where(id => string.CompareOrdinal(id, after) > 0))
             {
-                if (isOwn)
-                    found[(id, subject)] = new PastAction(subject, record, later.Contains((id, subject)));
-                else
+                // If the credential has repeated what another one reversed, the repetition is undone.
+                var isOverruled = later.Contains((id, subject));
+                if (!isOwn)
                     later.Add((id, subject));
+                else if (!isOverruled || !found.ContainsKey((id, subject)))
+                    found[(id, subject)] = new PastAction(subject, record, isOverruled);
             }
         }
     }
@@ -54,7 +56,7 @@ internal static class ActionHistory
     {
         AccountOrderKinds.Suspend or AccountOrderKinds.Resume => AccountOrderKinds.Suspend,
         AccountOrderKinds.DeleteAccount or AccountOrderKinds.ReturnAccount => AccountOrderKinds.DeleteAccount,
-        AccountOrderKinds.Plan or AccountOrderKinds.Number => record.Kind,
+        AccountOrderKinds.Plan or AccountOrderKinds.Number or AccountOrderKinds.Profile => record.Kind,
         AccountOrderKinds.SuspendDevice or AccountOrderKinds.ResumeDevice => $"suspension of {record.Device}",
         AccountOrderKinds.RevokeDevice or AccountOrderKinds.ReturnDevice or AccountOrderKinds.AddDevice => $"access of {record.Device}",
         _ => record.What,

@@ -8,14 +8,14 @@ using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.Subscribers.Accounts;
 
-/// <summary>Returns an account to the status, the plan and the devices that it had before a credential's actions.</summary>
+/// <summary>Returns an account to the status, the plan, the number, the devices and the profile that it had before a credential's actions.</summary>
 /// <remarks>
 /// The audit log records that an action began, not how it ended. So each step compares the account with the earlier state, and an undo can be repeated.
 /// It deletes no account that was ever used. Thread-safe.
 /// </remarks>
 internal sealed class ActionUndo(PimClient client, AccountControl control, AccountNumbers numbers, SuspensionStore store)
 {
-    /// <summary>How far the clocks of the audit log and of a ledger may differ, plus the time that a revocation takes.</summary>
+    /// <summary>How far the clocks of the audit log and of a ledger may differ, plus the time that a deletion takes.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
 
     /// <summary>Undoes the actions on one account, or only reports the steps.</summary>
@@ -73,13 +73,14 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             AccountOrderKinds.DeleteAccount => account.DeletedAt >= first.At - Tolerance
                 ? new Step("return the account", () => client.Subscriber(id).ReturnAccountAsync(stop))
                 : null,
-            AccountOrderKinds.Number when account.IsRecycled == before.IsRecycled => null,
-            AccountOrderKinds.Number when account.IsRecycled => await PlanReclaimAsync(account, stop),
+            AccountOrderKinds.Number => account.IsRecycled && !before.IsRecycled ? await PlanReclaimAsync(account, stop) : null,
             _ when first is { Kind: AccountOrderKinds.SuspendDevice, Device: { } label } =>
                 (await store.ReadAsync(stop)).Any(one => one.Subscriber == id.Value && one.Device == label && one.By == first.By && one.Since >= first.At)
                     ? new Step($"resume the device {label}", () => control.SetDeviceAsync(id, new DeviceId(label), by: null, stop))
                     : null,
-            _ when first is { Kind: AccountOrderKinds.RevokeDevice, Device: { } label } => await PlanDeviceAsync(account, new DeviceId(label), first.At, stop),
+            _ when first is { Kind: AccountOrderKinds.RevokeDevice, Device: { } label } =>
+                await PlanAccessAsync(id, new RevertAccess(first.At, new DeviceId(label)), $"reinstate the device {label}", stop),
+            AccountOrderKinds.Profile => await PlanAccessAsync(id, new RevertAccess(first.At, Device: null), "restore the profile", stop),
             _ => Step.Leave("this command cannot undo it"),
         };
     }
@@ -112,20 +113,18 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
         });
     }
 
-    // A device that the subscriber has signed out must stay out, even if an operator tried to revoke it too.
-    private async Task<Step?> PlanDeviceAsync(SubscriberInfo account, DeviceId device, DateTimeOffset revokedAt, CancellationToken stop)
+    private async Task<Step?> PlanAccessAsync(SubscriberId id, RevertAccess change, string text, CancellationToken stop)
     {
-        if (account.Devices.Any(one => one.Id == device))
-            return null;
-        var subscriber = client.Subscriber(account.Id);
-        var signOut = (await subscriber.Access.GetAsync(stop)).SignedOut.FirstOrDefault(one => one.Device.Id == device);
-        if (signOut is null || signOut.By != DeviceId.Administration || (signOut.At - revokedAt).Duration() > Tolerance)
-            return Step.Leave("the account has no matching sign-out; see pim device return");
-        return new Step($"reinstate the device {device}", async () =>
+        try
         {
-            if (await subscriber.ReturnDeviceAsync(device, stop) is { } refusal)
-                throw new InvalidException(InvalidReason.Argument, $"The device cannot be reinstated ({refusal}).");
-        });
+            return await control.ChangeAsync(id, change with { IsDryRun = true }, stop) == 0
+                ? null
+                : new Step(text, () => control.ChangeAsync(id, change, stop));
+        }
+        catch (InvalidException refusal) when (refusal.Reason != InvalidReason.UnknownSubscriber)
+        {
+            return Step.Leave(refusal.Message);
+        }
     }
 
     /// <summary>One step, or without work the reason why an action stays.</summary>

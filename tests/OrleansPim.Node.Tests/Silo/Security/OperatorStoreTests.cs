@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Regions;
@@ -95,6 +96,18 @@ public sealed class OperatorStoreTests
 
         foreach (var token in tokens)
             Assert.NotNull(await FindAsync(_there, token!));
+    }
+
+    [Fact]
+    public async Task New_token_of_a_program_does_not_get_the_share_of_the_old_one_without_approval()
+    {
+        await AddAsync("billing", OperatorRole.Program);
+        await _cluster.DriveAsync(_here.GrantAsync("billing", 100, isApproved: true, CancellationToken.None));
+        await _cluster.DriveAsync(_there.GetAsync(CancellationToken.None));
+        await _cluster.DriveAsync(_here.RevokeAsync("billing", CancellationToken.None));
+        await AddAsync("billing", OperatorRole.Program);
+
+        await Assert.ThrowsAsync<InvalidException>(() => _cluster.DriveAsync(_there.GrantAsync("billing", 100, isApproved: false, CancellationToken.None)));
     }
 
     private static OperatorStore NewBook(SimulatedCluster cluster) => new(

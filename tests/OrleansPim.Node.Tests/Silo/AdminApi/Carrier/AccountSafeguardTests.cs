@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
@@ -41,6 +42,53 @@ public sealed class AccountSafeguardTests
         (await RunAsync(olga, "operator grant billing --accounts 0")).Succeeded();
 
         Task<CommandLine> RunAsync(string token, string line) => CommandLine.RunAsync(node, [.. line.Split(' '), "--token", token, "--reason", "test"]);
+    }
+
+    [Fact, Trait("Category", "Integration")]
+    public async Task One_of_two_owners_cannot_multiply_the_limit_with_new_tokens()
+    {
+        await using var node = new RunningNode();
+        await node.InitializeAsync();
+        using var olga = new Billing(node.NewAdministrationClient(withToken: false), await Billing.AddTokenAsync(node, "olga", "owner"));
+        using var otto = new Billing(node.NewAdministrationClient(withToken: false), await Billing.AddTokenAsync(node, "otto", "owner"));
+
+        var answers = await Task.WhenAll(Enumerable.Range(0, 14).Select(number => AddAsync($"p{number}", number % 2 == 0 ? "operator" : "support")));
+
+        Assert.Equal(10, answers.Count(status => status == 201));
+        var made = $"p{Array.IndexOf(answers, 201)}";
+        await olga.SendAsync("DELETE", $"operators/{made}");
+        Assert.Equal((412, 412, 201), (await AddAsync(made, "viewer"), await AddAsync("more", "operator"), await AddAsync("looks", "viewer")));
+        var pending = JsonElement.Parse((await olga.SendAsync("POST", "operators/more?role=operator")).Text).GetProperty("approval").GetString();
+        await otto.SendAsync("POST", $"approvals/{pending}");
+        Assert.Equal(201, await AddAsync("more", "operator"));
+
+        async Task<int> AddAsync(string name, string role) => (await olga.SendAsync("POST", $"operators/{name}?role={role}")).Status;
+    }
+
+    [Fact, Trait("Category", "Integration")]
+    public async Task Largest_file_of_a_plan_replaces_the_default_in_both_directions()
+    {
+        const int MiB = 1024 * 1024;
+        await using var node = new RunningNode { MoreArguments = [$"--Pim:Gateway:MaximumPhotoLength={2 * MiB}"] };
+        await node.InitializeAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        Assert.Equal((413, 413), await PutAsync(3 * MiB));
+
+        (await CommandLine.RunAsync(node, "subscriber", "plan", "ann", "--largest-file", "3MiB")).Succeeded();
+
+        Assert.Equal((201, 200), await PutAsync(3 * MiB));
+        Assert.Equal((413, 413), await PutAsync((3 * MiB) + 1));
+        (await CommandLine.RunAsync(node, "subscriber", "plan", "ann", "--largest-file", "1MiB")).Succeeded();
+        Assert.Equal((413, 413), await PutAsync(MiB + 1));
+        (await CommandLine.RunAsync(node, "suspension", "add", "ann")).Succeeded();
+        Assert.Equal((429, 429), await PutAsync(10));
+
+        async Task<(int Dav, int Json)> PutAsync(int length) => (
+            await SendAsync($"{phone.Photos}dav-{length}.jpg", length),
+            await SendAsync($"/api/v1/subscribers/ann/content?kind=photos&name=json-{length}.jpg&requestId={Guid.NewGuid()}", length));
+
+        async Task<int> SendAsync(string path, int length) =>
+            (await phone.SendAsync("PUT", path, new ByteArrayContent(new byte[length]), ("Expect", "100-continue"))).Code;
     }
 
     [Fact, Trait("Category", "Integration")]

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client;
@@ -62,6 +63,38 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
         Assert.Contains("suspendedByPerson", (await billing.SendAsync("DELETE", "v1/accounts/unpaid/suspension")).Text, StringComparison.Ordinal);
         (await CommandLine.RunAsync(node, "suspension", "remove", "unpaid")).Succeeded();
         Assert.DoesNotContain("unpaid", (await CommandLine.RunAsync(node, "suspension", "list")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Looping_phone_of_a_suspended_account_is_refused_by_the_gateway_alone()
+    {
+        using var billing = await Billing.AddAsync(node, "loops", share: 1);
+        var phone = await CommandLine.AddPhoneAsync(node, "looping");
+        var added = await Client.Subscriber(phone.Subscriber).AddDeviceAsync(new DeviceId("tablet"), Stop);
+        var tablet = phone.With(added.Credential!.Password);
+        await billing.Api.SuspendAsync("looping", Stop);
+        for (var count = 0; count < 10; count++)
+            Assert.Equal(429, (await PollAsync(phone)).Code);
+        Assert.Equal((429, 401), ((await PollAsync(tablet)).Code, (await PollAsync(phone.With("wrong"))).Code));
+
+        // From here on, the silo would accept the phone.
+        await billing.Api.ResumeAsync("looping", Stop);
+
+        Assert.Equal((429, 207), ((await PollAsync(phone)).Code, (await PollAsync(tablet)).Code));
+    }
+
+    [Fact]
+    public async Task Document_describes_every_field()
+    {
+        using var anybody = node.NewAdministrationClient(withToken: false);
+
+        var document = JsonElement.Parse(await anybody.GetStringAsync(new Uri("/openapi.json", UriKind.Relative), Stop));
+
+        var fields = document.GetProperty("components").GetProperty("schemas").EnumerateObject()
+            .Where(schema => schema.Value.TryGetProperty("properties", out _))
+            .SelectMany(schema => schema.Value.GetProperty("properties").EnumerateObject(), (schema, field) => (Of: schema.Name, Field: field)).ToList();
+        Assert.NotEmpty(fields);
+        Assert.Empty(fields.Where(one => !one.Field.Value.TryGetProperty("description", out _)).Select(one => $"{one.Of}.{one.Field.Name}"));
     }
 
     [Fact]

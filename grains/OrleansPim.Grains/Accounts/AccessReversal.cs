@@ -1,0 +1,128 @@
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.History;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.Accounts;
+
+/// <summary>Reverses a revocation or a change of the profile by staff, and the end of the address's confirmation that it caused.</summary>
+/// <remarks>
+/// Each step compares the state with the one before the staff's entry, so it can be repeated. What the subscriber has decided since stays.
+/// Not thread-safe: all calls on the grain's scheduler.
+/// </remarks>
+internal sealed class AccessReversal(SubscriberLedger subscriber, SubscriberChanges changes)
+{
+    /// <summary>How far the clocks of the audit log and of the ledger may differ, plus the time that a change takes.</summary>
+    private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+
+    /// <returns>The number of steps that were needed.</returns>
+    /// <exception cref="InvalidException">It cannot be reversed.</exception>
+    public async Task<int> RunAsync(RevertAccess change, CancellationToken cancellationToken)
+    {
+        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
+        if (await HistoryGap.ExplainAsync(ledger, () => FindPastAsync(ledger, change, cancellationToken), cancellationToken) is not { } past)
+        {
+            return change.Device is { } missing && !ledger.Committed.Devices.ContainsKey(missing.Value)
+                ? throw Refusal("The history has no revocation by staff at that time. See: pim device return")
+                : 0;
+        }
+
+        var steps = await StepAsync((state, time) => change.Device is { } device ? DecideDevice(state, past, device, time) : DecideProfile(state, past))
+            + await StepAsync((state, _) => DecideConfirmation(state, past.State));
+        if (!change.IsDryRun)
+            await new ProfileChanges(subscriber, changes).FollowAsync(cancellationToken);
+        return steps;
+
+        async Task<int> StepAsync(Func<SubscriberState, DateTimeOffset, Decision<int>> decide) => change.IsDryRun
+            ? decide(ledger.Committed, subscriber.Settings.Time.GetUtcNow()).Answer(0)
+            : await changes.RunAsync(new RequestId(subscriber.Settings.Ids.NextId()), DeviceId.Administration, decide, cancellationToken);
+    }
+
+    private static async Task<Past?> FindPastAsync(Ledger<SubscriberState> ledger, RevertAccess change, CancellationToken cancellationToken)
+    {
+        var (nearest, distance, lastOwn) = (0L, Tolerance, 0L);
+        var lastAccountPassword = (Sequence: 0L, Device: (StoredDevice?)null);
+        await ledger.AggregateAsync(0, change.At - Tolerance, 0, Follow, cancellationToken);
+        if (nearest == 0)
+            return null;
+        var state = await ledger.ReplayAsync(nearest - 1, cancellationToken);
+        return new Past(state, change.At, lastOwn > nearest, lastAccountPassword.Sequence > nearest ? lastAccountPassword.Device : null);
+
+        int Follow(int unused, Entry entry)
+        {
+            var content = EntryContent.Parser.ParseFrom(entry.Content);
+            var kind = content.Result?.Kind;
+            var (isByStaff, isOwn) = change.Device is { } device
+                ? content.Mutations.Any(one => one.DeviceRevoked?.Id == device.Value) ? (kind == RequestKind.RevokeDevice, kind == RequestKind.Access) : default
+                : kind == RequestKind.Profile ? (entry.Device == DeviceId.Administration.Value, entry.Device != DeviceId.Administration.Value) : default;
+            if (isByStaff && (entry.Time - change.At).Duration() < distance)
+                (nearest, distance) = (entry.Sequence, (entry.Time - change.At).Duration());
+            if (isOwn)
+                lastOwn = entry.Sequence;
+            if (content.Mutations.Select(one => one.DeviceAdded?.Device).FirstOrDefault(added => added?.Kind == (int)DeviceKind.Account) is { } password)
+                lastAccountPassword = (entry.Sequence, password);
+            return unused;
+        }
+    }
+
+    private static Decision<int> DecideDevice(SubscriberState state, Past past, DeviceId device, DateTimeOffset time)
+    {
+        var (revoked, present) = (past.State.Devices[device.Value], state.Devices.GetValueOrDefault(device.Value));
+
+        // The next sign-in adds the device of the identity provider again.
+        if (present?.Salt == revoked.Salt || revoked.Kind == (int)DeviceKind.Provider)
+            return Decision<int>.Nothing(0);
+        var hasSuccessor = revoked.Kind == (int)DeviceKind.Account
+            && ((past.LaterAccountPassword is { } later && later.Salt != revoked.Salt) || state.Devices.Values.Any(one => one.Kind == revoked.Kind));
+        if (past.IsOverruled || hasSuccessor || present is { IsByStaff: false })
+            return Refuse("The subscriber has signed the device out or given it a new password since.");
+
+        // The clocks cannot tell whether this is the password that was revoked, or its replacement.
+        if (revoked.IsByStaff && StateViews.ToTime(revoked.CreatedUnixMs) > past.At - Tolerance)
+            return Refuse("Staff had only just created that password.");
+        if (present is null && state.Devices.Count >= SubscriberLimits.Devices)
+            return Refuse($"The account has {SubscriberLimits.Devices} devices. Revoke one first.");
+        var ended = present is null ? [] : new Revocation(state, present, DeviceId.Administration, time).Renew(_ => { });
+        return AccessEntry.Commit(1, [.. ended, DeviceDecider.Return(revoked)]);
+    }
+
+    private static Decision<int> DecideProfile(SubscriberState state, Past past)
+    {
+        var (now, then) = (StoredProfiles.Of(state), StoredProfiles.Of(past.State));
+        if (now == then)
+            return Decision<int>.Nothing(0);
+        if (past.IsOverruled || state.Stored.Terms is { IsRecycled: true })
+            return Refuse("The subscriber has changed the profile since, or the number has passed to another account.");
+        return AccessEntry.Commit(1, [AccessEntry.Replace(state, record =>
+        {
+            record.Profile = past.State.Stored.Profile;
+            if (now.Email != then.Email)
+                AccessTable.End(record.Access, AccessEvents.AddressChange);
+        })]);
+    }
+
+    // A confirmation is bound to the address and to an owner's password, so it returns only if both are as they were.
+    private static Decision<int> DecideConfirmation(SubscriberState state, SubscriberState past)
+    {
+        var confirmation = past.Access().EmailConfirmation;
+        return state.Access().EmailConfirmation.IsEmpty && MailedLinks.FindConfirmer(past) is { } confirmer
+            && state.Devices.GetValueOrDefault(confirmer.Id) is { } device && state.Describe(device).Owns()
+            && MailedLinks.ConfirmationBy(state, device) == confirmation
+                ? AccessEntry.Commit(state, 1, access => access.EmailConfirmation = confirmation)
+                : Decision<int>.Nothing(0);
+    }
+
+    private static InvalidException Refusal(string reason) => new(InvalidReason.Argument, reason);
+
+    private static Decision<int> Refuse(string reason) => new(null, _ => throw Refusal(reason));
+
+    /// <summary>What the history says about an order.</summary>
+    /// <param name="State">The state before its entry.</param>
+    /// <param name="At">When it was given.</param>
+    /// <param name="IsOverruled">Whether the subscriber has signed that device out, or changed the profile, since.</param>
+    /// <param name="LaterAccountPassword">The newest account password that was added since.</param>
+    private sealed record Past(SubscriberState State, DateTimeOffset At, bool IsOverruled, StoredDevice? LaterAccountPassword);
+}
