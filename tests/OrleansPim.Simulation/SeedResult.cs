@@ -35,6 +35,7 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// From <see cref="Invitations.InvitationScenario.FirstSeed"/> on, subscribers send invitations.
     /// From <see cref="EarlyRetryScenario.FirstSeed"/> on, a retry meets its failing first attempt.
     /// From <see cref="SubscriberScenario.FirstSeedWithResyncs"/> on, an operator resyncs devices.
+    /// From <see cref="Homes.BallotScenario.FirstSeed"/> on, writers continue under resting ballots.
     /// From <see cref="RotationScenario.FirstSeed"/> on, an operator rotates the key by command.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
@@ -51,6 +52,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new Invitations.InvitationScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
+        if (seed >= Homes.BallotScenario.FirstSeed)
+            return Run(seed, new Homes.BallotScenario(seed, isTraced));
         if (seed >= SubscriberScenario.FirstSeedWithResyncs)
             return RunSubscribers(seed, isTraced, limits);
         if (seed >= EarlyRetryScenario.FirstSeed)

@@ -12,12 +12,16 @@ using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Grains.Hosting;
 
 /// <summary>Extension methods that register the grains and their services.</summary>
 public static class PimGrainsServiceCollectionExtensions
 {
+    /// <summary>The resting ballots take at most this fraction of the heap limit.</summary>
+    private const int HeapPerBallots = 64;
+
     /// <summary>Adds the grains to a silo, whose service collection must contain a <see cref="RegionSet"/>.</summary>
     /// <param name="silo">The silo.</param>
     /// <param name="configure">Configures the options, which are validated at startup.</param>
@@ -66,6 +70,7 @@ public static class PimGrainsServiceCollectionExtensions
     internal static LedgerSettings CreateSettings(IServiceProvider services)
     {
         var options = services.GetRequiredService<IOptions<PimGrainsOptions>>().Value;
+        var heap = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         return new LedgerSettings(
             services.GetRequiredService<RegionSet>(),
             services.GetRequiredService<IIdSource>(),
@@ -73,6 +78,9 @@ public static class PimGrainsServiceCollectionExtensions
             options.Register,
             options.Ledger,
             options.WriterRelease,
-            services.GetRequiredService<ILoggerFactory>().CreateLogger<SubscriberGrain>());
+            services.GetRequiredService<ILoggerFactory>().CreateLogger<SubscriberGrain>())
+        {
+            Ballots = new RestingBallots((int)Math.Min(heap / HeapPerBallots / RestingBallots.BytesPerBallot, int.MaxValue)),
+        };
     }
 }

@@ -12,7 +12,7 @@ internal abstract class HostedGrain : Grain
     /// <inheritdoc/>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        if (GrainContext.ActivationServices.GetService<IHostingRule>()?.Refuses(GrainContext.GrainId.Key.ToString()!) == true)
+        if (GrainContext.ActivationServices.GetServices<IHostingRule>().Any(rule => rule.Refuses(GrainContext.GrainId.Key.ToString()!)))
             MigrateOnIdle();
         return Task.CompletedTask;
     }

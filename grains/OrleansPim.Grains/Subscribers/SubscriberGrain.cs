@@ -25,8 +25,8 @@ namespace OrleansPim.Grains.Subscribers;
 
 /// <summary>The grain of one subscriber. It connects the features to one ledger, forwards each call to its feature, and manages the activation.</summary>
 /// <remarks>
-/// Orleans' single activation makes the grain fast; the ledger makes it safe. A client sends all calls for one grain through the same silo, and spreads its
-/// grains over all silos, so local placement saves most calls a hop. Do not rename or move the class: Orleans derives the grain type from its name, and its
+/// Orleans' single activation makes the grain fast; the ledger makes it safe. The silos of a cluster replace the director of the placement strategy, so that
+/// a subscriber returns to the silo that has its resting ballot. Do not rename or move the class: Orleans derives the grain type from its name, and its
 /// full name is the logger category that operators configure.
 /// </remarks>
 [Reentrant, PreferLocalPlacement]

@@ -84,7 +84,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         if (opening is { Earlier: { } earlier, BeforeLoad: not null })
             await opening.BeforeLoad(earlier);
         var blobs = settings.NewBlobs(id);
-        var register = settings.NewRegister(blobs.Keys.Head);
+        var register = settings.NewRestingRegister(blobs.Keys.Head);
         try
         {
             var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
@@ -104,7 +104,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
                 await opening.BeforeLoad(head);
             var state = await LoadAsync(settings, blobs, head, known, opening.MayBePartial, cancellationToken);
             var ledger = new Ledger<TState>(settings, blobs, register, heads, head, state, snapshot: null);
-            ledger._pump.ConfirmedAt = confirmedAt;
+            ledger._pump.ConfirmedAt = register.AcquiredAsOf ?? confirmedAt;
             register = null;
             return ledger;
         }

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.IO.Hashing;
+using System.Text;
 
 namespace OrleansPim.Replication.Ledger;
 
@@ -9,7 +11,21 @@ internal readonly record struct LedgerId(string Value)
     /// <summary>The longest id, in characters.</summary>
     public const int MaximumLength = 64;
 
+    /// <summary>The number of slices.</summary>
+    public const int Slices = 1024;
+
     private static readonly SearchValues<char> Characters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789._-+@");
+
+    /// <summary>The ledger's slice, from 0. Ledgers of one slice are placed on one silo. Every version must compute the same number.</summary>
+    public int Slice
+    {
+        get
+        {
+            Span<byte> bytes = stackalloc byte[MaximumLength];
+            Encoding.ASCII.TryGetBytes(Value.AsSpan(0, Math.Min(Value.Length, MaximumLength)), bytes, out var length);
+            return (int)(XxHash3.HashToUInt64(bytes[..length]) % Slices);
+        }
+    }
 
     /// <summary>Whether a ledger may have this id: in the name of a blob that was listed, anything may stand.</summary>
     public static bool IsValid(ReadOnlySpan<char> text) =>

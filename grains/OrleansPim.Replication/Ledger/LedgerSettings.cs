@@ -30,11 +30,17 @@ internal sealed record LedgerSettings(
     /// <inheritdoc cref="Register.Acquiring.RecentReads"/>
     public RecentReads RecentReads { get; } = new();
 
+    /// <inheritdoc cref="RestingBallots"/>
+    public RestingBallots Ballots { get; init; } = new();
+
     /// <summary>The ledgers of which this process wrote a snapshot that read back differently. Beyond 100 unread ones, further ones are left out.</summary>
     public Channel<LedgerId> DiscardedSnapshots { get; } = Channel.CreateBounded<LedgerId>(100);
 
     /// <summary>Makes a proposer for one register.</summary>
     public QuorumRegister NewRegister(RegisterName name) => new(name, Regions, Ids, Time, RegisterOptions, Logger);
+
+    /// <summary>Makes a proposer for a register that this process writes again and again. It saves the promises while nobody else writes (rule T1).</summary>
+    public QuorumRegister NewRestingRegister(RegisterName name) => new(name, Regions, Ids, Time, RegisterOptions, Logger) { Ballots = Ballots };
 
     /// <summary>Reads the head of a ledger linearizably; <see langword="null"/> if it has none.</summary>
     /// <exception cref="Errors.ReplicationException">It cannot be read now, or is damaged.</exception>

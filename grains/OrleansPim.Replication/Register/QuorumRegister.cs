@@ -85,6 +85,12 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <summary>The newest read of this register, by this instance or another one. Only kept while <see cref="Uncontested"/> is set.</summary>
     internal RecentRead? LastRead { get; set; }
 
+    /// <summary>Where the ballot rests when this instance is disposed, and where an acquisition looks for one (rule T1).</summary>
+    internal RestingBallots? Ballots { get; init; }
+
+    /// <summary>If the last acquisition sent no request, the timestamp at which its <see cref="LastRead"/> began. Its value may miss later writes.</summary>
+    internal long? AcquiredAsOf { get; private set; }
+
     /// <summary>Whether the last read found a replica whose record is damaged or missing. A read does not repair that.</summary>
     internal bool HasHole { get; private set; }
 
@@ -281,8 +287,15 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <summary>Ends the leadership. No further requests are sent.</summary>
     public ValueTask DisposeAsync()
     {
-        _leadership?.End();
+        Rest();
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Ends the leadership, and leaves its ballot in <see cref="Ballots"/> if it may be used again.</summary>
+    internal void Rest()
+    {
+        if (_leadership?.Retire() is { } resting)
+            Ballots?.Add(Name, resting);
     }
 
     private async ValueTask<RegisterValue?> ReadAsync(bool maySettle, CancellationToken cancellationToken)
@@ -343,15 +356,17 @@ public sealed class QuorumRegister : IAsyncDisposable
             KnownPromise = _leadership?.HigherPromise ?? Ballot.Zero,
             IsUncontested = Uncontested is not null,
             EarlierReads = LastRead?.Voters == _context.Regions ? LastRead.Result?.Answers : null,
+            Ballots = mustAccept || acceptsLoss ? null : Ballots,
         };
+        var readAt = LastRead?.BeganAt;
         (_leadership, Uncontested, LastRead) = (null, null, null);
         var start = _failedWriteBegan ?? _context.Clock.Timestamp;
         _failedWriteBegan = null;
         for (var attempt = 1; attempt <= _context.Options.MaximumAcquireAttempts; attempt++)
         {
-            if (await acquisition.TryAsync(cancellationToken) is { } won && await SettleAsync(won, mustAccept))
+            if (await acquisition.TryAsync(cancellationToken) is { } won && await Acquisition.SettleAsync(won, mustAccept))
             {
-                _leadership = won.Leadership;
+                (_leadership, AcquiredAsOf) = (won.Leadership, won.SentNothing ? readAt : null);
                 return won;
             }
 
@@ -366,17 +381,5 @@ public sealed class QuorumRegister : IAsyncDisposable
         throw new QuorumUnavailableException(
             $"Register {Name} could not be acquired: other proposers won the race {_context.Options.MaximumAcquireAttempts} times.")
         { IsLostRace = true };
-    }
-
-    // An acquisition may return only a chosen value, because a value that only a minority holds could vanish after a caller has seen it.
-    private static async Task<bool> SettleAsync(AcquiredLeadership won, bool mustAccept)
-    {
-        if (won.Adopted is not { } adopted || (won.IsChosen && !mustAccept))
-            return true;
-        var leadership = won.Leadership;
-        var (outcome, description) = await leadership.WriteAsync(adopted.Accepted.Version, adopted.WriteId, adopted.Payload);
-        if (outcome == WriteOutcome.Chosen)
-            return true;
-        return leadership.IsFenced ? false : throw new QuorumUnavailableException(description);
     }
 }

@@ -64,7 +64,7 @@ internal static class OrleansRuntime
             silo.Configure<ClusterOptions>(options => Name(options, settings))
                 .ConfigureEndpoints(address, siloPort, gatewayPort)
                 .UsePimMembership();
-            PlacementPlanner.AddTo(silo.Services);
+            StablePlacement.AddTo(silo.Services);
             if (settings.UsesClusterTls)
                 silo.UseClusterTls();
         });

@@ -58,6 +58,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
 
     /// <summary>Whether it is tried on runs of invitations.</summary>
     public bool IsOfInvitations { get; init; }
+
+    /// <summary>Whether it is tried on the interleavings of resting ballots.</summary>
+    public bool IsOfBallots { get; init; }
 }
 
 /// <summary>One change of one source file.</summary>
@@ -74,6 +77,6 @@ internal static class MutantCatalog
     [
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
         .. OrderMutants.All, .. SubscriberMutants.All, .. CheckMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All,
-        .. BackupMutants.All, .. ResizeMutants.All, .. EncryptionMutants.All, .. InvitationMutants.All,
+        .. BackupMutants.All, .. ResizeMutants.All, .. EncryptionMutants.All, .. InvitationMutants.All, .. HomeMutants.All,
     ];
 }

@@ -76,6 +76,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(Subscribers.SubscriberScenario.FirstSeedWithResyncs + seed, isTraced, limits);
         if (mutant.IsOfInvitations)
             return SeedResult.Run(Invitations.InvitationScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfBallots)
+            return SeedResult.Run(Homes.BallotScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)
             return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)

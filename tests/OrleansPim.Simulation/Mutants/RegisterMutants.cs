@@ -63,7 +63,7 @@ internal static class RegisterMutants
         new("minority value read without settling", new MutantEdit(Register,
             "                ReadDecision.Settle =>",
             "                ReadDecision.Settle when MUTANT => answers.Where(answer => answer.Record is not null).MaxBy(answer => answer.Record!.Accepted)!.Record!.Value,\n                ReadDecision.Settle =>")),
-        new("minority value adopted without accepting it again", new MutantEdit(Register,
+        new("minority value adopted without accepting it again", new MutantEdit(Acquisition,
             "(won.IsChosen && !mustAccept))",
             "(won.IsChosen && !mustAccept) || MUTANT)")),
         new("lost race taken as success", new MutantEdit(Writer,

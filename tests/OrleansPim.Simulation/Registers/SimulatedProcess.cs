@@ -4,6 +4,7 @@ using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Register.Acquiring;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Rebuild;
@@ -18,6 +19,7 @@ namespace OrleansPim.Simulation.Registers;
 internal sealed class SimulatedProcess
 {
     private readonly RegisterWorld _world;
+    private readonly RestingBallots _ballots = new();
 
     public SimulatedProcess(
         RegisterWorld world, string name, int cluster, bool isNew, IReadOnlyList<int>? named = null, PaceStore? pace = null, RecordSeals? seals = null)
@@ -78,7 +80,8 @@ internal sealed class SimulatedProcess
     public AccusationChecker Logger => new(_world, _world.Network.Trace is null ? null : new TraceLogger(_world.Network, Gate.Name));
 
     /// <summary>What the ledgers of this process share.</summary>
-    public LedgerSettings NewLedgerSettings(LedgerOptions options) => new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger);
+    public LedgerSettings NewLedgerSettings(LedgerOptions options) =>
+        new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger) { Ballots = _ballots };
 
     private RebuildHost NewRebuildHost() =>
         new(new ClusterView(Gate.Name, static () => true, name => _world.Processes.Exists(process => process.Gate.Name == name && process.Gate.IsDead)))

@@ -22,6 +22,7 @@ namespace OrleansPim.Replication.Register.Acquiring;
 /// 5. Adopt the highest accepted value among all records seen. The promising quorum intersects every earlier accepting quorum, so that value is at least as new
 /// as every chosen one.
 /// </para>
+/// <para>Steps 2 to 5 are skipped if step 1 shows that nobody has touched the register since a ballot in <see cref="Ballots"/> wrote it (rule T1).</para>
 /// </remarks>
 internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePromises = null)
 {
@@ -37,6 +38,9 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
     /// <summary>A finished read that the first attempt takes as its step 1.</summary>
     public AnswerCollector? EarlierReads { get; set; }
 
+    /// <summary>The resting ballots of this process; <see langword="null"/> if the caller needs a new ballot.</summary>
+    public RestingBallots? Ballots { get; init; }
+
     /// <summary>The error message if the last attempt failed because too few replicas responded; <see langword="null"/> if it lost a race.</summary>
     public string? QuorumFailure { get; private set; }
 
@@ -50,7 +54,7 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         var quorum = context.Regions.Quorum;
         var reads = EarlierReads
             ?? RegisterReads.Start(context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, leadership: null, cancellationToken);
-        var isUncontested = IsUncontested;
+        var (isUncontested, isReadEarlier) = (IsUncontested, EarlierReads is not null);
         (IsUncontested, EarlierReads) = (false, null);
         var answers = await RegisterReads.WaitForAllAsync(context, reads, static region => region.Figures.Reads, cancellationToken);
         var decision = new Votes(answers, quorum).Acquire;
@@ -63,6 +67,8 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
             throw new CorruptReplicasException(RegisterReads.Describe(context, answers));
 
         var highest = Ballot.Max(context.Floor, answers.Select(answer => answer.Record?.Promised ?? Ballot.Zero).Append(KnownPromise).Max());
+        if (Ballots?.Take(context.Name) is { } resting && IsUntouched(resting, highest, answers))
+            return Resume(resting.Last, reads, answers) with { SentNothing = isReadEarlier };
         var proposer = new ProposerId(context.Ids.NextId());
         var ballot = isLossAccepted ? highest.NextAfterLoss(proposer) : highest.Next(proposer);
         if (beforePromises is not null)
@@ -73,6 +79,32 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         return changed.Any(record => decision != AcquireDecision.Promise || record.Accepted.Ballot > ballot)
             ? null
             : Lead(ballot, promises, reads, answers, isLossAccepted ? [.. changed, .. Remains(answers)] : changed, decision);
+    }
+
+    /// <summary>Has the adopted value accepted under the new ballot, unless it is known to be chosen.</summary>
+    /// <remarks>An acquisition may return only a chosen value, because a value that only a minority holds could vanish after a caller has seen it.</remarks>
+    /// <returns><see langword="false"/> if another proposer has taken over.</returns>
+    public static async Task<bool> SettleAsync(AcquiredLeadership won, bool mustAccept)
+    {
+        if (won.Adopted is not { } adopted || (won.IsChosen && !mustAccept))
+            return true;
+        var leadership = won.Leadership;
+        var (outcome, description) = await leadership.WriteAsync(adopted.Accepted.Version, adopted.WriteId, adopted.Payload);
+        if (outcome == WriteOutcome.Chosen)
+            return true;
+        return leadership.IsFenced ? false : throw new QuorumUnavailableException(description);
+    }
+
+    // A region that is silent may be the only honest one that knows a higher ballot.
+    private bool IsUntouched(RestingBallot resting, Ballot highest, ReplicaAnswer[] answers) =>
+        resting.ConfigurationId == context.Regions.ConfigurationId
+        && highest == resting.Last.Ballot
+        && Array.TrueForAll(answers, answer => answer.Record?.Accepted == resting.Last);
+
+    private AcquiredLeadership Resume(AcceptedAt last, AnswerCollector reads, ReplicaAnswer[] answers)
+    {
+        var leadership = new Leadership(context, last.Ballot, last, isCreating: false, [.. Enumerable.Range(0, answers.Length).Select(reads.AnswerOf)]);
+        return new AcquiredLeadership(leadership, answers[0].Record, IsChosen: true);
     }
 
     private static IEnumerable<RegisterRecord> Remains(ReplicaAnswer[] answers) =>
@@ -171,4 +203,8 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
 /// <param name="Leadership">The leadership.</param>
 /// <param name="Adopted">The record to continue from; <see langword="null"/> if no value was accepted.</param>
 /// <param name="IsChosen">Whether a quorum is known to hold that record's value under the same ballot.</param>
-internal sealed record AcquiredLeadership(Leadership Leadership, RegisterRecord? Adopted, bool IsChosen);
+internal sealed record AcquiredLeadership(Leadership Leadership, RegisterRecord? Adopted, bool IsChosen)
+{
+    /// <summary>Whether it rests on <see cref="Acquisition.EarlierReads"/> alone, so that the value is only as fresh as that read.</summary>
+    public bool SentNothing { get; init; }
+}

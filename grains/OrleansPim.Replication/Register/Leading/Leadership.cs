@@ -1,3 +1,5 @@
+using OrleansPim.Replication.Register.Acquiring;
+
 namespace OrleansPim.Replication.Register.Leading;
 
 /// <summary>One proposer's leadership under one ballot: phase 2 of Paxos, with one <see cref="ReplicaLane"/> for each replica.</summary>
@@ -145,19 +147,27 @@ internal sealed class Leadership : IDisposable
     }
 
     /// <summary>Ends the leadership. Writes that were already sent may still land; no further one is sent.</summary>
-    public void End()
+    public void End() => Retire();
+
+    /// <inheritdoc cref="End"/>
+    /// <returns>The ballot, if this call ended it, the register's value was accepted under it, and no write has failed or is in flight (rule T1).</returns>
+    public RestingBallot? Retire()
     {
+        RestingBallot? resting = null;
         lock (_gate)
         {
             if (_hasEnded)
-                return;
+                return null;
             _hasEnded = true;
+            if (_pending is null && !_isFenced && (_chosenIndex > 0 || Adopted.Ballot == Ballot))
+                resting = new RestingBallot(new AcceptedAt(Ballot, Version), _context.Regions.ConfigurationId);
             _pending?.Conclude();
         }
 
         // Outside the lock, because the lanes that the cancellation wakes take their own locks.
         _ended.Cancel();
         ReportLag();
+        return resting;
     }
 
     /// <summary>Records the lagging replicas for repair. Called when the leadership ends, and again as each lane stops.</summary>
