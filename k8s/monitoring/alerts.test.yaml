@@ -72,6 +72,26 @@ tests:
         values: 3x15
     alert_rule_test:
       - {alertname: PimIntegrityViolation, eval_time: 14m, exp_alerts: []}
+  - name: PimIntegrityViolation/stale-poll fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_kept_heads_check_failed{instance="a"}', values: 0 0 1 1}
+      - {series: 'pim_kept_heads_check_failed{instance="b"}', values: 0x3}
+    alert_rule_test:
+      - alertname: PimIntegrityViolation
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: page, cause: stale-poll}
+            exp_annotations:
+              summary: A silo may have answered polls from an outdated head.
+              runbook: runbooks/PimIntegrityViolation.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimIntegrityViolation.md
+  - name: PimIntegrityViolation/stale-poll is silent after a restart
+    interval: 1m
+    input_series:
+      - {series: 'pim_kept_heads_check_failed{instance="a"}', values: 1 1 0 0}
+    alert_rule_test:
+      - {alertname: PimIntegrityViolation, eval_time: 3m, exp_alerts: []}
 
   - name: PimBelowQuorum fires
     interval: 1m

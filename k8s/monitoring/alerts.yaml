@@ -367,17 +367,20 @@ groups:
     rules:
       - alert: PimIntegrityViolation
         expr: |
-          sum by (namespace, reason) (increase(pim_integrity_violations_total[10m])) > 0
-          or sum by (namespace, reason) (increase(pim_failed_checks_total[10m])) > 0
-          or label_replace(max by (namespace) (pim_gc_check_failed) > 0, "reason", "gc", "", "")
-          or label_replace(max by (namespace) (pim_vault_pruning_check_failed) > 0, "reason", "pruning", "", "")
+          label_replace(
+            sum by (namespace, reason) (increase(pim_integrity_violations_total[10m])) > 0
+            or sum by (namespace, reason) (increase(pim_failed_checks_total[10m])) > 0
+            or label_replace(max by (namespace) (pim_gc_check_failed) > 0, "reason", "gc", "", "")
+            or label_replace(max by (namespace) (pim_vault_pruning_check_failed) > 0, "reason", "pruning", "", ""),
+            "cause", "integrity-violation", "", "")
+          or label_replace(max by (namespace) (pim_kept_heads_check_failed) > 0, "cause", "stale-poll", "", "")
         labels:
           severity: page
-          cause: integrity-violation
         annotations:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}{{ if eq $labels.reason "gc" "pruning" }}A check has stopped a faulty {{ $labels.reason }}
-            job.{{ else }}Stored data or a response failed an integrity check ({{ $labels.reason }}), and was withheld.{{ end }}
+            job.{{ else if eq $labels.cause "stale-poll" }}A silo may have answered polls from an outdated
+            head.{{ else }}Stored data or a response failed an integrity check ({{ $labels.reason }}), and was withheld.{{ end }}
           runbook: runbooks/PimIntegrityViolation.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimIntegrityViolation.md'
 

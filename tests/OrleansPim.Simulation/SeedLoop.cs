@@ -18,7 +18,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
         (SharedRebuildScenario.FirstSeed, 500), (Resizing.ResizeScenario.FirstSeed, 500), (Encryption.EncryptionScenario.FirstSeed, 125),
         (LateDeleteScenario.FirstSeed, 500), (Encryption.RingLossScenario.FirstSeed, 500), (Invitations.InvitationScenario.FirstSeed, 125),
         (EarlyRetryScenario.FirstSeed, 500), (Subscribers.SubscriberScenario.FirstSeedWithResyncs, 100), (Encryption.RotationScenario.FirstSeed, 250),
-        (Homes.BallotScenario.FirstSeed, 100),
+        (Homes.BallotScenario.FirstSeed, 100), (Homes.TermScenario.FirstSeed, 50), (Homes.HeadKeeping.FirstSeed, 20),
     ];
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);

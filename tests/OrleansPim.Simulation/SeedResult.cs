@@ -36,6 +36,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// From <see cref="EarlyRetryScenario.FirstSeed"/> on, a retry meets its failing first attempt.
     /// From <see cref="SubscriberScenario.FirstSeedWithResyncs"/> on, an operator resyncs devices.
     /// From <see cref="Homes.BallotScenario.FirstSeed"/> on, writers continue under resting ballots.
+    /// From <see cref="Homes.TermScenario.FirstSeed"/> on, they end terms.
+    /// From <see cref="Homes.HeadKeeping.FirstSeed"/> on, silos keep heads under all faults.
     /// From <see cref="RotationScenario.FirstSeed"/> on, an operator rotates the key by command.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
@@ -52,6 +54,10 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new Invitations.InvitationScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
+        if (seed >= Homes.HeadKeeping.FirstSeed)
+            return RunSubscribers(seed, isTraced, limits);
+        if (seed >= Homes.TermScenario.FirstSeed)
+            return Run(seed, new Homes.TermScenario(seed, isTraced));
         if (seed >= Homes.BallotScenario.FirstSeed)
             return Run(seed, new Homes.BallotScenario(seed, isTraced));
         if (seed >= SubscriberScenario.FirstSeedWithResyncs)

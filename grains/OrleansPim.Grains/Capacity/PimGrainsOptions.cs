@@ -20,6 +20,11 @@ public sealed class PimGrainsOptions
     [Range(typeof(long), "1048576", "1099511627776")]
     public long? MemoryBudgetBytes { get; set; }
 
+    /// <summary>Gets or sets the memory for the heads that answer polls, in bytes; 0 turns that off. Default: an eighth of the heap limit.</summary>
+    /// <remarks>An idle subscriber takes at most 5 KB. This memory is not part of <see cref="MemoryBudgetBytes"/>.</remarks>
+    [Range(typeof(long), "0", "1099511627776")]
+    public long? KeptHeadsBytes { get; set; }
+
     /// <summary>Gets or sets how much a silo loads concurrently, in units; 1 to 65,536.</summary>
     /// <remarks>
     /// A head counts as 1 unit. A ledger counts as 1 unit per 128 KiB, up to 32 and a quarter of the capacity. The default is 1 per 512 KiB of the

@@ -11,6 +11,7 @@ using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Terms;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register.Acquiring;
 
@@ -21,6 +22,9 @@ public static class PimGrainsServiceCollectionExtensions
 {
     /// <summary>The resting ballots take at most this fraction of the heap limit.</summary>
     private const int HeapPerBallots = 64;
+
+    /// <summary>The kept heads take this fraction by default.</summary>
+    private const int HeapPerKeptHeads = 8;
 
     /// <summary>Adds the grains to a silo, whose service collection must contain a <see cref="RegionSet"/>.</summary>
     /// <param name="silo">The silo.</param>
@@ -39,6 +43,7 @@ public static class PimGrainsServiceCollectionExtensions
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, MembershipSubscription>();
         silo.Services.TryAddSingleton<HoldRegister>();
         silo.Services.AddHostedService(services => services.GetRequiredService<HoldRegister>());
+        silo.Services.AddHostedService<TermService>();
         return silo;
     }
 
@@ -71,7 +76,7 @@ public static class PimGrainsServiceCollectionExtensions
     {
         var options = services.GetRequiredService<IOptions<PimGrainsOptions>>().Value;
         var heap = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        return new LedgerSettings(
+        var settings = new LedgerSettings(
             services.GetRequiredService<RegionSet>(),
             services.GetRequiredService<IIdSource>(),
             services.GetRequiredService<TimeProvider>(),
@@ -82,5 +87,7 @@ public static class PimGrainsServiceCollectionExtensions
         {
             Ballots = new RestingBallots((int)Math.Min(heap / HeapPerBallots / RestingBallots.BytesPerBallot, int.MaxValue)),
         };
+        var budget = options.KeptHeadsBytes ?? (heap / HeapPerKeptHeads);
+        return budget == 0 ? settings : settings with { Keeper = new TermKeeper(settings, new TermOptions(budget)) };
     }
 }

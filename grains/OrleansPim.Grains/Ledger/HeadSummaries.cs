@@ -3,11 +3,13 @@ using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Terms;
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Reads a subscriber's summary with one quorum read of the head, while the ledger is not in memory.</summary>
+/// <summary>Reads a subscriber's summary from the silo's kept head, or with one quorum read of the head, while the ledger is not in memory.</summary>
 /// <remarks>
 /// A summary follows the same rules as a ledger: L1 for freshness and L2 for rollback. This class never reports a subscriber as unknown and never places a
 /// hold. In any doubt it returns no summary (rule S1), and the caller opens the ledger. Not thread-safe: all calls on the grain's scheduler.
@@ -39,6 +41,7 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
     public async ValueTask<SummaryRead?> TryReadAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)
     {
         var startedBefore = _lastNumber;
+        var hasTriedKept = false;
         while (MayAnswer)
         {
             // Rule L1 holds in two cases: (1) the read of the head started after this call; (2) the call is bounded, and that read is recent enough.
@@ -54,6 +57,13 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
             // A new summary could be ahead of the ledger that is being loaded. A later read from that ledger would then go back in time.
             if (subscriber.Loader.IsOpening)
                 break;
+            if (!hasTriedKept && _reading is not { IsCompleted: false })
+            {
+                hasTriedKept = true;
+                await TakeKeptAsync(consistency);
+                continue;
+            }
+
             var priority = OpenPriority.Read.ForCaller();
             if (_reading is not { IsCompleted: false })
             {
@@ -74,6 +84,18 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         && (newest.State is { } state ? subscriber.Holds.Check(state, marks) is null : marks.SequenceEqual(newest.Marks!))
         ? _lastRead
         : null;
+
+    /// <summary>Returns the kept head that the fresh summary is from, so that an opening need not read the head at all.</summary>
+    /// <inheritdoc cref="FindLastRead"/>
+    public RegisterValue? FindWholeHead(List<LedgerSighting> marks) =>
+        MayAnswer && _newest is { Kept: { IsWhole: true } kept, State: { } state } newest && IsFresh(newest, ReadConsistency.Bounded)
+        && subscriber.Holds.Check(state, marks) is null ? kept.Value : null;
+
+    /// <summary>Returns the silo's kept head, if it is fresh enough for a read (rule T2).</summary>
+    public ValueTask<ConfirmedHead?> FindKeptAsync(ReadConsistency consistency) =>
+        consistency is ReadConsistency.Bounded && !silos.IsSettling && subscriber.Settings.Keeper is { } keeper
+            ? keeper.FindAsync(subscriber.Blobs.Keys.Id, SubscriberLedger.MaximumStaleness)
+            : default;
 
     /// <summary>Discards the result of a running read, because an opening begins. The previous summary still answers while it is fresh.</summary>
     public void IgnoreReadInProgress() => _lastNumber++;
@@ -106,6 +128,19 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         (_lastRead, LastHead) = (read, head?.WithoutTail());
     }
 
+    // A kept head that is behind a mark is merely outdated, so the caller reads the head. Its number is 0, because it satisfies no linearizable read.
+    private async ValueTask TakeKeptAsync(ReadConsistency consistency)
+    {
+        var number = _lastNumber;
+        if (await FindKeptAsync(consistency) is not { } confirmed || number != _lastNumber || subscriber.Loader.IsOpening)
+            return;
+        var head = confirmed.Kept.Read(subscriber.Blobs.Keys.Id);
+        if (StateSummary.Read(head) is not { } state || !TryAccept(state, subscriber.Marks.ReadWithoutKept()))
+            return;
+        _newest = new Summary(state, null, Number: 0, confirmed.ConfirmedAt, HasHead: true) { Kept = confirmed.Kept };
+        (_lastRead, LastHead) = (null, head.WithoutTail());
+    }
+
     private bool TryAccept(SubscriberState summary, List<LedgerSighting> marks)
     {
         if (!MayAnswer || subscriber.Holds.Check(summary, marks) is not null)
@@ -121,7 +156,10 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         register.Uncontested = subscriber.Settings.RecentReads;
         try
         {
-            return await register.ReadAsync(CancellationToken.None) is { } value ? (LedgerHead.Read(keys.Id, value.Payload), register.LastRead) : default;
+            if (await register.ReadAsync(CancellationToken.None) is not { } value)
+                return default;
+            subscriber.Settings.Keeper?.Compare(keys.Id, value);
+            return (LedgerHead.Read(keys.Id, value.Payload), register.LastRead);
         }
         catch (CorruptReplicasException)
         {
@@ -136,7 +174,11 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
     /// <param name="Number">The number of the read.</param>
     /// <param name="ReadAt">The timestamp at which the read began.</param>
     /// <param name="HasHead">Whether the read found a head.</param>
-    private sealed record Summary(SubscriberState? State, List<LedgerSighting>? Marks, long Number, long ReadAt, bool HasHead);
+    private sealed record Summary(SubscriberState? State, List<LedgerSighting>? Marks, long Number, long ReadAt, bool HasHead)
+    {
+        /// <summary>The kept head that has replaced the read; <see langword="null"/> if the regions were read.</summary>
+        public KeptHead? Kept { get; init; }
+    }
 }
 
 /// <summary>A state that may lack its items.</summary>

@@ -1,6 +1,7 @@
 using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Ledger;
 
@@ -8,8 +9,9 @@ namespace OrleansPim.Grains.Ledger;
 /// <remarks>
 /// <para>
 /// A mark is <em>recorded</em> here, <em>read</em> from here, and <em>checked</em> against a state by <see cref="HoldEvaluator"/> (rule L2). This class has
-/// three sources: (1) the committed state in memory, even if the ledger was fenced since; (2) the node's <see cref="ILedgerWitness"/>, which outlives the
-/// activation; (3) the local mark, which covers a summary, a dropped ledger and a migration. A fourth source, a device's sync token, arrives with a request.
+/// four sources: (1) the committed state in memory, even if the ledger was fenced since; (2) the node's <see cref="ILedgerWitness"/>, which outlives the
+/// activation; (3) the local mark, which covers a summary, a dropped ledger and a migration; (4) the silo's kept head, because the polls that it
+/// answers no longer notice a rollback. A fifth source, a device's sync token, arrives with a request.
 /// </para>
 /// <para>
 /// Read the marks <em>before</em> the quorum read that they check. Another activation may commit during that read and record a mark above its result,
@@ -21,14 +23,25 @@ namespace OrleansPim.Grains.Ledger;
 /// <param name="witness">The node's store of marks.</param>
 /// <param name="signal">Raised for each mark that is recorded in <paramref name="witness"/>.</param>
 /// <param name="getCommitted">Returns the committed state in memory, or <see langword="null"/> if there is none.</param>
-internal sealed class HighWaterMarks(SubscriberId id, ILedgerWitness witness, ChangeSignal signal, Func<SubscriberState?> getCommitted)
+/// <param name="getKept">Returns the silo's kept head, or <see langword="null"/> if there is none.</param>
+internal sealed class HighWaterMarks(
+    SubscriberId id, ILedgerWitness witness, ChangeSignal signal, Func<SubscriberState?> getCommitted, Func<LedgerHead?> getKept)
 {
     private LedgerSighting? _local;
 
     private LedgerSighting? InMemory => getCommitted() is { Sequence: > 0 } state ? new LedgerSighting(state.Epoch, state.Sequence) : null;
 
-    /// <summary>Returns the marks of all three sources.</summary>
+    /// <summary>Returns the marks of all four sources.</summary>
     public List<LedgerSighting> Read()
+    {
+        var marks = ReadWithoutKept();
+        if (getKept() is { } head && StateSummary.Read(head) is { } kept)
+            marks.Add(new LedgerSighting(kept.Epoch, kept.Sequence));
+        return marks;
+    }
+
+    /// <summary>Returns the marks that the kept head itself must pass.</summary>
+    public List<LedgerSighting> ReadWithoutKept()
     {
         var marks = new List<LedgerSighting>(2);
         if (InMemory is { } committed)

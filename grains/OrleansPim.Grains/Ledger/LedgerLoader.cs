@@ -53,7 +53,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         if (Current is { IsDropped: false } ledger && !subscriber.Holds.IsRecoveryNew)
             return ledger;
 
-        var isChange = priority == OpenPriority.Write;
+        var purpose = priority;
         priority = priority.ForCaller();
 
         // An opening that began before this call may have missed a provisioning that was acknowledged since. So its null result does not count.
@@ -61,7 +61,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             return found;
         if (_opening is not { IsCompleted: false })
         {
-            _opening = AdmitAndOpenAsync(priority, loadsBodies, isChange);
+            _opening = AdmitAndOpenAsync(priority, loadsBodies, purpose);
 
             // Observes the task even if all callers cancel.
             subscriber.Blobs.Blobs.Background.Add(_opening);
@@ -177,13 +177,13 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         return null;
     }
 
-    private async Task<Ledger<SubscriberState>?> AdmitAndOpenAsync(OpenPriority priority, bool loadsBodies, bool isChange)
+    private async Task<Ledger<SubscriberState>?> AdmitAndOpenAsync(OpenPriority priority, bool loadsBodies, OpenPriority purpose)
     {
         var admission = _admission = subscriber.Residency?.Admit(priority);
         try
         {
             // The damage behind a hold may be in the bodies, so only a complete load can lift the hold.
-            return await OpenAsync(isChange, mayBePartial: !loadsBodies && subscriber.Hold is null, admission);
+            return await OpenAsync(purpose, mayBePartial: !loadsBodies && subscriber.Hold is null, admission);
         }
         finally
         {
@@ -197,7 +197,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
     // 2. A mark exists. Then a quorum once stored a head: hold.
     // 3. A full restore is in its first phase. Then the vault may still have the subscriber: hold.
     // 4. Otherwise no provisioning was acknowledged before this opening began, and the subscriber is unknown.
-    private async Task<Ledger<SubscriberState>?> OpenAsync(bool isChange, bool mayBePartial, Admission? admission)
+    private async Task<Ledger<SubscriberState>?> OpenAsync(OpenPriority purpose, bool mayBePartial, Admission? admission)
     {
         var marks = subscriber.Marks.Read();
         var earlier = subscriber.Summaries.LastHead;
@@ -209,8 +209,11 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             IsUncontested = Current is null && !_leadsNextOpening,
             LastRead = subscriber.Summaries.FindLastRead(marks),
 
+            // A change has to read the head anyway, and an examination must see what the regions have.
+            Kept = purpose == OpenPriority.Read && !_leadsNextOpening ? subscriber.Summaries.FindWholeHead(marks) : null,
+
             // A change that follows a poll acquires the leadership while the blobs load, which saves two round trips.
-            Leads = _leadsNextOpening || (earlier is not null && isChange),
+            Leads = _leadsNextOpening || (earlier is not null && purpose == OpenPriority.Write),
             BeforeLoad = admission is null ? null : head => admission.BeforeLoadAsync(head, mayBePartial),
         };
         _leadsNextOpening = false;

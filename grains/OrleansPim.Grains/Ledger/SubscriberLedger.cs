@@ -46,7 +46,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         Existence = new LedgerExistence(settings, new LedgerId(id.Value));
         Blobs = settings.NewBlobs(new LedgerId(id.Value));
         Loader = new LedgerLoader(this);
-        Marks = new HighWaterMarks(id, witness, Changed, () => Loader.Current?.Committed);
+        Marks = new HighWaterMarks(id, witness, Changed, () => Loader.Current?.Committed, () => settings.Keeper?.Peek(Blobs.Keys.Id)?.Read(Blobs.Keys.Id));
     }
 
     /// <summary>The subscriber.</summary>
@@ -268,10 +268,11 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     }
 
     // Proof of rule L1. ledger.Age counts from the start of the last exchange in which a quorum confirmed the state. So the state includes every commit
-    // that was acknowledged earlier than Age ago. The method returns a ledger in three cases:
+    // that was acknowledged earlier than Age ago. The method returns a ledger in four cases:
     // 1. The read is bounded, and Age is below MaximumStaleness. This case is off while the membership settles.
     // 2. The last exchange began after this call. Without this case, a busy writer in another cluster could fence the read forever.
     // 3. A quorum confirms the state now.
+    // 4. The read is bounded, and the state is that of a kept head whose term was confirmed less than MaximumStaleness ago (rule T2).
     // If the confirmation is fenced (rule B5), the ledger is opened again, and case 2 returns it unless an older one was adopted meanwhile.
     private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
@@ -290,6 +291,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
 
             // Age is evaluated last, so a pause of the process between the two clock readings only makes the state look older.
             if (Settings.Time.GetElapsedTime(arrivedAt) > ledger.Age)
+                return ledger;
+            if (await Summaries.FindKeptAsync(consistency) is { } confirmed && ledger.TryRelyOn(confirmed.Kept.Value))
                 return ledger;
             try
             {

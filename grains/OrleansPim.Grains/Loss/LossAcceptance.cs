@@ -145,6 +145,8 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         var ids = subscriber.Settings.Ids;
         try
         {
+            // The lost entries may have named any term (rule T3).
+            await subscriber.Settings.EndAllTermsAsync();
             await changes.RunAsync(
                 ledger, new RequestId(ids.NextId()), DeviceId.Administration,
                 (state, time) => LossDecider.Decide(state, expectedSequence, markEpoch, ids.NextId(), subscriber.Settings.Regions.Recovery, time, lastCommon)

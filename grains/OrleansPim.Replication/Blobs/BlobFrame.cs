@@ -17,7 +17,7 @@ internal static class BlobFrame
     public const int Length = 8;
 
     /// <summary>The newest format that this release understands.</summary>
-    public const byte ReaderVersion = 3;
+    public const byte ReaderVersion = 4;
 
     /// <summary>The format of blobs that need no codec and no packed record.</summary>
     public const byte FormatVersion = 1;
@@ -30,6 +30,9 @@ internal static class BlobFrame
 
     /// <summary>The oldest reader of codecs and packed snapshots, and the format version of such blobs.</summary>
     public const byte MinimumReaderOfCodecs = 3;
+
+    /// <summary>The oldest reader that ends the term which a head names before it adds entries (rule T3).</summary>
+    public const byte MinimumReaderOfTerms = 4;
 
     /// <summary>The most fields of one message: more than the shortest entries and records that fit into one blob.</summary>
     /// <remarks>
@@ -69,7 +72,7 @@ internal static class BlobFrame
             return blob;
         var compressed = Brotli.Compress(message, quality, EncodedLength);
         blob.AsSpan(0, Length).CopyTo(compressed);
-        Require(compressed, MinimumReaderOfCodecs);
+        Require(compressed, Math.Max(blob[MinimumReaderOffset], MinimumReaderOfCodecs));
         compressed[CodecOffset] = (byte)BlobCodec.Brotli;
         BinaryPrimitives.WriteUInt32LittleEndian(compressed.AsSpan(Length), (uint)message.Length);
         return compressed.Length < blob.Length ? compressed : blob;

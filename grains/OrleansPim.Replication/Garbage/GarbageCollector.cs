@@ -141,7 +141,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
     {
         var blobs = settings.NewBlobs(id);
         await using var register = settings.NewRegister(blobs.Keys.Head);
-        var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+        var heads = new HeadRegister(register, blobs, settings);
         if (await heads.OpenAsync(forWriting: false, cancellationToken) is not { } opened)
             return null;
 

@@ -40,7 +40,7 @@ internal static class HistoryThinning
     {
         var blobs = settings.NewBlobs(id);
         await using var register = settings.NewRegister(blobs.Keys.Head);
-        var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+        var heads = new HeadRegister(register, blobs, settings);
         if (await heads.OpenAsync(forWriting: false, cancellationToken) is not { Condemned.Count: 0 } opened
             || beginning.Entry.Sequence <= (opened.Beginning?.Sequence ?? 0))
             return false;

@@ -24,6 +24,11 @@ internal static class CollectedMeanwhile
     public static async Task<bool> IsSoAsync(LedgerSettings settings, LedgerKeys keys, LedgerHead head, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(keys.Head);
-        return await register.ReadAsync(cancellationToken) is { } newest && LedgerHead.Read(keys.Id, newest.Payload).Condemnations != head.Condemnations;
+        if (await register.ReadAsync(cancellationToken) is not { } newest)
+            return false;
+
+        // Otherwise a kept head would go on confirming the outdated one.
+        settings.Keeper?.Compare(keys.Id, newest);
+        return LedgerHead.Read(keys.Id, newest.Payload).Condemnations != head.Condemnations;
     }
 }

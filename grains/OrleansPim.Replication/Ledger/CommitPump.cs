@@ -132,8 +132,8 @@ internal sealed class CommitPump<TState>(
         Drop(closed);
     }
 
-    // Upkeep runs only while this instance is the leader, because it does not justify fencing another writer.
-    private bool IsUpkeepDue() =>
+    /// <summary>Whether upkeep is running or has results. It runs only in a leader, because it does not justify fencing another writer.</summary>
+    public bool IsUpkeepDue() =>
         Dropped is null && heads.IsLeader && (upkeep.IsRunning || upkeep.HasResults || heads.IsCompressionDue || upkeep.IsPackingDue(Head));
 
     private async Task FinishUpkeepAsync()

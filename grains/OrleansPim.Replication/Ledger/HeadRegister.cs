@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger.Terms;
 using OrleansPim.Replication.Register;
 
 namespace OrleansPim.Replication.Ledger;
@@ -17,15 +17,21 @@ namespace OrleansPim.Replication.Ledger;
 /// <see cref="UncertainWrite"/>). The write's entries are committed if, and only if, that head's history contains them.
 /// </para>
 /// <para>4. Otherwise the register was rolled back, which is reported as corruption.</para>
-/// <para>One call at a time.</para>
+/// <para>No other class writes a new head, so every writer obeys rule T3. One call at a time.</para>
 /// </remarks>
-internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, IIdSource ids, ILogger logger)
+internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, LedgerSettings settings)
 {
     /// <summary>The length in bytes below which a head is not rewritten merely to compress it.</summary>
     private const int MinimumRecompressedLength = 4 * 1024;
 
     private readonly long _openedUnder = register.NewestConfigurationId;
     private HeadStamp _stamp;
+
+    // The newest entry and the term of the head with that stamp; null if there is no head.
+    private (EntryChain Chain, Term? Term)? _previous;
+
+    /// <summary>Whether a missing head is known never to have existed, so that no silo can have kept one.</summary>
+    public bool IsNewIfMissing { get; init; }
 
     /// <summary>Whether the last write left a long head uncompressed because the ledger was busy.</summary>
     public bool IsCompressionDue { get; private set; }
@@ -41,7 +47,14 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
 
     /// <summary>Acquires the leadership and continues from the newest remaining head. Only for an operator's acceptance of data loss.</summary>
     /// <inheritdoc cref="OpenAsync"/>
-    public async Task<LedgerHead?> OpenAfterLossAsync(CancellationToken cancellationToken) => Read(await register.AcquireAfterLossAsync(cancellationToken));
+    public async Task<LedgerHead?> OpenAfterLossAsync(CancellationToken cancellationToken)
+    {
+        await settings.EndAllTermsAsync();
+        return Read(await register.AcquireAfterLossAsync(cancellationToken));
+    }
+
+    /// <summary>Whether the head that this instance last read or wrote is that value.</summary>
+    public bool IsAt(RegisterValue value) => value.WriteId == _stamp.WriteId;
 
     /// <summary>Continues from a value that a read or an acquisition of the register returned.</summary>
     public LedgerHead? Read(RegisterValue? value)
@@ -49,7 +62,11 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
         if (value is null)
             return null;
         _stamp = new HeadStamp(value.Version, value.WriteId);
-        return LedgerHead.Read(blobs.Keys.Id, value.Payload);
+        _previous = null;
+        var head = LedgerHead.Read(blobs.Keys.Id, value.Payload);
+        _previous = (head.Chain, head.Term);
+        settings.Keeper?.Compare(blobs.Keys.Id, value);
+        return head;
     }
 
     /// <summary>Confirms with a quorum that the head is unchanged.</summary>
@@ -59,6 +76,8 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
         var value = await register.ReadAsync(cancellationToken);
+        if (value is not null)
+            settings.Keeper?.Compare(blobs.Keys.Id, value);
         if (!IsCurrent(value))
             throw new FencedException(
                 $"Ledger {blobs.Keys.Id} is at version {value!.Version}, but the in-memory state is based on version {_stamp.Version}.");
@@ -72,25 +91,61 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     /// <exception cref="CorruptReplicasException">The head is missing or was rolled back.</exception>
     public async Task<bool> WriteAsync(LedgerHead next)
     {
+        if (_previous is null && !IsNewIfMissing)
+            await settings.EndAllTermsAsync();
+        var slot = settings.Keeper?.Reserve(blobs.Keys.Id);
+        KeptHead? kept = null;
+        try
+        {
+            next = next.Naming(await ChooseTermAsync(next, slot));
+            if (await CommitAsync(next) is not { } chosen)
+                return false;
+            (_stamp, _previous) = (new HeadStamp(chosen.Version, chosen.WriteId), (next.Chain, next.Term));
+            if (slot?.Term is { } term && next.Term == term)
+                kept = KeptHead.Of(next, chosen, mayAbridge: !blobs.Blobs.Compressor.IsBusy, settings.Time.GetTimestamp());
+            return true;
+        }
+        finally
+        {
+            slot?.Close(kept);
+        }
+    }
+
+    // Rules T2 and T3. A head without a summary answers no poll, so it names no term that others would have to end.
+    private async ValueTask<Term?> ChooseTermAsync(LedgerHead next, KeptSlice.Slot? slot)
+    {
+        if (_previous is { } same && same.Chain == next.Chain)
+            return same.Term;
+        if (_previous?.Term is { } named && named.Keeper != slot?.Keeper)
+            await settings.Terms.EndAsync(named, blobs.Keys.Id.Slice);
+        return next.Summary is null ? null : slot?.Term;
+    }
+
+    // Returns null in case 3.
+    private async Task<RegisterValue?> CommitAsync(LedgerHead next)
+    {
         var compressor = blobs.Blobs.Compressor;
         var payload = compressor.IsBusy ? next.Write() : compressor.Compress(next.Write());
         IsCompressionDue = compressor is { IsEnabled: true, IsBusy: true } && payload.Length >= MinimumRecompressedLength;
-        var write = new UncertainWrite(register, ids);
+        var write = new UncertainWrite(register, settings.Ids);
         while (true)
         {
             if (!register.IsLeader)
             {
                 var value = await write.LeadAsync(CancellationToken.None);
                 if (write.IsIn(value))
-                    return Advance(value);
+                    return value;
                 if (!IsCurrent(value))
-                    return await ResolveFencedWriteAsync(value!, next.Chain, write.MayBeDone);
+                {
+                    await RequireContainedAsync(value!, next.Chain, write.MayBeDone);
+                    return null;
+                }
             }
 
             RefuseAfterResize(write.MayBeDone);
             if (await write.TrySendAsync(payload) is { } chosen)
-                return Advance(chosen);
-            LedgerLog.OutcomeUnknown(logger, blobs.Keys.Id, write.LastFailure!);
+                return chosen;
+            LedgerLog.OutcomeUnknown(settings.Logger, blobs.Keys.Id, write.LastFailure!);
         }
     }
 
@@ -101,12 +156,6 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
             return;
         var message = $"The voting regions have changed since ledger {blobs.Keys.Id} was read.";
         throw mayBeDone ? new OutcomeUnknownException(message) : new FencedException(message);
-    }
-
-    private bool Advance(RegisterValue value)
-    {
-        _stamp = new HeadStamp(value.Version, value.WriteId);
-        return true;
     }
 
     private bool IsCurrent(RegisterValue? value)
@@ -122,12 +171,12 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
         return false;
     }
 
-    // Case 3. Returns false if the other writer's history contains this write's entries, and throws otherwise.
-    private async Task<bool> ResolveFencedWriteAsync(RegisterValue value, EntryChain chain, bool mayBeDone)
+    // Case 3. Returns if the other writer's history contains this write's entries, and throws otherwise.
+    private async Task RequireContainedAsync(RegisterValue value, EntryChain chain, bool mayBeDone)
     {
         var foreign = LedgerHead.Read(blobs.Keys.Id, value.Payload);
         if (mayBeDone && await IsContainedAsync(foreign, chain))
-            return false;
+            return;
         throw new FencedException($"Another writer moved ledger {blobs.Keys.Id} to version {value.Version}, without entry {chain.Sequence} of this writer.");
     }
 

@@ -14,8 +14,12 @@ namespace OrleansPim.Replication.Ledger;
 internal sealed class Ledger<TState> : IAsyncDisposable
     where TState : class, ILedgerState<TState>
 {
+    /// <summary>The <see cref="Age"/> of a ledger that was opened from a kept head, which satisfies no reader.</summary>
+    private const long UnconfirmedSeconds = 24 * 60 * 60;
+
     private readonly LedgerSettings _settings;
     private readonly QuorumRegister _register;
+    private readonly HeadRegister _heads;
     private readonly LedgerUpkeep<TState> _upkeep;
     private readonly CommitPump<TState> _pump;
 
@@ -26,7 +30,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     public Ledger(
         LedgerSettings settings, LedgerBlobs blobs, QuorumRegister register, HeadRegister heads, LedgerHead head, TState state, WrittenSnapshot? snapshot)
     {
-        (_settings, Blobs, _register) = (settings, blobs, register);
+        (_settings, Blobs, _register, _heads) = (settings, blobs, register, heads);
         _upkeep = new LedgerUpkeep<TState>(blobs, settings);
         _upkeep.Adopt(snapshot);
         _pump = new CommitPump<TState>(settings, blobs, heads, _upkeep, head, state);
@@ -81,13 +85,15 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     public static async Task<Ledger<TState>?> OpenAsync(
         LedgerSettings settings, LedgerId id, LedgerOpening<TState> opening, CancellationToken cancellationToken)
     {
+        if (opening.Kept is { } kept && await TryOpenKeptAsync(settings, id, kept, opening, cancellationToken) is { } unconfirmed)
+            return unconfirmed;
         if (opening is { Earlier: { } earlier, BeforeLoad: not null })
             await opening.BeforeLoad(earlier);
         var blobs = settings.NewBlobs(id);
         var register = settings.NewRestingRegister(blobs.Keys.Head);
         try
         {
-            var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+            var heads = new HeadRegister(register, blobs, settings) { IsNewIfMissing = opening.MayCreate };
             if (opening.IsUncontested)
                 (register.Uncontested, register.LastRead) = (settings.RecentReads, opening.LastRead);
             var reused = opening.Leads ? null : register.LastRead?.Result;
@@ -129,6 +135,16 @@ internal sealed class Ledger<TState> : IAsyncDisposable
 
     /// <inheritdoc cref="CommitPump{TState}.ConfirmAsync"/>
     public Task ConfirmAsync(CancellationToken cancellationToken) => _pump.ConfirmAsync(cancellationToken);
+
+    /// <summary>Returns whether the state is that of a kept head, so that a bounded read needs no confirmation of its own.</summary>
+    /// <remarks>A confirmation would also show a leader higher promises (rule B5). So its ballot rests, and its next write reads first.</remarks>
+    public bool TryRelyOn(RegisterValue kept)
+    {
+        if (IsDropped || !IsIdle || !_heads.IsAt(kept) || _pump.IsUpkeepDue() || (_register.IsLeader && _register.Lagging > 0))
+            return false;
+        _register.Rest();
+        return true;
+    }
 
     /// <inheritdoc cref="CommitPump{TState}.Pause"/>
     public void Pause(TimeSpan duration) => _pump.Pause(duration);
@@ -208,6 +224,23 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         await Blobs.Blobs.Background.WhenIdleAsync(timeout, _settings.Time);
     }
 
+    // The collector may have truncated the history since the head was kept. The caller then reads the current head.
+    private static async Task<Ledger<TState>?> TryOpenKeptAsync(
+        LedgerSettings settings, LedgerId id, RegisterValue kept, LedgerOpening<TState> opening, CancellationToken cancellationToken)
+    {
+        var (blobs, head) = (settings.NewBlobs(id), LedgerHead.Read(id, kept.Payload));
+        if (opening.BeforeLoad is not null)
+            await opening.BeforeLoad(head);
+        if (await TryPreloadAsync(settings, blobs, head, opening.MayBePartial, cancellationToken) is not { } loaded)
+            return null;
+        var register = settings.NewRestingRegister(blobs.Keys.Head);
+        register.Uncontested = settings.RecentReads;
+        var heads = new HeadRegister(register, blobs, settings);
+        var ledger = new Ledger<TState>(settings, blobs, register, heads, heads.Read(kept)!, loaded.State, snapshot: null);
+        ledger._pump.ConfirmedAt = settings.Time.GetTimestamp() - (UnconfirmedSeconds * settings.Time.TimestampFrequency);
+        return ledger;
+    }
+
     private static Task<TState> LoadAsync(
         LedgerSettings settings, LedgerBlobs blobs, LedgerHead head, LedgerMemory<TState>? known, bool mayBePartial, CancellationToken cancellationToken)
     {
@@ -222,7 +255,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     {
         try
         {
-            var replay = new LedgerReplay<TState>(blobs, earlier, settings.Logger) { MayBePartial = mayBePartial };
+            var replay = new LedgerReplay<TState>(blobs, earlier, settings.Logger) { MayBePartial = mayBePartial, IsHint = true };
             return new LedgerMemory<TState>(await replay.RunAsync(cancellationToken), earlier.Chain);
         }
         catch (ReplicationException)

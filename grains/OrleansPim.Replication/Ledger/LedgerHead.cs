@@ -3,6 +3,7 @@ using Google.Protobuf;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger.Format;
+using OrleansPim.Replication.Ledger.Terms;
 using OrleansPim.Replication.Ledger.Upkeep;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
@@ -123,6 +124,9 @@ internal sealed class LedgerHead
     /// <summary>The digest of the state at this head; <see langword="null"/> if there is none, or if it belongs to another entry (rule S1).</summary>
     public LedgerDigest? Digest => _record.Digest?.Entry == PrefixOf(_record.LastHash) ? LedgerDigest.Of(_record.Digest) : null;
 
+    /// <summary>The term that a stored head names. <see cref="HeadRegister"/> decides it for each write, whatever the caller's head names.</summary>
+    public Term? Term => _record.Term is { } term ? new Term(term.Keeper, term.Number) : null;
+
     /// <summary>Creates the head of a ledger without entries.</summary>
     public static LedgerHead Empty(LedgerId ledger) => new(new HeadRecord
     {
@@ -187,8 +191,31 @@ internal sealed class LedgerHead
     {
         if (Condemned.Count > 0 && DirectNames().FirstOrDefault(Condemned.Contains) is { Value.Length: > 0 } named)
             throw new InvalidOperationException($"A head must not reference {named}, because it condemns that blob.");
-        return BlobFrame.Write(
-            BlobKind.Head, _record, _record.Condemnations > 0 ? BlobFrame.MinimumReaderOfCondemned : BlobFrame.MinimumReader);
+        var reader = _record.Term is not null ? BlobFrame.MinimumReaderOfTerms
+            : _record.Condemnations > 0 ? BlobFrame.MinimumReaderOfCondemned
+            : BlobFrame.MinimumReader;
+        return BlobFrame.Write(BlobKind.Head, _record, reader);
+    }
+
+    /// <summary>Serializes the head without the entries of its tail. The result is no valid head, and must never be stored.</summary>
+    public byte[] WriteAbridged()
+    {
+        var abridged = _record.Share();
+        abridged.Tail.Clear();
+        return BlobFrame.Write(BlobKind.Head, abridged);
+    }
+
+    /// <summary>Parses the result of <see cref="WriteAbridged"/>. It has the position and the summary, but no state can be replayed from it.</summary>
+    public static LedgerHead ReadAbridged(ReadOnlyMemory<byte> payload) => new(BlobFrame.Read(BlobKind.Head, HeadRecord.Parser, payload));
+
+    /// <summary>This head with another term, or with none.</summary>
+    public LedgerHead Naming(Term? term)
+    {
+        if (term == Term)
+            return this;
+        var next = _record.Share();
+        next.Term = term is { } named ? new HeadTerm { Keeper = named.Keeper, Number = named.Number } : null;
+        return new LedgerHead(next);
     }
 
     /// <summary>The length of the result of <see cref="Write"/>.</summary>

@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Replication.Ledger;
@@ -12,7 +13,7 @@ internal sealed record LedgerOpening<TState>
     /// </summary>
     public bool Leads { get; init; }
 
-    /// <summary>Whether a ledger without a head is opened as an empty one.</summary>
+    /// <summary>Whether a ledger without a head is opened as an empty one. The caller knows that it never had one.</summary>
     public bool MayCreate { get; init; }
 
     /// <summary>Whether the state may be <see cref="ILedgerState{TSelf}.IsPartial">partial</see>. It also is if <see cref="Known"/> is.</summary>
@@ -27,11 +28,14 @@ internal sealed record LedgerOpening<TState>
     /// </summary>
     public LedgerHead? Earlier { get; init; }
 
-    /// <summary>Whether no other writer is known to be active; see <see cref="Register.QuorumRegister.Uncontested"/>.</summary>
+    /// <summary>Whether no other writer is known to be active; see <see cref="QuorumRegister.Uncontested"/>.</summary>
     public bool IsUncontested { get; init; }
 
     /// <summary>A read of the head that takes the place of the opening's own, if it is still recent. The ledger's age then counts from that read.</summary>
     public RecentRead? LastRead { get; init; }
+
+    /// <summary>The value of a kept head, which takes the place of the opening's read if its blobs can be loaded. The ledger is then unconfirmed.</summary>
+    public RegisterValue? Kept { get; init; }
 
     /// <summary>Awaited once before any blob is read, with the head that tells how much there is to load. Its failure ends the opening.</summary>
     public Func<LedgerHead, Task>? BeforeLoad { get; init; }

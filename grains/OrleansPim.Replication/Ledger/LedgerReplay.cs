@@ -19,6 +19,9 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
     /// <summary>Whether the deferred records of a snapshot are left out; see <see cref="ILedgerState{TSelf}.IsPartial"/>.</summary>
     public bool MayBePartial { get; init; }
 
+    /// <summary>Whether the head may be outdated. A missing snapshot then ends the replay without a report, because it may have been collected.</summary>
+    public bool IsHint { get; init; }
+
     /// <summary>The state at the head.</summary>
     /// <exception cref="CorruptReplicasException">Something that the head names is lost, or the history contradicts itself.</exception>
     /// <exception cref="QuorumUnavailableException">Something that the head names cannot be read now.</exception>
@@ -72,7 +75,7 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
                 var reading = SnapshotReader.ReadAsync<TState>(blobs, snapshot, MayBePartial, cancellationToken);
                 return await ReplayAsync(reading, new EntryChain(snapshot.Sequence, BlobHash.Of(snapshot.LastHash)), sequence, cancellationToken);
             }
-            catch (CorruptReplicasException exception)
+            catch (CorruptReplicasException exception) when (!IsHint || exception.IsContradiction)
             {
                 if (TryReport(exception))
                     wrong.Add(snapshot.Sha256);

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Ledger.Terms;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Register.Acquiring;
@@ -33,6 +34,16 @@ internal sealed record LedgerSettings(
     /// <inheritdoc cref="RestingBallots"/>
     public RestingBallots Ballots { get; init; } = new();
 
+    /// <summary>The register of terms in <see cref="Regions"/>. A copy of the settings for other regions gets one of its own.</summary>
+    public TermRegister Terms
+    {
+        get => field.Regions == Regions ? field : field = new(Regions, Ids, Time, RegisterOptions, Logger);
+        init;
+    } = new(Regions, Ids, Time, RegisterOptions, Logger);
+
+    /// <summary>The heads that this process keeps of <see cref="Regions"/>; <see langword="null"/> if it keeps none.</summary>
+    public TermKeeper? Keeper { get => field?.Register.Regions == Regions ? field : null; init; }
+
     /// <summary>The ledgers of which this process wrote a snapshot that read back differently. Beyond 100 unread ones, further ones are left out.</summary>
     public Channel<LedgerId> DiscardedSnapshots { get; } = Channel.CreateBounded<LedgerId>(100);
 
@@ -41,6 +52,14 @@ internal sealed record LedgerSettings(
 
     /// <summary>Makes a proposer for a register that this process writes again and again. It saves the promises while nobody else writes (rule T1).</summary>
     public QuorumRegister NewRestingRegister(RegisterName name) => new(name, Regions, Ids, Time, RegisterOptions, Logger) { Ballots = Ballots };
+
+    /// <summary>Ends all terms. Call it before a ledger continues from a head that may not be its last one, whose term is unknown (rule T3).</summary>
+    /// <exception cref="Errors.QuorumUnavailableException">Terms may still be in force.</exception>
+    public ValueTask EndAllTermsAsync()
+    {
+        Keeper?.Abandon();
+        return Terms.EndAllAsync();
+    }
 
     /// <summary>Reads the head of a ledger linearizably; <see langword="null"/> if it has none.</summary>
     /// <exception cref="Errors.ReplicationException">It cannot be read now, or is damaged.</exception>

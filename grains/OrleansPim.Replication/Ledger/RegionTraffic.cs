@@ -11,7 +11,7 @@ public static class RegionTraffic
     private static readonly string[] LedgerPrefixes =
     [
         LedgerKeys.HeadPrefix, LedgerKeys.SegmentPrefix, LedgerKeys.SnapshotPrefix,
-        LedgerKeys.ContentPrefix, LedgerKeys.IndexPrefix, LedgerKeys.ExistencePrefix,
+        LedgerKeys.ContentPrefix, LedgerKeys.IndexPrefix, LedgerKeys.ExistencePrefix, Terms.TermRegister.Key,
     ];
 
     /// <summary>

@@ -146,6 +146,9 @@ public sealed class QuorumRegister : IAsyncDisposable
     internal Task<bool> TrySeedAsync(ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
         WithVotersAsync(() => new Seeding(_context, payload).TryAsync(cancellationToken));
 
+    /// <inheritdoc cref="Emptying.RunAsync"/>
+    internal Task OverwriteWithEmptyAsync(CancellationToken cancellationToken) => WithVotersAsync(() => Emptying.RunAsync(_context, cancellationToken));
+
     /// <summary>Returns the value from which <see cref="AcquireAfterLossAsync"/> would continue, without writing.</summary>
     /// <inheritdoc cref="AcquireAfterLossAsync"/>
     internal async ValueTask<RegisterValue?> ReadRemainsAsync(CancellationToken cancellationToken)

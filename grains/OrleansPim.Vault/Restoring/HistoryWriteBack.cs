@@ -78,7 +78,7 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         for (var commit = 1; ; commit++)
         {
             await using var register = settings.NewRegister(blobs.Keys.Head);
-            var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+            var heads = new HeadRegister(register, blobs, settings);
             var head = await heads.OpenAsync(forWriting: true, cancellationToken);
             if (head is null || await PendingHistory.FindAsync(blobs, head, cancellationToken) is not { } pending)
                 return;

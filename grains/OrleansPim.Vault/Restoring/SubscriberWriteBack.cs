@@ -128,7 +128,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
             Report?.Invoke(effects);
 
         await using var register = settings.NewRegister(blobs.Keys.Head);
-        var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+        var heads = new HeadRegister(register, blobs, settings);
         var opening = OpenAsync(id, heads, cancellationToken);
         await Task.WhenAll(opening, writes);
         if (await opening is not null || await TryWriteAsync(register, heads, head))
@@ -139,7 +139,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         {
             await Task.Delay(retry * RivalPause, settings.Time, cancellationToken);
             await using var again = settings.NewRegister(blobs.Keys.Head);
-            heads = new HeadRegister(again, blobs, settings.Ids, settings.Logger);
+            heads = new HeadRegister(again, blobs, settings);
             if (await again.ReadAsync(cancellationToken) is not null || await heads.OpenAsync(forWriting: true, cancellationToken) is not null
                 || await TryWriteAsync(again, heads, head))
             {

@@ -42,6 +42,7 @@ internal static class OrleansRuntime
             {
                 settings.Replication.Apply(grains.Register);
                 grains.MemoryBudgetBytes = settings.Silo.MemoryBudgetBytes;
+                grains.KeptHeadsBytes = settings.Silo.KeptHeadsBytes;
                 grains.OpenCapacity = settings.Silo.OpenCapacity;
                 grains.IdleTime = settings.Silo.IdleTime;
             });

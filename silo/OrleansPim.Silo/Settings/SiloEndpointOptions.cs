@@ -26,6 +26,10 @@ internal sealed class SiloEndpointOptions
     [Between(1_048_576, 1_099_511_627_776, ErrorMessage = "Pim:Silo:MemoryBudgetBytes must be 1048576 (1 MiB) to 1099511627776 (1 TiB).")]
     public long? MemoryBudgetBytes { get; set; }
 
+    /// <inheritdoc cref="PimGrainsOptions.KeptHeadsBytes"/>
+    [Between(0, 1_099_511_627_776, ErrorMessage = "Pim:Silo:KeptHeadsBytes must be 0 to 1099511627776 (1 TiB).")]
+    public long? KeptHeadsBytes { get; set; }
+
     /// <inheritdoc cref="PimGrainsOptions.OpenCapacity"/>
     [Between(1, 65_536, ErrorMessage = "Pim:Silo:OpenCapacity must be 1 to 65536.")]
     public int? OpenCapacity { get; set; }

@@ -244,6 +244,8 @@ internal static class Adviser
             yield return RolloutStopped.Report(stopped.Describe());
         if (view.FailedChecks is { } failed)
             yield return FailedCheck.Report(failed);
+        if (view.HasStaleHead)
+            yield return StalePoll.Report("This silo may have answered polls from an outdated head. It has stopped keeping heads; no change is lost.");
         if (view.Rollout is { Problems: [var problem, ..] })
             yield return RolloutUnprotected.Report(problem);
         if (view.CrashLoop is { } loop)

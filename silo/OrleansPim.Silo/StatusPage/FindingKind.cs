@@ -36,6 +36,9 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
     public static readonly FindingKind FailedCheck = new(
         "failed-check", Now, "PimIntegrityViolation", "Roll the version back, and report the bug. Log events 3081 and 8010 name the check.",
         "pim debug bundle");
+    public static readonly FindingKind StalePoll = new(
+        "stale-poll", Now, "PimIntegrityViolation", "Restart all silos with Pim:Silo:KeptHeadsBytes=0, and report the bug with log event 9600.",
+        "pim debug bundle");
     public static readonly FindingKind NothingCommits = new(
         "nothing-commits", Now, "PimNoQuorum", "Free disk space or restore permissions, so that a quorum of regions accepts writes.");
     public static readonly FindingKind CommitsFail = new(

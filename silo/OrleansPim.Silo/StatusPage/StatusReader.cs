@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Figures;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Diagnoses;
@@ -36,6 +37,7 @@ internal sealed class StatusReader(
     TimeProvider time,
     CertificateWatch certificates,
     IOptions<PimGrainsOptions> grains,
+    LedgerSettings? ledgers = null,
     VaultKeeper? vault = null,
     ApprovalWatch? approvals = null,
     SiloWatch? silos = null,
@@ -121,6 +123,7 @@ internal sealed class StatusReader(
             Gateways = gateways?.Report,
             CrashLoop = restarts?.CrashLoop?.Describe(),
             FailedChecks = checks.Describe(gateways?.FailingChecks ?? []),
+            HasStaleHead = ledgers?.Keeper is { HasFoundStaleHead: true },
             Silos = contact?.Count,
             SettingsFault = report.SettingsFault,
             Room = room?.Report,

@@ -59,6 +59,9 @@ internal sealed record StatusView(
     /// <inheritdoc cref="RegionsReport.FailedChecks"/>
     public string? FailedChecks { get; init; }
 
+    /// <summary>Whether this silo has found a kept head outdated during its term.</summary>
+    public bool HasStaleHead { get; init; }
+
     /// <summary>Why its settings keep this process from the regions, and what to do; <see langword="null"/> if they do not.</summary>
     public string? SettingsFault { get; init; }
 

@@ -40,7 +40,7 @@ internal sealed class SourceRegions(LedgerSettings settings, SampleHistory histo
             LastHash = reference.LastHash,
         };
         await using var register = settings.NewRegister(blobs.Keys.Head);
-        var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+        var heads = new HeadRegister(register, blobs, settings) { IsNewIfMissing = true };
         await heads.OpenAsync(forWriting: true, cancellationToken);
         await heads.WriteAsync(LedgerHead.After(id, index: null, [segment]).With(reference));
         await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);

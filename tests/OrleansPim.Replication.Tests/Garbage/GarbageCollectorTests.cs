@@ -63,7 +63,7 @@ public sealed class GarbageCollectorTests
         var (grace, keys) = (TimeSpan.FromMinutes(minutes), new LedgerKeys(LedgerWorld.Id));
         await using (var register = world.Settings.NewRegister(keys.Head))
         {
-            var heads = new HeadRegister(register, world.Settings.NewBlobs(LedgerWorld.Id), world.Settings.Ids, world.Settings.Logger);
+            var heads = new HeadRegister(register, world.Settings.NewBlobs(LedgerWorld.Id), world.Settings);
             var head = await heads.OpenAsync(forWriting: true, Stop);
             Assert.True(await heads.WriteAsync(head!.Condemning([PhotoKey], world.Cluster.Time.GetUtcNow().AddDays(400))));
         }

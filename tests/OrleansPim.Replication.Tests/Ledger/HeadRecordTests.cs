@@ -26,6 +26,7 @@ public sealed class HeadRecordTests
             CondemnedUnixMs = 11,
             Summary = new HeadSummary { Sequence = 7, LastHash = hash, Content = hash },
             Digest = new StoredDigest { Summary = 1, Content = 2, Entry = 3 },
+            Term = new HeadTerm { Keeper = 7, Number = 2 },
             BeginsWithSnapshot = true,
             Moments = { new SnapshotReference { Sha256 = hash, Sequence = 1, LastHash = hash, Length = 90, TimeUnixMs = 4 } },
         };

@@ -146,7 +146,7 @@ internal sealed class CrowdedOperator(CrowdedBook book, SimulatedProcess process
         var (settings, keys) = (process.NewLedgerSettings(SubscriberBook.Options), account.History.Keys);
         var (blobs, now) = (settings.NewBlobs(keys.Id), process.Clock.GetUtcNow());
         await using var register = settings.NewRegister(keys.Head);
-        var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+        var heads = new HeadRegister(register, blobs, settings);
         var head = await heads.OpenAsync(forWriting: true, CancellationToken.None) ?? throw new Violation("existence", $"{keys.Id} has no head.");
         var state = await new LedgerReplay<SubscriberState>(blobs, head, settings.Logger).RunAsync(CancellationToken.None);
         var draft = new EntryDraft(now, DeviceId.Administration.Value, id.Value, SignOutDecider.DecideRevocation(state, id, device, now).Content!.Value);

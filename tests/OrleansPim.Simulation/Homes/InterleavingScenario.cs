@@ -127,7 +127,7 @@ internal abstract class InterleavingScenario(ulong seed, bool isTraced)
     {
         var settings = process.NewLedgerSettings(SubscriberBook.Options);
         await using var register = settings.NewRegister(Keys.Head);
-        var heads = new HeadRegister(register, settings.NewBlobs(Keys.Id), settings.Ids, settings.Logger);
+        var heads = new HeadRegister(register, settings.NewBlobs(Keys.Id), settings);
         await heads.WriteAsync((await heads.OpenAsync(forWriting: true, CancellationToken.None))!.Condemning([], process.Clock.GetUtcNow()));
         await PassAsync(0.1);
     }

@@ -61,6 +61,12 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
 
     /// <summary>Whether it is tried on the interleavings of resting ballots.</summary>
     public bool IsOfBallots { get; init; }
+
+    /// <summary>Whether it is tried on the interleavings of terms.</summary>
+    public bool IsOfTerms { get; init; }
+
+    /// <summary>Whether it is tried on runs of subscribers whose silos keep heads.</summary>
+    public bool IsOfKeptHeads { get; init; }
 }
 
 /// <summary>One change of one source file.</summary>

@@ -78,6 +78,10 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(Invitations.InvitationScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBallots)
             return SeedResult.Run(Homes.BallotScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfTerms)
+            return SeedResult.Run(Homes.TermScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfKeptHeads)
+            return SeedResult.Run(Homes.HeadKeeping.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)
             return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)

@@ -1,5 +1,6 @@
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Terms;
 using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
@@ -59,6 +60,11 @@ internal sealed class SimulatedProcess
     /// <summary>Goes on from what is left where no quorum votes.</summary>
     public RegionRecoverer Recoverer { get; }
 
+    /// <summary>Keeps heads; <see langword="null"/> in a process that only ends the terms of others.</summary>
+    public TermKeeper? Keeper { get; private set; }
+
+    public TermRegister Terms => field ??= new(Regions, _world.Ids, Clock, Options, Logger);
+
     public ProcessGate Gate { get; }
 
     /// <summary>Which cluster it is of: calls reach the activations of its own cluster only.</summary>
@@ -81,7 +87,14 @@ internal sealed class SimulatedProcess
 
     /// <summary>What the ledgers of this process share.</summary>
     public LedgerSettings NewLedgerSettings(LedgerOptions options) =>
-        new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger) { Ballots = _ballots };
+        new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger) { Ballots = _ballots, Terms = Terms, Keeper = Keeper };
+
+    /// <summary>Keeps the heads that this process commits from now on, as a silo does.</summary>
+    public void KeepHeads(TermOptions options)
+    {
+        var keeper = Keeper = new TermKeeper(NewLedgerSettings(new LedgerOptions()), options);
+        Start(() => keeper.RunAsync(Gate.Name, CancellationToken.None));
+    }
 
     private RebuildHost NewRebuildHost() =>
         new(new ClusterView(Gate.Name, static () => true, name => _world.Processes.Exists(process => process.Gate.Name == name && process.Gate.IsDead)))

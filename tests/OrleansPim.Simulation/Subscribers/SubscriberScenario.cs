@@ -1,6 +1,7 @@
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Register;
+using OrleansPim.Simulation.Homes;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Scenarios;
 using OrleansPim.TestKit.Simulation;
@@ -18,13 +19,19 @@ internal sealed class SubscriberScenario : Scenario
 
     private readonly ulong _seed;
     private readonly SubscriberBook _book;
+    private readonly HeadKeeping? _keeping;
 
     public SubscriberScenario(ulong seed, bool isTraced, RunLimits limits)
         : base(new RegisterWorld(seed, isTraced, limits, nameOf: index => new LedgerKeys(SubscriberBook.LedgerOf(index)).Head))
     {
         _seed = seed;
         _book = new SubscriberBook(World);
-        World.Work = (process, name) => new SubscriberDevice(_book, process, name) { HasResyncs = seed >= FirstSeedWithResyncs }.RunAsync();
+        _keeping = seed >= HeadKeeping.FirstSeed ? new HeadKeeping(_book) : null;
+        World.Work = (process, name) =>
+        {
+            _keeping?.Join(process);
+            return new SubscriberDevice(_book, process, name) { HasResyncs = seed >= FirstSeedWithResyncs }.RunAsync();
+        };
         World.CheckDurability = _book.CheckDurability;
         World.HasLedgers = true;
     }
@@ -33,7 +40,9 @@ internal sealed class SubscriberScenario : Scenario
     protected override void Play()
     {
         World.Network.Say($"seed {_seed}, subscribers: {World.Profile}");
-        Break(Form());
+        var first = Form();
+        _keeping?.BeginFaults();
+        Break(first);
         if (World.Profile.HasTwoClusters && _book.Histories.Any(history => history.Clusters.Count > 1))
             World.Network.Count(FaultKind.TwoClusters);
         var healer = HealStores();

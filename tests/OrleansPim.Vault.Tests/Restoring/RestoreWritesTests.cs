@@ -94,7 +94,7 @@ public sealed class RestoreWritesTests : IDisposable
             var settings = regions!.NewSilo().World.Ledger.Settings;
             var blobs = settings.NewBlobs(Ann);
             await using var register = settings.NewRegister(blobs.Keys.Head);
-            var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+            var heads = new HeadRegister(register, blobs, settings);
             var head = await PendingHistory.EnsureSegmentAsync(blobs, (await heads.OpenAsync(forWriting: true, stop))!, stop);
             var index = new SegmentIndexReference { Sha256 = head.Segments[0].LastHash, LastSequence = head.Segments[0].LastSequence, IsPending = true };
             Assert.True(await heads.WriteAsync(head.WithHistory(index, head.Segments.Skip(1))));

@@ -18,6 +18,7 @@ internal sealed partial class HeadRecord
             Index = Index,
             Summary = Summary,
             Digest = Digest,
+            Term = Term,
             Condemnations = Condemnations,
             CondemnedUnixMs = CondemnedUnixMs,
             BeginsWithSnapshot = BeginsWithSnapshot,

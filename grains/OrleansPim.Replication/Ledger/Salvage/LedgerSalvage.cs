@@ -39,7 +39,7 @@ internal static class LedgerSalvage
         var register = settings.NewRegister(blobs.Keys.Head);
         try
         {
-            var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+            var heads = new HeadRegister(register, blobs, settings);
             var (head, isUndecided) = await ReadAsync(() => heads.OpenAsync(forWriting: true, cancellationToken), () => heads.OpenAfterLossAsync(cancellationToken));
             if (await FindAsync(settings, blobs, head, newborn, history, cancellationToken) is not var (chain, left))
                 return null;

@@ -11,7 +11,7 @@ namespace OrleansPim.Replication.Register.Acquiring;
 /// </remarks>
 internal sealed class Promises(RegisterContext context, Ballot ballot)
 {
-    /// <summary>The value that is accepted together with the promise. Only for <see cref="Seeding"/>.</summary>
+    /// <summary>The value that is accepted together with the promise. Only for <see cref="Seeding"/> and <see cref="Emptying"/>.</summary>
     public RegisterValue? Seed { get; init; }
 
     /// <summary>Writes the promise to one replica, conditional on the version in <paramref name="answer"/>.</summary>

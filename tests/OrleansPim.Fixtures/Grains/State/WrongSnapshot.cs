@@ -14,7 +14,7 @@ internal static class WrongSnapshot
     {
         var (blobs, builder) = (settings.NewBlobs(new LedgerId(id)), SubscriberState.NewBuilder());
         await using var register = settings.NewRegister(blobs.Keys.Head);
-        var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+        var heads = new HeadRegister(register, blobs, settings);
         var head = (await heads.OpenAsync(forWriting: true, CancellationToken.None))!;
         foreach (var bytes in (await new LedgerReplay<SubscriberState>(blobs, head, settings.Logger).RunAsync(CancellationToken.None)).ToRecords())
         {

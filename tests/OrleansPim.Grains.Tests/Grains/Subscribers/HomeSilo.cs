@@ -6,6 +6,7 @@ using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Terms;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
@@ -19,19 +20,26 @@ internal sealed class HomeSilo
     private readonly CountingRegionStore[] _stores;
     private readonly GrainInstruments _instruments = new(new TestMeters());
 
-    public HomeSilo(SimulatedCluster cluster)
+    /// <param name="cluster">The regions.</param>
+    /// <param name="terms">How it keeps heads; <see langword="null"/> if it keeps none.</param>
+    public HomeSilo(SimulatedCluster cluster, TermOptions? terms = null)
     {
         (_cluster, Silos) = (cluster, new MembershipWatch(cluster.Time));
         _stores = [.. cluster.Faults.Select(store => new CountingRegionStore(store))];
         var regions = cluster.NewProcess(cluster.NewSeals(), index => _stores[index]);
         Settings = new LedgerSettings(regions, cluster.Ids, cluster.Time, cluster.Options, new LedgerOptions(), "1.0", NullLogger.Instance);
+        regions.RequiresReader6 = true;
+        Settings = terms is null ? Settings : Settings with { Keeper = new TermKeeper(Settings, terms) };
     }
 
     public LedgerSettings Settings { get; }
 
     public MembershipWatch Silos { get; }
 
-    public SubscriberGrain NewGrain(string id = "ann") => new(SubscriberId.Parse(id), Settings, _instruments, new NoWitness(), Silos);
+    public SubscriberGrain NewGrain(string id = "ann") => new(SubscriberId.Parse(id), Settings, _instruments, new NoWitness(), Silos)
+    {
+        FindSubscriber = other => NewGrain(other.Value),
+    };
 
     public async Task<ProvisionResult> ProvisionAsync(string id = "ann")
     {

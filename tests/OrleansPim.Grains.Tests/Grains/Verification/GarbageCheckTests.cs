@@ -175,7 +175,7 @@ public sealed class GarbageCheckTests : IDisposable
     {
         var blobs = Settings.NewBlobs(Id);
         await using var register = Settings.NewRegister(blobs.Keys.Head);
-        var heads = new HeadRegister(register, blobs, Settings.Ids, Settings.Logger);
+        var heads = new HeadRegister(register, blobs, Settings);
         await heads.WriteAsync((await heads.OpenAsync(forWriting: true, Stop))!.Condemning([key], _cluster.Time.GetUtcNow()));
     }
 }

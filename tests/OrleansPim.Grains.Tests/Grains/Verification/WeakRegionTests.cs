@@ -66,7 +66,7 @@ public sealed class WeakRegionTests
         var key = _world.Ledger.Blobs.Keys.Content(BlobHash.Of(BitConverter.GetBytes(1_000)));
         await using (var register = Settings.NewRegister(_world.Ledger.Blobs.Keys.Head))
         {
-            var heads = new HeadRegister(register, _world.Ledger.Blobs, Settings.Ids, Settings.Logger);
+            var heads = new HeadRegister(register, _world.Ledger.Blobs, Settings);
             Assert.True(await heads.WriteAsync((await heads.OpenAsync(forWriting: true, Stop))!.Condemning([key], Settings.Time.GetUtcNow())));
         }
 

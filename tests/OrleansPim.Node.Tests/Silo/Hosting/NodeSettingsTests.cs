@@ -109,6 +109,7 @@ public sealed class NodeSettingsTests
 
     [Theory]
     [InlineData("Pim:Silo:MemoryBudgetBytes must be 1048576 (1 MiB)", "Pim:Silo:MemoryBudgetBytes=1099511627777")]
+    [InlineData("Pim:Silo:KeptHeadsBytes must be 0 to", "Pim:Silo:KeptHeadsBytes=-1")]
     [InlineData("Pim:Silo:OpenCapacity must be 1 to", "Pim:Silo:OpenCapacity=0")]
     [InlineData("Pim:Silo:IdleTime must be 00:02:00 to", "Pim:Silo:IdleTime=00:01:59")]
     [InlineData("Pim:Admin:AccountsPerHour must be 1 to", "Pim:Admin:AccountsPerHour=0")]

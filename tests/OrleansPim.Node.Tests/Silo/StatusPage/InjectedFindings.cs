@@ -27,6 +27,7 @@ internal sealed record InjectedFindings(string Kind, string Urgency, Func<Status
         new("rollout-stopped", "now", view => view with { Rollout = new RolloutReport(RolloutState.Stopped, new Dictionary<string, int>(), []) }),
         new("rollout-unprotected", "soon", view => view with { Rollout = new RolloutReport(RolloutState.Running, new Dictionary<string, int>(), ["Few."]) }),
         new("failed-check", "now", view => view with { FailedChecks = "A check withheld a response." }),
+        new("stale-poll", "now", view => view with { HasStaleHead = true }),
         new("nothing-commits", "now", view => view with { History = [new NodeSample(view.Now, 0, 1, null, null, 0, 0)] }),
         new("commit-budget-fast-burn", "now", view => view with { History = [new NodeSample(view.Now, 100, 2, null, null, 0, 0)] }),
         new("credential-ends", "warning", view => view with { Certificates = ["The certificate expires tomorrow."] }),

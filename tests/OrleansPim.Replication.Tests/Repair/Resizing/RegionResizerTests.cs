@@ -262,7 +262,7 @@ public sealed class RegionResizerTests
         var world = new ResizeWorld(Three);
         var process = world.Start(Five);
         var blobs = process.Ledgers.NewBlobs(new LedgerId("bob"));
-        var heads = new HeadRegister(process.Ledgers.NewRegister(blobs.Keys.Head), blobs, process.Ledgers.Ids, process.Ledgers.Logger);
+        var heads = new HeadRegister(process.Ledgers.NewRegister(blobs.Keys.Head), blobs, process.Ledgers);
         world.Resize(process, Five);
 
         var refusal = Assert.Throws<FencedException>(() => world.Run(() => heads.WriteAsync(LedgerHead.Empty(blobs.Keys.Id))));

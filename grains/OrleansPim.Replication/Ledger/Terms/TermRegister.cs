@@ -1,0 +1,170 @@
+using Microsoft.Extensions.Logging;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Register.Acquiring;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Replication.Ledger.Terms;
+
+/// <summary>A process's access to the register that lists the terms in force. Every process that writes heads has one, whether it keeps heads or not.</summary>
+/// <remarks>
+/// Any process may end any term at any time, which only costs reads. So a register that cannot be decided is overwritten with the empty list. It must never
+/// continue from what remains of it, because that may list an ended term. Concurrent changes share one write. Thread-safe.
+/// </remarks>
+internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger logger)
+{
+    public const string Key = "trust/terms";
+
+    public static readonly RegisterName Name = new(new BlobKey(Key));
+
+    private const int MaximumAttempts = 6;
+    private const int MaximumRemovedKeepers = 1024;
+
+    private readonly Lock _gate = new();
+    private readonly AsyncLock _turn = new();
+    private readonly RestingBallots _ballots = new(capacity: 2);
+    private readonly HashSet<ulong> _removed = [];
+    private TermList? _known;
+    private Batch? _next;
+    private Guid? _clearedIn;
+
+    public RegionSet Regions => regions;
+
+    /// <summary>Whether the silo with a name is known to have left its cluster. A wrong answer only costs reads or writes.</summary>
+    public Func<string, bool> IsGone { get; set; } = static _ => false;
+
+    /// <summary>Reads the list linearizably. The read may settle, because a value that two regions agree on may be a replay (rule V2d).</summary>
+    /// <exception cref="ReplicationException">It cannot be read now, or is damaged.</exception>
+    public async Task<TermList> ReadAsync(CancellationToken cancellationToken)
+    {
+        await using var register = NewRegister();
+        return TermList.Read(await register.ReadAsync(cancellationToken));
+    }
+
+    /// <summary>Lists a new keeper.</summary>
+    /// <exception cref="QuorumUnavailableException">It may or may not be listed, so its id must not be used.</exception>
+    public Task EnterAsync(ulong keeper, string name) => ChangeAsync(list => list.Enter(keeper, name));
+
+    /// <summary>Ends a term that a stored head names. A term that is known to have ended costs no request.</summary>
+    /// <exception cref="QuorumUnavailableException">The term may still be in force.</exception>
+    public async ValueTask EndAsync(Term term, int slice)
+    {
+        lock (_gate)
+        {
+            if (_removed.Contains(term.Keeper) || _known?.NumberOf(term.Keeper, slice) > term.Number)
+                return;
+        }
+
+        // A keeper is listed before a head names it. So its absence proves its removal, but only in a list that was read after that head.
+        if ((await ChangeAsync(list => list.End(term, slice, IsGone))).Lists(term.Keeper))
+            return;
+        lock (_gate)
+        {
+            if (_removed.Count == MaximumRemovedKeepers)
+                _removed.Clear();
+            _removed.Add(term.Keeper);
+        }
+    }
+
+    /// <summary>Ends all terms. No silo begins one during a recovery or a full restore, so one write serves all their subscribers.</summary>
+    /// <exception cref="QuorumUnavailableException">Terms may still be in force.</exception>
+    public async ValueTask EndAllAsync()
+    {
+        var recovery = (regions.Recovery ?? regions.Restore)?.Id;
+        lock (_gate)
+        {
+            if (recovery is not null && recovery == _clearedIn)
+                return;
+        }
+
+        await ChangeAsync(static list => list.Clear());
+        lock (_gate)
+            _clearedIn = recovery;
+    }
+
+    private static bool Apply(List<Func<TermList, bool>> changes, TermList list) => changes.Aggregate(false, (isChanged, change) => change(list) | isChanged);
+
+    private QuorumRegister NewRegister() => new(Name, regions, ids, time, options, logger) { Ballots = _ballots };
+
+    // The first caller of a batch to get the turn runs it for all, so nobody waits for more than two batches. A batch's reads begin after its last call.
+    private async Task<TermList> ChangeAsync(Func<TermList, bool> change)
+    {
+        Batch batch;
+        lock (_gate)
+            (batch = _next ??= new Batch()).Changes.Add(change);
+        await _turn.TakeAsync(CancellationToken.None);
+        try
+        {
+            if (TryClose(batch))
+                await RunAsync(batch);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+
+        // The caller has not written its head yet, so every failure means that nothing has happened to the ledger.
+        return batch.Changed ?? throw new QuorumUnavailableException($"{Name} cannot be changed now. {batch.Failure?.Message}", batch.Failure);
+    }
+
+    private bool TryClose(Batch batch)
+    {
+        lock (_gate)
+        {
+            if (_next != batch)
+                return false;
+            _next = null;
+            return true;
+        }
+    }
+
+    private async Task RunAsync(Batch batch)
+    {
+        try
+        {
+            batch.Changed = await WriteAsync(batch.Changes);
+            lock (_gate)
+                _known = batch.Changed;
+        }
+        catch (ReplicationException exception)
+        {
+            batch.Failure = exception;
+        }
+    }
+
+    private async Task<TermList> WriteAsync(List<Func<TermList, bool>> changes)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            await using var register = NewRegister();
+            try
+            {
+                var list = TermList.Read(await register.ReadAsync(CancellationToken.None));
+                if (Apply(changes, list) && Apply(changes, list = TermList.Read(await register.AcquireAsync(CancellationToken.None))))
+                    await register.WriteAsync(list.Write(), ids.NextId(), CancellationToken.None);
+                return list;
+            }
+            catch (CorruptReplicasException exception) when (attempt < MaximumAttempts)
+            {
+                await register.OverwriteWithEmptyAsync(CancellationToken.None);
+                TermLog.Emptied(logger, exception.Message);
+            }
+            catch (ReplicationException exception) when (attempt < MaximumAttempts
+                && exception is FencedException or OutcomeUnknownException or QuorumUnavailableException { IsLostRace: true })
+            {
+                await Task.Delay(options.LaneDelay * attempt * ids.NextFraction(), time);
+            }
+        }
+    }
+
+    private sealed class Batch
+    {
+        public List<Func<TermList, bool>> Changes { get; } = [];
+
+        /// <summary>A chosen list that includes the changes; <see langword="null"/> if there is none.</summary>
+        public TermList? Changed { get; set; }
+
+        public ReplicationException? Failure { get; set; }
+    }
+}
