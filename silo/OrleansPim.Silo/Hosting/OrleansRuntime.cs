@@ -42,6 +42,7 @@ internal static class OrleansRuntime
             {
                 settings.Replication.Apply(grains.Register);
                 grains.MemoryBudgetBytes = settings.Silo.MemoryBudgetBytes;
+                grains.KeptHeadsBytes = settings.Silo.KeptHeadsBytes;
                 grains.OpenCapacity = settings.Silo.OpenCapacity;
                 grains.IdleTime = settings.Silo.IdleTime;
             });
@@ -64,7 +65,7 @@ internal static class OrleansRuntime
             silo.Configure<ClusterOptions>(options => Name(options, settings))
                 .ConfigureEndpoints(address, siloPort, gatewayPort)
                 .UsePimMembership();
-            PlacementPlanner.AddTo(silo.Services);
+            StablePlacement.AddTo(silo.Services);
             if (settings.UsesClusterTls)
                 silo.UseClusterTls();
         });

@@ -1,9 +1,11 @@
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Terms;
 using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Register.Acquiring;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Rebuild;
@@ -18,6 +20,7 @@ namespace OrleansPim.Simulation.Registers;
 internal sealed class SimulatedProcess
 {
     private readonly RegisterWorld _world;
+    private readonly RestingBallots _ballots = new();
 
     public SimulatedProcess(
         RegisterWorld world, string name, int cluster, bool isNew, IReadOnlyList<int>? named = null, PaceStore? pace = null, RecordSeals? seals = null)
@@ -57,6 +60,11 @@ internal sealed class SimulatedProcess
     /// <summary>Goes on from what is left where no quorum votes.</summary>
     public RegionRecoverer Recoverer { get; }
 
+    /// <summary>Keeps heads; <see langword="null"/> in a process that only ends the terms of others.</summary>
+    public TermKeeper? Keeper { get; private set; }
+
+    public TermRegister Terms => field ??= new(Regions, _world.Ids, Clock, Options, Logger);
+
     public ProcessGate Gate { get; }
 
     /// <summary>Which cluster it is of: calls reach the activations of its own cluster only.</summary>
@@ -78,7 +86,15 @@ internal sealed class SimulatedProcess
     public AccusationChecker Logger => new(_world, _world.Network.Trace is null ? null : new TraceLogger(_world.Network, Gate.Name));
 
     /// <summary>What the ledgers of this process share.</summary>
-    public LedgerSettings NewLedgerSettings(LedgerOptions options) => new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger);
+    public LedgerSettings NewLedgerSettings(LedgerOptions options) =>
+        new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger) { Ballots = _ballots, Terms = Terms, Keeper = Keeper };
+
+    /// <summary>Keeps the heads that this process commits from now on, as a silo does.</summary>
+    public void KeepHeads(TermOptions options)
+    {
+        var keeper = Keeper = new TermKeeper(NewLedgerSettings(new LedgerOptions()), options);
+        Start(() => keeper.RunAsync(Gate.Name, CancellationToken.None));
+    }
 
     private RebuildHost NewRebuildHost() =>
         new(new ClusterView(Gate.Name, static () => true, name => _world.Processes.Exists(process => process.Gate.Name == name && process.Gate.IsDead)))
