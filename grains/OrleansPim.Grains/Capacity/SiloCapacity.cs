@@ -50,6 +50,9 @@ internal sealed class SiloCapacity
     /// <summary>The uploads that no commit has named yet.</summary>
     public UploadAllowance Uploads { get; }
 
+    /// <summary>The logins that wait for a commit.</summary>
+    public LoginNotes Logins { get; } = new();
+
     /// <summary>The longest <see cref="State.SubscriberState.StoredLength"/> that a change may lead to: half of the budget.</summary>
     /// <remarks>
     /// A snapshot is due once the entries after the last one are longer than it. <see cref="Admission"/> counts entries half, so it admits every state of

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Decides a request against the ledger and commits the resulting entry (rules L4 to L7). No other class appends entries.</summary>
+/// <summary>Decides a request against the ledger and commits the resulting entry (rules L4 to L7). No other class appends mutations.</summary>
 /// <remarks>Not thread-safe: all calls and continuations on the grain's scheduler.</remarks>
 internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 {
@@ -24,6 +24,9 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 
     /// <summary>Returns the grain of a share's recipient, whose credential <see cref="ChangeAuthorization"/> checks there.</summary>
     public Func<SubscriberId, ISubscriberGrain>? FindSubscriber { get; set; }
+
+    /// <summary>Appends the empty entries of the logins that join an author's commit, each only once. Returns whether there were any.</summary>
+    public Func<Ledger<SubscriberState>, DeviceId, DateTimeOffset, bool>? TryAppendLogins { get; set; }
 
     /// <summary>Decides a request that references no content, and commits its entry if it has one.</summary>
     /// <param name="requestId">The idempotency key.</param>
@@ -163,6 +166,11 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         if (decision.ReferencesContent && condemnationsSeen is null)
             throw new InvalidOperationException("An entry may only refer to content that was just checked: older content may have been garbage-collected.");
 
+        // A decision may contain the sequence of its entry, so it is made again.
+        if (TryAppendLogins?.Invoke(ledger, device, now) is true)
+            return await CommitAsync(
+                ledger, authorization, arrivedAt, requestId, device, decide, condemnationsSeen, cancellationToken);
+
         // The work that a commit starts, such as push messages, is the service's own.
         CallerCredential.Withdraw();
         var start = time.GetTimestamp();
@@ -179,12 +187,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             subscriber.Marks.Record(ledger.Committed, entry.Sequence);
             subscriber.Instruments.Changed(ItemEffects.Of(before, decision.Mutations));
             OnCommitted?.Invoke(before, ledger.Committed, requestId, device, now);
-            if (ledger.Committed.Deletions.Marked.Any(window => window.MarkedSequence == entry.Sequence))
-            {
-                subscriber.Instruments.MassDeletion();
-                SubscriberLog.MassDeletion(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, entry.Sequence);
-            }
-
+            ReportMassDeletion(ledger.Committed, entry.Sequence);
             return decision.Answer(entry.Sequence);
         }
         catch (ReplicationException exception)
@@ -196,6 +199,14 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             SubscriberLog.CommitFailed(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, outcome, exception);
             throw;
         }
+    }
+
+    private void ReportMassDeletion(SubscriberState state, long sequence)
+    {
+        if (!state.Deletions.Marked.Any(window => window.MarkedSequence == sequence))
+            return;
+        subscriber.Instruments.MassDeletion();
+        SubscriberLog.MassDeletion(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, sequence);
     }
 
     // Cases 2 and 3 of SubscriberLedger.TryOpenFreshAsync, with the same order of clock readings. Case 2 also requires that no entry is pending.
