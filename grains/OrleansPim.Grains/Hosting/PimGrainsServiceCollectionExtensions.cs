@@ -8,6 +8,7 @@ using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
+using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
@@ -59,6 +60,7 @@ public static class PimGrainsServiceCollectionExtensions
         services.AddMetrics();
         services.TryAddSingleton<GrainInstruments>();
         services.TryAddSingleton<SiloCapacity>();
+        services.TryAddSingleton<SiloShard>();
         services.AddHostedService<InstrumentStart>();
         return services;
     }

@@ -95,7 +95,7 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
         }
 
         if ((await lease.ReadAsync()).Scheduling is { Jobs.Count: 0 } state)
-            await index.RemoveBelowAsync(new PendingOutbox(context.Subscriber.Id, state.Round), CancellationToken.None);
+            await index.EndBelowAsync(new PendingOutbox(context.Subscriber.Id, state.Round), CancellationToken.None);
     }
 }
 

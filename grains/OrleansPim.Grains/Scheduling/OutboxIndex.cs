@@ -1,24 +1,24 @@
-using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
-using OrleansPim.Replication;
-using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Register;
-using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>Lists the subscribers whose outboxes may have jobs, in <see cref="Shards"/> registers, so that no scan of all subscribers is needed.</summary>
 /// <remarks>
 /// <para>
-/// Invariant: while a ledger has a job, the index has the ledger's current <em>round</em>. Proof: (1) A writer adds the round before it commits a job, and
+/// Invariant: while a ledger has a job, some shard has the ledger's current <em>round</em>. Proof: (1) A writer adds the round before it commits a job, and
 /// commits only if the state still has that round. (2) An entry raises the round only if it leaves no job. (3) A round is removed only after a higher one is
-/// committed. So a late removal concerns an ended round, and a late addition leaves a surplus entry, which the next sweep removes.
+/// committed. So a late removal concerns an ended round, and a late addition or a forgotten removal leaves a surplus entry, which the next sweep removes.
 /// </para>
-/// <para>A shard has one line for each entry: the round, a space, and the subscriber id. Thread-safe.</para>
+/// <para>
+/// The proof does not depend on the shard, because the sweeper reads them all. So a silo writes to its <see cref="SiloShard"/>. Version 0.5.0 removes an
+/// entry only from the shard of the subscriber's hash, so that shard is used until the upgrade is finalized. Thread-safe.
+/// </para>
 /// </remarks>
-internal sealed class OutboxIndex(LedgerSettings settings)
+/// <param name="settings">The regions.</param>
+/// <param name="siloShard">The shard of this process; <see langword="null"/> if it has none.</param>
+internal sealed class OutboxIndex(LedgerSettings settings, SiloShard? siloShard = null)
 {
     /// <summary>The prefix of the shards. Older versions know <c>trust/</c>, so they repair these registers like any other.</summary>
     public const string Prefix = "trust/outbox/";
@@ -26,101 +26,39 @@ internal sealed class OutboxIndex(LedgerSettings settings)
     /// <summary>The number of shards. It is part of the stored format.</summary>
     public const int Shards = 256;
 
-    /// <summary>The most entries of a shard, so that a write stays short.</summary>
-    public const int ShardCapacity = 4_000;
+    private SiloShard? Own => settings.Regions.RequiresReader6 ? siloShard : null;
 
-    private const int MaximumAttempts = 8;
-
-    private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(50);
-
-    /// <summary>How long a write waits for the slowest region, which otherwise needs a repair.</summary>
-    private static readonly TimeSpan FlushTimeout = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>Adds an entry, unless the index has it.</summary>
+    /// <summary>Adds an entry.</summary>
     /// <exception cref="UnavailableException">The entry may be missing.</exception>
-    public Task AddAsync(PendingOutbox entry, CancellationToken cancellationToken) => ChangeAsync(entry.Subscriber, Add(entry), cancellationToken);
+    public Task AddAsync(PendingOutbox entry, CancellationToken cancellationToken) =>
+        Own?.AddAsync(entry, cancellationToken) ?? ChangeByHashAsync(entry.Subscriber, [entry], static _ => false, cancellationToken);
 
-    /// <summary>Removes the entries of a subscriber below a committed round.</summary>
+    /// <summary>Has the entries of a subscriber below a committed round removed, with the silo's next addition if possible.</summary>
+    /// <inheritdoc cref="RemoveBelowAsync"/>
+    public Task EndBelowAsync(PendingOutbox current, CancellationToken cancellationToken)
+    {
+        if (Own is not { } own)
+            return RemoveBelowAsync(current, cancellationToken);
+        own.EndBelow(current);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Removes the entries of a subscriber below a committed round from the shard that this process writes to.</summary>
     /// <exception cref="UnavailableException">The entries may remain.</exception>
-    public Task RemoveBelowAsync(PendingOutbox current, CancellationToken cancellationToken) => ChangeAsync(
-        current.Subscriber, entries => entries.RemoveAll(entry => entry.Subscriber == current.Subscriber && entry.Round < current.Round) > 0,
-        cancellationToken);
+    public Task RemoveBelowAsync(PendingOutbox current, CancellationToken cancellationToken) =>
+        Own?.RemoveBelowAsync(current, cancellationToken) ?? ChangeByHashAsync(current.Subscriber, [], entry => entry.IsBelow(current), cancellationToken);
 
-    /// <summary>Reads a shard linearizably, or what remains of it if it has lost its quorum.</summary>
-    /// <exception cref="ReplicationException">The shard cannot be read now.</exception>
-    public async Task<List<PendingOutbox>> ReadAsync(BlobKey shard, CancellationToken cancellationToken)
+    private async Task ChangeByHashAsync(SubscriberId subscriber, PendingOutbox[] added, Predicate<PendingOutbox> hasEnded, CancellationToken cancellationToken)
     {
-        await using var register = settings.NewRegister(new RegisterName(shard));
-        try
-        {
-            return Parse(await register.ReadAsync(cancellationToken));
-        }
-        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
-        {
-            return Parse(await AcquireAsync(register, cancellationToken));
-        }
-    }
-
-    private static Func<List<PendingOutbox>, bool> Add(PendingOutbox entry) => entries =>
-    {
-        if (entries.Contains(entry))
-            return false;
-        entries.Add(entries.Count < ShardCapacity ? entry : throw new UnavailableException("Too many invitations wait for delivery. Try again later."));
-        return true;
-    };
-
-    private static List<PendingOutbox> Parse(RegisterValue? value) => value is null ? [] :
-    [
-        .. Encoding.UTF8.GetString(value.Payload.Span).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line =>
-            line.Split(' ') is [var round, var id] && long.TryParse(round, CultureInfo.InvariantCulture, out var number)
-                && SubscriberId.TryParse(id, out var one)
-                ? new PendingOutbox(one, number)
-                : throw new CorruptReplicasException("A shard of the index of pending outboxes cannot be parsed.")),
-    ];
-
-    // The entries are only reminders, so a shard that lost its quorum continues from what remains.
-    private static async Task<RegisterValue?> AcquireAsync(QuorumRegister register, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await register.AcquireAsync(cancellationToken);
-        }
-        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
-        {
-            return await register.AcquireAfterLossAsync(cancellationToken);
-        }
-    }
-
-    // Both edits are idempotent, so an unknown outcome is retried like a lost race.
-    private async Task ChangeAsync(SubscriberId subscriber, Func<List<PendingOutbox>, bool> edit, CancellationToken cancellationToken)
-    {
-        var shard = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(subscriber.Value)) % Shards;
-        await using var register = settings.NewRegister(new RegisterName(new BlobKey($"{Prefix}{shard:x2}")));
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                var entries = Parse(await AcquireAsync(register, cancellationToken));
-                if (!edit(entries))
-                    return;
-                await register.WriteAsync(Format(entries), settings.Ids.NextId(), cancellationToken);
-                await register.FlushAsync(FlushTimeout);
-                return;
-            }
-            catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && attempt < MaximumAttempts)
-            {
-                await Task.Delay(Backoff * attempt * settings.Ids.NextFraction(), settings.Time, cancellationToken);
-            }
-            catch (ReplicationException exception)
-            {
-                throw new UnavailableException($"The index of pending invitations cannot be written. {exception.Message}", exception);
-            }
-        }
-
-        static byte[] Format(List<PendingOutbox> entries) =>
-            Encoding.UTF8.GetBytes(string.Concat(entries.Select(entry => FormattableString.Invariant($"{entry.Round} {entry.Subscriber.Value}\n"))) + "\n");
+        await using var shard = new OutboxShard(settings, OutboxShard.KeyOf(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(subscriber.Value))));
+        await shard.ChangeAsync(added, hasEnded, cancellationToken);
+        await shard.FlushAsync();
     }
 }
 
 /// <summary>An entry of the <see cref="OutboxIndex"/>.</summary>
-internal readonly record struct PendingOutbox(SubscriberId Subscriber, long Round);
+internal readonly record struct PendingOutbox(SubscriberId Subscriber, long Round)
+{
+    /// <summary>Whether this is an earlier round of the same subscriber.</summary>
+    public bool IsBelow(PendingOutbox current) => Subscriber == current.Subscriber && Round < current.Round;
+}

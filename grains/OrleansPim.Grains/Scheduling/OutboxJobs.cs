@@ -10,7 +10,7 @@ internal sealed class OutboxJobs(SchedulingContext context)
 {
     private (Guid Epoch, long Round)? _indexed;
 
-    public OutboxIndex Index { get; } = new(context.Subscriber.Settings);
+    public OutboxIndex Index { get; } = new(context.Subscriber.Settings, context.Shard);
 
     /// <summary>Whether a plan becomes a job.</summary>
     public static bool Sends(SubscriberState state, SchedulePlan plan) =>

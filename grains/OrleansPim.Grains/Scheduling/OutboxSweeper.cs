@@ -5,7 +5,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Wakes the subscribers in the <see cref="OutboxIndex"/>: after a crash, and when a retry is due.</summary>
+/// <summary>Wakes the subscribers in the <see cref="OutboxIndex"/>: after a crash, and when a retry is due. Removes the rounds that have ended.</summary>
 /// <remarks>An idle sweep costs one listing of each region, because only shards whose versions changed are read. Sweeps must not overlap.</remarks>
 internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, ISchedulingGrain> findSubscriber)
 {
@@ -18,7 +18,6 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
     /// <summary>How many subscribers are woken at a time.</summary>
     private const int Concurrency = 8;
 
-    private readonly OutboxIndex _index = new(settings);
     private readonly Dictionary<BlobKey, (string Versions, List<PendingOutbox> Entries)> _shards = [];
     private Dictionary<PendingOutbox, Progress> _progress = [];
 
@@ -33,23 +32,37 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
     public async Task SweepAsync(CancellationToken cancellationToken)
     {
         var failure = await RefreshAsync(cancellationToken);
+        Count();
+        foreach (var some in _progress.Where(pair => settings.Time.GetElapsedTime(pair.Value.SeenAt) >= pair.Value.DueAfter).ToList().Chunk(Concurrency))
+        {
+            var haveEnded = await Task.WhenAll(some.Select(pair => WakeAsync(pair.Key, pair.Value, cancellationToken)));
+            HashSet<PendingOutbox> ended = [.. some.Where((_, index) => haveEnded[index]).Select(pair => pair.Key)];
+            var shards = _shards.Where(shard => ended.Count > 0 && shard.Value.Entries.Exists(ended.Contains)).Select(shard => shard.Key).ToList();
+            foreach (var (key, entries) in shards.Zip(await Task.WhenAll(shards.Select(key => TryRemoveAsync(key, ended, cancellationToken)))))
+                _shards[key] = entries is null ? _shards[key] : (string.Empty, entries);
+        }
+
+        Count();
+        if (failure is not null)
+            throw failure;
+    }
+
+    private void Count()
+    {
         var (time, known) = (settings.Time, _progress);
         _progress = _shards.Values.SelectMany(shard => shard.Entries).Distinct()
             .ToDictionary(entry => entry, entry => known.GetValueOrDefault(entry) ?? new Progress(time.GetTimestamp()));
         Pending = _progress.Keys.DistinctBy(entry => entry.Subscriber).Count();
         OldestAge = _progress.Values.Select(progress => time.GetElapsedTime(progress.SeenAt)).DefaultIfEmpty().Max();
-        foreach (var some in _progress.Where(pair => time.GetElapsedTime(pair.Value.SeenAt) >= pair.Value.DueAfter).ToList().Chunk(Concurrency))
-            await Task.WhenAll(some.Select(pair => WakeAsync(pair.Key, pair.Value, cancellationToken)));
-        if (failure is not null)
-            throw failure;
     }
 
-    private async Task WakeAsync(PendingOutbox entry, Progress progress, CancellationToken cancellationToken)
+    // Returns whether the grain has reported that the round has ended.
+    private async Task<bool> WakeAsync(PendingOutbox entry, Progress progress, CancellationToken cancellationToken)
     {
-        var wait = FailureWait;
+        TimeSpan? wait = FailureWait;
         try
         {
-            wait = await findSubscriber(entry.Subscriber).DeliverAsync(entry.Round, cancellationToken) ?? wait;
+            wait = await findSubscriber(entry.Subscriber).DeliverAsync(entry.Round, cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
@@ -57,7 +70,33 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
             SchedulingLog.WakeFailed(settings.Logger, new LedgerId(entry.Subscriber.Value), exception.Message);
         }
 
-        progress.DueAfter = settings.Time.GetElapsedTime(progress.SeenAt) + wait;
+        progress.DueAfter = settings.Time.GetElapsedTime(progress.SeenAt) + (wait ?? FailureWait);
+        return wait is null;
+    }
+
+    // The grain has usually removed the entry from its silo's shard. The read shows that, and leaves that silo its leadership.
+    private async Task<List<PendingOutbox>?> TryRemoveAsync(BlobKey key, HashSet<PendingOutbox> ended, CancellationToken cancellationToken)
+    {
+        await using var shard = new OutboxShard(settings, key);
+        try
+        {
+            var entries = await shard.ReadAsync(cancellationToken);
+            if (entries.Exists(ended.Contains))
+                entries = await shard.ChangeAsync([], ended.Contains, cancellationToken);
+            await shard.FlushAsync();
+            return entries;
+        }
+        catch (Exception exception) when (exception is ReplicationException or UnavailableException)
+        {
+            SchedulingLog.RemovalFailed(settings.Logger, key.Value, exception.Message);
+            return null;
+        }
+    }
+
+    private async Task<List<PendingOutbox>> ReadAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        await using var shard = new OutboxShard(settings, key);
+        return await shard.ReadAsync(cancellationToken);
     }
 
     private async Task<ReplicationException?> RefreshAsync(CancellationToken cancellationToken)
@@ -74,7 +113,7 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
             try
             {
                 if (_shards.GetValueOrDefault(shard.Key).Versions != versions)
-                    _shards[shard.Key] = (versions, await _index.ReadAsync(shard.Key, cancellationToken));
+                    _shards[shard.Key] = (versions, await ReadAsync(shard.Key, cancellationToken));
             }
             catch (ReplicationException exception)
             {

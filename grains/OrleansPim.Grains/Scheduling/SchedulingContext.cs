@@ -25,6 +25,9 @@ internal sealed class SchedulingContext(SubscriberLedger subscriber, SubscriberC
     /// <summary>The silo's settings and services; <see langword="null"/> if it schedules nothing.</summary>
     public ISchedulingOutlet? Outlet { get; set; }
 
+    /// <summary>The silo's shard of the outbox index; <see langword="null"/> outside a silo. Set it before the first call.</summary>
+    public SiloShard? Shard { get; set; }
+
     public bool IsEnabled => Outlet is { IsEnabled: true };
 
     /// <summary>Whether the activation has ended, so that nothing may open its ledger any more.</summary>

@@ -14,4 +14,7 @@ internal static partial class SchedulingLog
 
     [LoggerMessage(3102, LogLevel.Error, "The deliveries of {Ledger} failed unexpectedly. They are tried again until they expire; report this as a bug.")]
     public static partial void DeliveryBroke(ILogger logger, LedgerId ledger, Exception exception);
+
+    [LoggerMessage(9700, LogLevel.Debug, "Ended rounds could not be removed from {Shard}, which will be tried again: {Reason}")]
+    public static partial void RemovalFailed(ILogger logger, string shard, string reason);
 }

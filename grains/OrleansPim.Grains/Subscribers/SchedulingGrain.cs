@@ -8,6 +8,9 @@ internal abstract class SchedulingGrain : HostedGrain, ISchedulingGrain
     /// <inheritdoc cref="SchedulingContext.Outlet"/>
     internal ISchedulingOutlet? SchedulingOutlet { get => Scheduler.Context.Outlet; set => Scheduler.Context.Outlet = value; }
 
+    /// <inheritdoc cref="SchedulingContext.Shard"/>
+    internal SiloShard? OutboxShard { get => Scheduler.Context.Shard; set => Scheduler.Context.Shard = value; }
+
     /// <inheritdoc cref="OutboxDelivery.Idle"/>
     internal Task Deliveries => Scheduler.Delivery.Idle;
 

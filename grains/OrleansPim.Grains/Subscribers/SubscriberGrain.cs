@@ -67,7 +67,7 @@ internal sealed partial class SubscriberGrain
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
         _hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
         _changes.OnCommitted = _hints is null ? null : _hints.Give;
-        SchedulingOutlet = context.ActivationServices.GetService<ISchedulingOutlet>();
+        (SchedulingOutlet, OutboxShard) = (context.ActivationServices.GetService<ISchedulingOutlet>(), context.ActivationServices.GetService<SiloShard>());
         FindSubscriber = other => GrainFactory.GetGrain<ISubscriberGrain>(other.Value);
     }
 

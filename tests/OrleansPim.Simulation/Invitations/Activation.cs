@@ -17,7 +17,7 @@ internal sealed class Activation : ISchedulingOutlet
     public Activation(InvitationCluster cluster, SimulatedProcess process, int index)
     {
         (_cluster, Process, Index, Grain) = (cluster, process, index, SubscriberBook.NewGrain(process, index));
-        Grain.SchedulingOutlet = this;
+        (Grain.SchedulingOutlet, Grain.OutboxShard) = (this, cluster.SiloOf(process).Shard);
         Grain.FindSubscriber = other => RemoteSubscriber.Of(cluster, process, other, this);
     }
 

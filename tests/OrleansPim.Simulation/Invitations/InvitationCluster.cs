@@ -1,12 +1,10 @@
 using System.Globalization;
-using System.IO.Hashing;
 using System.Text;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Register;
-using OrleansPim.Replication.Stores;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Subscribers;
 using OrleansPim.TestKit.Simulation;
@@ -19,6 +17,8 @@ internal sealed class InvitationCluster
     public const int Subscribers = 3;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
+    private static readonly RegisterName[] Shards =
+        [.. Enumerable.Range(0, OutboxIndex.Shards).Select(number => new RegisterName(OutboxShard.KeyOf((ulong)number)))];
 
     private readonly SeededRandom _random;
     private readonly Dictionary<SimulatedProcess, InvitationSilo> _silos = [];
@@ -90,16 +90,12 @@ internal sealed class InvitationCluster
         return attempt;
     }
 
-    private List<long> PeekRounds(string subscriber)
-    {
-        var shard = new RegisterName(new BlobKey($"{OutboxIndex.Prefix}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(subscriber)) % OutboxIndex.Shards:x2}"));
-        return
-        [
-            .. Enumerable.Range(0, World.Stores.Length).Select(region => World.Record(region, shard)).OfType<RegisterRecord>()
-                .SelectMany(record => Encoding.UTF8.GetString(record.Payload.Span).Split('\n')).Select(line => line.Split(' '))
-                .Where(words => words is [_, var id] && id == subscriber).Select(words => long.Parse(words[0], CultureInfo.InvariantCulture)),
-        ];
-    }
+    private List<long> PeekRounds(string subscriber) =>
+    [
+        .. Shards.SelectMany(shard => Enumerable.Range(0, World.Stores.Length).Select(region => World.Record(region, shard))).OfType<RegisterRecord>()
+            .SelectMany(record => Encoding.UTF8.GetString(record.Payload.Span).Split('\n')).Select(line => line.Split(' '))
+            .Where(words => words is [_, var id] && id == subscriber).Select(words => long.Parse(words[0], CultureInfo.InvariantCulture)),
+    ];
 
     private SimulatedProcess Place(int subscriber)
     {

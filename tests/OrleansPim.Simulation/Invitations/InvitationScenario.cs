@@ -13,6 +13,7 @@ namespace OrleansPim.Simulation.Invitations;
 /// <summary>
 /// Goal: the messages of marked changes, and no others, arrive once and in order. Method: subscribers invite each other and outsiders while silos, stores
 /// and the mail server fail; after the healing, only a sweeper wakes them. Every eighth seed has no faults but a mail outage and a forced recovery.
+/// In every fifth, the upgrade is not finalized.
 /// </summary>
 internal sealed class InvitationScenario : Scenario
 {
@@ -81,6 +82,7 @@ internal sealed class InvitationScenario : Scenario
         Without = Recovers(seed) ? Enum.GetValues<FaultKind>() : [.. limits.Without, FaultKind.ClockJump, FaultKind.RegionReplaced],
         Seconds = Math.Min(limits.Seconds, Recovers(seed) ? 2 : MaximumSeconds),
         FewestRegisters = InvitationCluster.Subscribers,
+        StartsUnfinalized = limits.StartsUnfinalized || seed % 5 == 4,
     };
 
     private async Task SweepUntilHealingAsync(SimulatedProcess process)

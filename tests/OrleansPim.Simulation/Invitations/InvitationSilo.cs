@@ -14,6 +14,8 @@ internal sealed class InvitationSilo(InvitationCluster cluster, SimulatedProcess
 
     public SimulatedProcess Process => process;
 
+    public SiloShard Shard { get; } = new(process.NewLedgerSettings(SubscriberBook.Options));
+
     public OutboxSweeper Sweeper { get; } = new(process.NewLedgerSettings(SubscriberBook.Options), id => RemoteSubscriber.Of(cluster, process, id, null));
 
     /// <summary>Whether no activation, present or former, runs a call or a delivery.</summary>

@@ -28,7 +28,11 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
     private readonly GrainInstruments _instruments;
     private OutboxSweeper? _sweeper;
 
-    public SchedulingWorld() => _instruments = new GrainInstruments(Meters);
+    public SchedulingWorld()
+    {
+        _instruments = new GrainInstruments(Meters);
+        Cluster.Regions.RequiresReader6 = true;
+    }
 
     public static DeviceId Phone { get; } = new("phone");
 
@@ -58,6 +62,8 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
 
     public OutboxSweeper Sweeper => _sweeper ??= new OutboxSweeper(NewSettings(Cluster.Regions), id => this[id.Value]);
 
+    private SiloShard Shard => field ??= new SiloShard(NewSettings(Cluster.Regions));
+
     private static CancellationToken Stop => CancellationToken.None;
 
     /// <summary>The current activation of a subscriber.</summary>
@@ -84,6 +90,7 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
             id, NewSettings(regions ?? Cluster.Regions), _instruments, new NoWitness(), new MembershipWatch(Cluster.Time))
         {
             SchedulingOutlet = this,
+            OutboxShard = regions is null ? Shard : new SiloShard(NewSettings(regions)),
             FindSubscriber = other => this[other.Value],
         });
         return _grains[id];
