@@ -64,7 +64,7 @@ internal sealed class GuestNotification(SchedulingContext context, OutboxJobs jo
             return default;
         var plan = SchedulePlanner.Plan(
             new ScheduleChange(notify.Previous ?? body, body, own, context.Time.GetUtcNow()) { IsForced = notify.Previous is null });
-        if (plan.Violation is not null || await jobs.PrepareAsync(notify.Uid, own, plan, preparation, cancellationToken) is not { } job)
+        if (plan.Violation is not null || await jobs.PrepareAsync(notify.Uid, own, plan, isAlone: true, preparation, cancellationToken) is not { } job)
             return default;
 
         // Only an event with the flag gets the statuses.

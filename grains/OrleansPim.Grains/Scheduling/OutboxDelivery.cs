@@ -25,6 +25,8 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
     /// <summary>Completes when no pass is running.</summary>
     public Task Idle => _running ?? Task.CompletedTask;
 
+    private OutboxLease Lease => _lease ??= new OutboxLease(context, _results);
+
     /// <summary>Starts a pass, or another one after the running pass.</summary>
     public void Begin()
     {
@@ -32,6 +34,9 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
         if (_running is not { IsCompleted: false })
             context.Subscriber.Blobs.Blobs.Background.Add(_running = RunAsync());
     }
+
+    /// <inheritdoc cref="OutboxLease.Claim"/>
+    public StoredDelivery? ClaimLease(StoredScheduling state) => Idle.IsCompleted && !context.IsStopping ? Lease.Claim(state) : null;
 
     /// <inheritdoc cref="ISchedulingGrain.DeliverAsync"/>
     public async Task<TimeSpan?> WakeAsync(long round, CancellationToken cancellationToken)
@@ -81,7 +86,7 @@ internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex inde
 
     private async Task PassAsync()
     {
-        var lease = _lease ??= new OutboxLease(context, _results);
+        var lease = Lease;
         if (await lease.TryTakeAsync(_indexedRound))
         {
             var (outbox, now) = ((await lease.ReadAsync()).Scheduling, context.Time.GetUtcNow());

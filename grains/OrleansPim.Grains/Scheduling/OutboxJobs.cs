@@ -8,6 +8,15 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Creates the jobs of the outbox: stores a plan, enters the subscriber in the index, and adds the job to the entry of its change.</summary>
 internal sealed class OutboxJobs(SchedulingContext context)
 {
+    /// <summary>The longest plan that a job contains, in bytes. A longer one is stored as content.</summary>
+    public const int MaximumShortPlanLength = 4 * 1024;
+
+    /// <summary>From this many jobs on, plans are stored as content, so that waiting messages take little memory.</summary>
+    public const int FewJobs = 4;
+
+    /// <summary>The most jobs with a short plan. Simultaneous changes may exceed <see cref="FewJobs"/> without being prepared again.</summary>
+    private const int MaximumShortPlans = 32;
+
     private (Guid Epoch, long Round)? _indexed;
 
     public OutboxIndex Index { get; } = new(context.Subscriber.Settings, context.Shard);
@@ -17,18 +26,26 @@ internal sealed class OutboxJobs(SchedulingContext context)
         plan.Messages.Count + plan.InvalidAddresses.Count > 0 && state.Scheduling.Options is not { SendsNothing: true };
 
     /// <summary>Stores the messages of a change as a job.</summary>
+    /// <param name="uid">The UID of the event.</param>
+    /// <param name="own">The sender.</param>
+    /// <param name="plan">The messages.</param>
+    /// <param name="isAlone">Whether the entry has only this change, and so has space for a short plan.</param>
+    /// <param name="preparation">The state.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns><see langword="null"/> if there is nothing to send or to report.</returns>
     /// <exception cref="UnavailableException">The outbox is full, or the index cannot be written.</exception>
     public async Task<PreparedJob?> PrepareAsync(
-        string uid, CalendarUser own, SchedulePlan plan, Preparation preparation, CancellationToken cancellationToken)
+        string uid, CalendarUser own, SchedulePlan plan, bool isAlone, Preparation preparation, CancellationToken cancellationToken)
     {
         var state = preparation.State;
         if (!Sends(state, plan))
             return null;
         var stored = ToStored(own, plan);
         ThrowIfFull(state);
-        var (writing, indexing) = (context.Bodies.WriteAsync(stored.ToByteArray(), preparation, cancellationToken), IndexAsync(state, cancellationToken));
-        await Task.WhenAll(writing, indexing);
+        var isShort = isAlone && stored.CalculateSize() <= MaximumShortPlanLength && state.Scheduling.Jobs.Count < FewJobs
+            && context.Subscriber.Settings.Regions.RequiresReader6;
+        var writing = isShort ? null : context.Bodies.WriteAsync(stored.ToByteArray(), preparation, cancellationToken);
+        await Task.WhenAll(writing ?? Task.CompletedTask, IndexAsync(state, cancellationToken));
         var job = new StoredJob
         {
             Id = FormerEpochs.ToBytes(context.NextId()),
@@ -36,7 +53,8 @@ internal sealed class OutboxJobs(SchedulingContext context)
             CreatedUnixMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             Epoch = state.Stored.Epoch,
             Recovery = context.Recovery,
-            Plan = await writing,
+            Plan = writing is null ? null : await writing,
+            ShortPlan = isShort ? stored.ToByteString() : ByteString.Empty,
             Statuses = ByteString.CopyFrom([.. stored.Messages.SelectMany(message => message.Recipients).Select(_ => (byte)DeliveryStatus.Waiting)]),
             IsUpdate = plan.Messages is [{ Method: ItipMethod.Update }],
         };
@@ -50,6 +68,8 @@ internal sealed class OutboxJobs(SchedulingContext context)
     {
         var (scheduling, job) = (state.Scheduling, prepared.Job);
         if (scheduling.Round != prepared.Round || state.Stored.Epoch != job.Epoch || scheduling.Options is { SendsNothing: true })
+            return false;
+        if (job.Plan is null && scheduling.Jobs.Count(other => other.Plan is null) >= MaximumShortPlans)
             return false;
         ThrowIfFull(state);
         change.Counts ??= scheduling.CountsAt(context.Time.GetUtcNow());

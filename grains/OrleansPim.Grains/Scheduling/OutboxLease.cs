@@ -16,6 +16,7 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
     private static readonly TimeSpan RenewalAge = TimeSpan.FromSeconds(30);
 
     private long? _renewedAt;
+    private (long At, StoredDelivery Delivery)? _claim;
 
     public ByteString Id { get; } = FormerEpochs.ToBytes(context.NextId());
 
@@ -29,9 +30,29 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
         return (await context.Subscriber.OpenForChangeAsync(OpenPriority.Background, CancellationToken.None)).Committed;
     }
 
+    /// <summary>Returns the lease for the entry that adds jobs to an empty outbox, which saves their pass a commit. Call it only between passes.</summary>
+    /// <returns><see langword="null"/> if the pass must take the lease itself.</returns>
+    public StoredDelivery? Claim(StoredScheduling state)
+    {
+        if (state.Jobs.Count > 0 || state.Delivery is { Lease.IsEmpty: false })
+            return null;
+        _claim = (context.Time.GetTimestamp(), Hold(state, context.Time.GetUtcNow()));
+        return _claim.Value.Delivery;
+    }
+
     /// <summary>Takes the lease if jobs are due. If there are no jobs, it ends a round that the index still has.</summary>
     public async Task<bool> TryTakeAsync(long indexedRound)
     {
+        // A claim counts once it is committed, and only for the first pass after it, because a pass may leave a release with an unknown outcome.
+        var claim = _claim;
+        _claim = null;
+        if (claim is var (at, claimed) && (await ReadAsync()).Scheduling is { Jobs.Count: > 0 } committed && claimed.Equals(committed.Delivery)
+            && context.Time.GetElapsedTime(at) < RenewalAge)
+        {
+            _renewedAt = at;
+            return true;
+        }
+
         await CommitAsync((state, now, change) =>
         {
             if (state.Jobs.Count == 0 && state.Round <= indexedRound)

@@ -128,7 +128,9 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
     {
         try
         {
-            var plan = JobPlan.Parser.ParseFrom(await context.Bodies.ReadAsync(job.Plan, CancellationToken.None));
+            var plan = job.Plan is null
+                ? JobPlan.Parser.ParseFrom(job.ShortPlan)
+                : JobPlan.Parser.ParseFrom(await context.Bodies.ReadAsync(job.Plan, CancellationToken.None));
             return plan.Messages.Sum(message => message.Recipients.Count) == job.Statuses.Length ? (plan, false) : (null, true);
         }
         catch (Exception exception) when (exception is ReplicationException or UnavailableException or InvalidProtocolBufferException)

@@ -94,7 +94,7 @@ internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs
 
         try
         {
-            return await jobs.PrepareAsync(effect.Uid, effect.Own, new SchedulePlan(null, [update], null), preparation, cancellationToken);
+            return await jobs.PrepareAsync(effect.Uid, effect.Own, new SchedulePlan(null, [update], null), isAlone: true, preparation, cancellationToken);
         }
         catch (Exception exception) when (exception is UnavailableException or ReplicationException)
         {

@@ -47,7 +47,8 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         for (var index = 0; index < events.Count; index++)
         {
             var (change, plan) = (events[index].Change, events[index].Plan);
-            events[index] = events[index] with { Job = await jobs.PrepareAsync(change.Uid, premise.Own!, plan, preparation, cancellationToken) };
+            var job = await jobs.PrepareAsync(change.Uid, premise.Own!, plan, isAlone: changes.Length == 1, preparation, cancellationToken);
+            events[index] = events[index] with { Job = job };
             if (plan.Rewritten is { } body)
                 changes[change.Index] = await WithBodyAsync((PutItem)changes[change.Index], body, changes.Length == 1, preparation, cancellationToken);
         }

@@ -77,6 +77,8 @@ internal sealed class ScheduledChanges(SchedulingContext context, ItemChanges it
                 scheduling.RemovedMessages.Add(invitation);
         }
 
+        if (scheduling.Jobs.Count > 0)
+            scheduling.Delivery = delivery.ClaimLease(state.Scheduling);
         if (scheduling.CalculateSize() > 0)
             entry.Mutations.Add(scheduling.ToMutation());
     }

@@ -30,7 +30,8 @@ internal static class SchedulingState
     public static StoredScheduling Check(StoredScheduling state) =>
         state is { Jobs.Count: <= MaximumCount, Messages.Count: <= MaximumCount, BlockedSenders.Count: <= MaximumCount }
         && StoredShape.IsTime(state.Delivery?.UntilUnixMs ?? 0) && StoredShape.IsTime(state.Delivery?.RetryUnixMs ?? 0)
-        && state.Jobs.All(job => job.Id.Length == IdLength && StoredShape.IsTime(job.CreatedUnixMs) && IsRight(job.Plan))
+        && state.Jobs.All(job => job.Id.Length == IdLength && StoredShape.IsTime(job.CreatedUnixMs)
+            && (job.ShortPlan.IsEmpty ? IsRight(job.Plan) : job.Plan is null))
         && state.Messages.All(message => message is { Id.Length: IdLength, Length: > 0 } && StoredShape.IsTime(message.ReceivedUnixMs)
             && IsRight(message.Content))
             ? state
@@ -51,7 +52,7 @@ internal static class SchedulingState
 
     /// <summary>The heap that the state keeps, in bytes.</summary>
     public static long EstimateMemory(StoredScheduling state) =>
-        (800L * (state.Jobs.Count + state.Messages.Count)) + (100L * state.BlockedSenders.Count)
+        (800L * (state.Jobs.Count + state.Messages.Count)) + (100L * state.BlockedSenders.Count) + state.Jobs.Sum(job => job.ShortPlan.Length)
         + (8L * (state.Received.Count + state.KnownSenders.Count + state.Withdrawn.Count));
 
     /// <summary>A copy of the counts of the day of <paramref name="time"/>, to edit.</summary>

@@ -113,7 +113,7 @@ public sealed class OutboxDamageTests
     private async Task<string> LeaveMailWaitingAsync()
     {
         _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
-        await _world.PutAsync("ann", Event("ann", [Gus]));
+        await _world.PutAsync("ann", Event("ann", [Gus], more: LongDescription));
         _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
         return BlobHash.Of(Assert.Single((await _world.StateAsync("ann")).Scheduling.Jobs).Plan.Chunks[0]).ToString();
     }

@@ -70,9 +70,12 @@ public sealed class SchedulingStateTests
     [Fact]
     public Task Plain_and_packed_snapshots_keep_the_state_and_the_flag_of_the_event() => RunAsync(async () =>
     {
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
+        await _world.PutAsync("ann", Event("ann", ["hal@mail.example"], "picnic"));
         var state = await _world.StateAsync("ann");
 
-        Assert.True(state.Scheduling is { Jobs: [_], Messages: [_], Received: [_], KnownSenders: [_], BlockedSenders: [_], Delivery: not null });
+        Assert.True(state.Scheduling.Jobs is [{ Plan: not null }, { Plan: null }]);
+        Assert.True(state.Scheduling is { Messages: [_], Received: [_], KnownSenders: [_, _], BlockedSenders: [_], Delivery: not null });
         Assert.All([StateWorld.Reload(state), StateWorld.Pack(state).Build()], loaded =>
         {
             Assert.Equal(state.Scheduling, loaded.Scheduling);
@@ -118,7 +121,7 @@ public sealed class SchedulingStateTests
         await _world.SetAsync("ann", new BlockSender("mal@pim.example", IsBlocked: true));
         await _world.InviteAsync("eve", "ann", "spam");
         _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
-        await _world.PutAsync("ann", Event("ann", ["gus@mail.example"]));
+        await _world.PutAsync("ann", Event("ann", ["gus@mail.example"], more: LongDescription));
         _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
         await test();
     });

@@ -36,6 +36,9 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
 
     public static DeviceId Phone { get; } = new("phone");
 
+    /// <summary>A line that makes the plan of an event's messages long enough to be stored as content.</summary>
+    public static string LongDescription { get; } = $"DESCRIPTION:{new string('x', OutboxJobs.MaximumShortPlanLength)}\r\n";
+
     public SimulatedCluster Cluster { get; } = new(3, seed: 58);
 
     public TestMeters Meters { get; } = new();

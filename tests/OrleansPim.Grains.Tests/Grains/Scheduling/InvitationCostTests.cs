@@ -1,0 +1,67 @@
+using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Grains.Scheduling;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.TestKit;
+using OrleansPim.Tests.Grains.Subscribers;
+using static OrleansPim.Tests.Grains.Scheduling.SchedulingWorld;
+
+namespace OrleansPim.Tests.Grains.Scheduling;
+
+/// <summary>Goal: an invitation writes no more than it must. Method: grains that lead their heads, on counted stores.</summary>
+public sealed class InvitationCostTests
+{
+    private readonly SchedulingWorld _world = new();
+    private readonly CountingRegionStore[] _stores;
+    private readonly RegionSet _regions;
+
+    public InvitationCostTests()
+    {
+        _stores = [.. _world.Cluster.Faults.Select(store => new CountingRegionStore(store))];
+        _regions = _world.Cluster.NewProcess(_world.Cluster.NewSeals(), index => _stores[index]);
+    }
+
+    private int Writes => _stores.Sum(store => store.Writes);
+
+    [Theory, InlineData(true, 15, 18), InlineData(false, 27, 27)]
+    public Task Invitation_of_one_subscriber_takes_few_writes(bool isFinalized, int delivered, int swept) => RunAsync(isFinalized, async () =>
+    {
+        await _world.PutAsync("ann", Event("ann", ["bob"], "first"));
+        var before = Writes;
+
+        await _world.PutAsync("ann", Event("ann", ["bob"]));
+
+        Assert.Contains("SCHEDULE-STATUS=1.2", await _world.ReadAsync("ann"), StringComparison.Ordinal);
+        Assert.Equal(delivered, Writes - before);
+        await _world.SweepAsync();
+        Assert.Equal((swept, 0), (Writes - before, _world.Sweeper.Pending));
+    });
+
+    [Theory, InlineData(true, OutboxJobs.FewJobs), InlineData(false, 0)]
+    public Task Only_the_first_waiting_jobs_after_the_upgrade_contain_their_plans(bool isFinalized, int shortPlans) => RunAsync(isFinalized, async () =>
+    {
+        const int Events = OutboxJobs.FewJobs + 2;
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
+        for (var number = 0; number < Events; number++)
+            await _world.PutAsync("ann", Event("ann", ["gus@mail.example"], $"event-{number}"));
+
+        Assert.Equal(shortPlans, (await _world.StateAsync("ann")).Scheduling.Jobs.Count(job => !job.ShortPlan.IsEmpty));
+        var keys = _world.Cluster.Stores[0].TakeSnapshot()!.Keys;
+        Assert.Equal(Events - shortPlans, keys.Count(key => key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal)));
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
+        await _world["ann"].OnDeactivateAsync(default, CancellationToken.None);
+        _world.Activate("ann");
+        await _world.SweepAsync(OutboxRules.LongestWait);
+        Assert.Equal(Events, _world.Mails.Count);
+    });
+
+    private Task RunAsync(bool isFinalized, Func<Task> test) => GrainScheduler.RunAsync(async () =>
+    {
+        _regions.RequiresReader6 = isFinalized;
+        _world.Activate("ann", _regions);
+        _world.Activate("bob", _regions);
+        await _world.ProvisionAsync("ann");
+        await _world.ProvisionAsync("bob");
+        await test();
+    });
+}
