@@ -232,6 +232,9 @@ internal sealed class CommitPump<TState>(
 
     private async Task<(LedgerHead Head, int Count)> NextHeadAsync()
     {
+        if (IdleUpkeep.IsBeforeFirstCommit)
+            await upkeep.FoldAheadAsync(Head, _pending.Sum(pending => pending.Entry.Bytes.Length + LedgerHead.EntryOverhead));
+
         // At most two iterations, because any entry fits into a folded head.
         for (var hasFolded = false; ; hasFolded = true)
         {

@@ -33,6 +33,9 @@ internal sealed class IdleUpkeep(LedgerSettings settings, Func<bool> isDue, Func
         ? _commitsInRow >= BusyCommits || _followsBurst
         : _commitsInRow > BusyCommits && SinceCommit < BurstPauseFactor * settings.Options.IdleDelay;
 
+    /// <summary>Whether this instance of the ledger has committed no entry yet. A phone's change usually remains its only one.</summary>
+    public bool IsBeforeFirstCommit => _commits == 0;
+
     /// <summary>Completes when the timer has fired and everything that was due is done.</summary>
     public Task Pending { get; private set; } = Task.CompletedTask;
 

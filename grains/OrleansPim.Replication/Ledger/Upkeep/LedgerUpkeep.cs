@@ -101,6 +101,19 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             throw new QuorumUnavailableException($"The tail of ledger {blobs.Keys.Id} is full and could not be folded.", _foldFailure);
     }
 
+    /// <summary>Folds the tail before entries make a fold due, so that their commit references the result, and no further commit is needed.</summary>
+    /// <remarks>A failure is only logged: the fold is then due after the commit.</remarks>
+    /// <param name="head">The committed head.</param>
+    /// <param name="addedLength">The bytes that the entries add to the tail.</param>
+    public Task FoldAheadAsync(LedgerHead head, int addedLength)
+    {
+        var limit = settings.Options.TailSoftLimit;
+        if (head.TailLength + addedLength <= limit || addedLength > limit / 2)
+            return Task.CompletedTask;
+        BeginFold(head);
+        return _folding;
+    }
+
     /// <summary>Writes a snapshot now, even if none is due.</summary>
     public async Task SnapshotNowAsync(TState state, LedgerHead head)
     {

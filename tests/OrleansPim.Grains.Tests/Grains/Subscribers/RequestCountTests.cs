@@ -59,6 +59,24 @@ public sealed class RequestCountTests
         Assert.All(_stores, store => Assert.Equal((reads, 5), (store.Reads, store.Writes)));
     });
 
+    [Fact]
+    public Task A_fold_of_a_subscriber_that_is_not_in_memory_needs_no_commit_of_its_own() => GrainScheduler.RunAsync(async () =>
+    {
+        await ProvisionAsync();
+        var writes = new List<int>();
+        for (var number = 0; number < Commits; number++)
+        {
+            var (before, world) = (_stores[0].Writes, new SubscriberWorld(_cluster, _cold.Ledger.Settings.Regions));
+            await world.ChangeAsync(StateWorld.NewContact($"contact-{number}", body: new string('x', 1_000)));
+            await world.Ledger.FinishAsync(TimeSpan.FromSeconds(1));
+            Assert.InRange(world.Ledger.Loader.Current!.Head.TailLength, 0, world.Ledger.Settings.Options.TailSoftLimit);
+            writes.Add(_stores[0].Writes - before);
+        }
+
+        Assert.Equal(writes.Min() + 1, writes.Max());
+        Assert.Equal(Commits + 1, await _cold.CountItemsAsync());
+    });
+
     private async Task ProvisionAsync()
     {
         var elsewhere = new SubscriberWorld(_cluster, _cluster.NewProcess());
