@@ -78,11 +78,17 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
         LedgerBlobs blobs, LedgerHead head, DateTimeOffset since, double allowance, CancellationToken cancellationToken)
     {
         var recent = head.Segments.Where(segment => segment.LastTimeUnixMs >= since.ToUnixTimeMilliseconds()).ToList();
-        if (head.Index is not null && recent.Count == head.Segments.Count)
-            return true;
         var growth = Sum(head.Tail);
         for (var index = 0; index < recent.Count && growth <= allowance; index++)
-            growth += Sum(await blobs.ReadSegmentAsync(recent[index], cancellationToken));
+        {
+            var entries = await blobs.ReadSegmentAsync(recent[index], cancellationToken);
+
+            // Only if the head's oldest entry is new can the index, which is not read, have new ones too.
+            if (recent[index].FirstSequence == head.Index?.LastSequence + 1 && Entry.Read(entries[0]).Time >= since)
+                return true;
+            growth += Sum(entries);
+        }
+
         return growth > allowance;
 
         long Sum(IEnumerable<ByteString> entries) => entries.Select(Entry.Read).Where(entry => entry.Time >= since).Sum(HistoryLength.GrowthBy);

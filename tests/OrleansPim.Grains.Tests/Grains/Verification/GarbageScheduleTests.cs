@@ -5,6 +5,7 @@ using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Upkeep;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
@@ -52,6 +53,30 @@ public sealed class GarbageScheduleTests
 
         Assert.All(costs, cost => Assert.InRange(cost, 3, changes ? 4 : 3));
         Assert.True((await NextDayAsync()).IsExamined);
+    });
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task New_index_makes_a_subscriber_due_only_if_it_may_have_new_entries(bool isAllNew) => GrainScheduler.RunAsync(async () =>
+    {
+        await BeginAsync();
+        var ledger = await _world.Ledger.OpenAsync(Stop);
+        for (var number = 0; ledger.Head.Segments.Count < SegmentFolding.IndexRun; number++)
+            await ChangeAsync($"old{number}", 2_000);
+        await ledger.SnapshotAsync();
+        await ChangeAsync("oldest in the head", 10);
+        _world.Cluster.Time.Advance(isAllNew ? TimeSpan.Zero : Day);
+
+        for (var number = 0; ledger.Head.Index is null; number++)
+            await ChangeAsync($"new{number}", 2_000);
+
+        Assert.Single(ledger.Head.Segments);
+        Assert.Equal(isAllNew, (await NextDayAsync()).IsExamined);
+
+        async Task ChangeAsync(string name, int length)
+        {
+            await _world.ChangeAsync(StateWorld.NewContact(name, body: new string('x', length)));
+            await _world.Ledger.FlushAsync(TimeSpan.FromMinutes(1));
+        }
     });
 
     [Fact]
