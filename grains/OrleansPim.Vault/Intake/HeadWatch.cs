@@ -7,7 +7,8 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Tells from the listings of the regions which ledgers changed since they were last taken.</summary>
 /// <remarks>
-/// What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. Not thread-safe.
+/// What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. A run lists only a quorum: the nearest
+/// region, and the others in turn. So a change that a faulty region hides is found one run later. Not thread-safe.
 /// </remarks>
 internal sealed class HeadWatch
 {
@@ -16,20 +17,27 @@ internal sealed class HeadWatch
     // Found and not taken yet. A run that fails halfway leaves the vault ahead of _taken, so a rollback to those versions must count as a change.
     private readonly HashSet<string> _open = new(StringComparer.Ordinal);
 
+    private int _turn;
+
     /// <summary>Lists all heads.</summary>
+    /// <param name="settings">The regions.</param>
+    /// <param name="nearest">The region that is listed in every run, because its traffic is the cheapest.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>Those that changed, in no order. They count as changed until <see cref="Take"/>.</returns>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
-    public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, RegionName nearest, CancellationToken cancellationToken)
     {
         var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote).ToList();
         var (changes, failures) = (new Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>>(StringComparer.Ordinal), new List<string>());
+        var (needed, listed) = (settings.Regions.Quorum.Size, 0);
 
-        // One after the other: a commit needs a quorum of regions, and so never waits for a listing.
-        foreach (var region in voting)
+        // One after the other: a commit needs a quorum of regions, and so never waits for a listing. The first run lists all of them.
+        foreach (var region in Order(voting, nearest, needed).TakeWhile(_ => listed < needed || _taken.Count == 0))
         {
             try
             {
                 await FindAsync(settings, region, changes, cancellationToken);
+                listed++;
             }
             catch (QuorumUnavailableException exception)
             {
@@ -37,11 +45,10 @@ internal sealed class HeadWatch
             }
         }
 
-        var needed = settings.Regions.Quorum.Size;
-        if (voting.Count - failures.Count < needed)
+        if (listed < needed)
         {
             throw new QuorumUnavailableException(
-                $"{voting.Count - failures.Count} of {settings.Regions.Quorum.Replicas} regions listed their ledgers; {needed} are needed. {string.Join(' ', failures)}");
+                $"{listed} of {settings.Regions.Quorum.Replicas} regions listed their ledgers; {needed} are needed. {string.Join(' ', failures)}");
         }
 
         _open.UnionWith(changes.Keys);
@@ -66,6 +73,13 @@ internal sealed class HeadWatch
     {
         foreach (var heads in _taken.Values)
             heads.Remove(ledger.Value);
+    }
+
+    private List<Region> Order(List<Region> voting, RegionName nearest, int needed)
+    {
+        var others = voting.FindAll(region => region.Name != nearest);
+        _turn = (_turn + needed - 1) % Math.Max(1, others.Count);
+        return [.. voting.Except(others), .. others.Skip(_turn), .. others.Take(_turn)];
     }
 
     // Page by page: all heads at once would be garbage that has lived long enough to cost a commit its time.
@@ -101,5 +115,7 @@ internal sealed class HeadWatch
 
 /// <summary>A ledger whose head is another than when it was last taken.</summary>
 /// <param name="Ledger">Whose.</param>
-/// <param name="Versions">What the regions that answered hold now.</param>
-internal sealed record HeadChange(LedgerId Ledger, IReadOnlyList<KeyValuePair<RegionName, BlobVersion>> Versions);
+/// <param name="Versions">
+/// What the listed regions hold, and then <see cref="LedgerIntake.Versions"/>. Without those, a region's next listing would show the same change again.
+/// </param>
+internal sealed record HeadChange(LedgerId Ledger, List<KeyValuePair<RegionName, BlobVersion>> Versions);

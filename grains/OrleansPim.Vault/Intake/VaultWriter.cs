@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Checkpoints;
@@ -156,12 +157,14 @@ internal sealed class VaultWriter : IAsyncDisposable
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var ledger in _pending.FindDue(regions.Regions, startedAt))
             _heads.Forget(ledger);
-        var changes = await _heads.FindAsync(regions, cancellationToken);
+        var changes = await _heads.FindAsync(regions, ReadOrder.Of(_settings.Regions, _settings.Time).First().Name, cancellationToken);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
         await Parallel.ForEachAsync(changes, options, async (change, stop) =>
         {
-            if (await TryTakeAsync(new LedgerIntake(regions, Index.Tips.Of(change.Ledger), sink), change.Ledger, stop) is { } reason)
+            var intake = new LedgerIntake(regions, Index.Tips.Of(change.Ledger), sink);
+            if (await TryTakeAsync(intake, change.Ledger, stop) is { } reason)
                 postponed.Add(change.Ledger.Value, reason);
+            change.Versions.AddRange(intake.Versions);
         });
         await sink.FlushAsync(cancellationToken);
         var needsRenewal = await _keys.NeedsRenewalAsync(startedAt, cancellationToken);
