@@ -175,7 +175,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     }
 
     private Usage Census(double blobs, double allBlobs) =>
-        Listing(blobs, RegionCensus.PageLength) * (TimeSpan.FromDays(Days) / CensusTaker.GapAfter((long)allBlobs, arePaidFor: true));
+        Listing(blobs, RegionCensus.PaidPageLength) * (TimeSpan.FromDays(Days) / CensusTaker.GapAfter((long)allBlobs, arePaidFor: true));
 
     private double Storage(double bytes) => bytes / Gigabyte * _providers.Average(provider => provider.GigabyteMonth);
 

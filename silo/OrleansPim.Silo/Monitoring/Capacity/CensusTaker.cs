@@ -41,6 +41,8 @@ internal sealed partial class CensusTaker(
     /// <summary>The number of blobs in a region; 0 before the first count.</summary>
     public long Blobs => Interlocked.Read(ref _blobs);
 
+    private bool ArePaidFor => settings.Node.Regions.Any(region => !region.IsFolder);
+
     /// <summary>What a region held at its last whole count; <see langword="null"/> before the first.</summary>
     public long? BytesOf(RegionName region) => _bytes.TryGetValue(region.Value, out var bytes) ? bytes : null;
 
@@ -62,7 +64,7 @@ internal sealed partial class CensusTaker(
         foreach (var region in regions.Regions.Select(region => region.Name.Value).Where(result.Bytes.ContainsKey))
             _bytes[region] = result.Bytes[region];
         _report = result.Report;
-        var gap = GapAfter(result.Blobs, settings.Node.Regions.Any(region => !region.IsFolder));
+        var gap = GapAfter(result.Blobs, ArePaidFor);
         var remaining = gap - (time.GetUtcNow() - result.Report.At);
         return TimeSpan.FromTicks(Math.Clamp(remaining.Ticks, Math.Min(gap.Ticks, SharedPoll.Ticks), gap.Ticks));
     }
@@ -77,7 +79,7 @@ internal sealed partial class CensusTaker(
         {
             try
             {
-                var census = new RegionCensus(quota);
+                var census = new RegionCensus(quota, ArePaidFor ? RegionCensus.PaidPageLength : RegionCensus.PageLength);
                 await census.TakeAsync(region.Store, time, cancellationToken);
                 bytes[region.Name.Value] = census.Bytes;
                 counts.Add(census);

@@ -7,11 +7,15 @@ namespace OrleansPim.Silo.Monitoring.Capacity;
 
 /// <summary>One count of what a region store holds, from its listing: no blob is read, no subscriber opened, and no more than a page is in memory.</summary>
 /// <param name="quota">What a subscriber may store, in bytes.</param>
+/// <param name="pageLength">The lines of one page.</param>
 /// <remarks>Not thread-safe.</remarks>
-internal sealed class RegionCensus(long quota)
+internal sealed class RegionCensus(long quota, int pageLength = RegionCensus.PageLength)
 {
     /// <summary>Lines of one page.</summary>
     public const int PageLength = 1_000;
+
+    /// <summary>The same where each page is paid for.</summary>
+    public const int PaidPageLength = IRegionStore.MaximumPageSize;
 
     private const int MaximumNamed = 10;
     private const double NearShare = 0.9;
@@ -50,7 +54,7 @@ internal sealed class RegionCensus(long quota)
     public async Task TakeAsync(IRegionStore store, TimeProvider time, CancellationToken cancellationToken)
     {
         await foreach (var page in Paging.ReadAsync(
-            (BlobKey? after) => store.ListAsync(string.Empty, after, PageLength, cancellationToken).AsTask().WaitAsync(PageLimit, time, cancellationToken),
+            (BlobKey? after) => store.ListAsync(string.Empty, after, pageLength, cancellationToken).AsTask().WaitAsync(PageLimit, time, cancellationToken),
             page => page.After))
         {
             foreach (var blob in page.Blobs)
