@@ -26,11 +26,13 @@ internal sealed record BillInputs(
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static BillInputs Read(string path) => JsonSerializer.Deserialize<BillInputs>(File.ReadAllText(path), Json) is
     {
-        Workload: { Contacts: > 0, Events: > 0, ChangesPerDay: > 0, AgeInDays: >= SampleMonth.Days },
-        Deployment.Subscribers.Count: > 0,
+        Workload: { Contacts: > 0, Events: > 0, ChangesPerDay: > 0, AgeInDays: >= SampleMonth.Days, InvitationsPerDay: >= 0, SharedCalendars: >= 0 },
+        Deployment: { Subscribers.Count: > 0, RestartsPerMonth: >= 0, ShareOfPollsAfterRestart: >= 0 and <= 1 },
     } inputs
         ? inputs.WithValidPlacements()
-        : throw new JsonException($"The bill needs a number of subscribers, contacts, events, changes, and an age of {SampleMonth.Days} days or more.");
+        : throw new JsonException(
+            $"The bill needs a number of subscribers, contacts, events, changes, and an age of {SampleMonth.Days} days or more. "
+            + "Invitations, shared calendars and restarts must not be negative, and shareOfPollsAfterRestart must be 0 to 1.");
 
     private BillInputs WithValidPlacements()
     {
@@ -68,7 +70,10 @@ internal sealed record BillWorkload(
     double PollsThatFindAChangePerDay,
     double LastUsesPerDay,
     double BytesToPhonePerRequest,
-    double PhotoBytes);
+    double PhotoBytes,
+    double FrequentPollsPerDay = 96,
+    double InvitationsPerDay = 0.5,
+    double SharedCalendars = 1);
 
 internal sealed record BillDeployment(
     IReadOnlyList<int> Subscribers,
@@ -82,4 +87,6 @@ internal sealed record BillDeployment(
     double DaysOfOldVersions,
     double BytesPerListedBlob,
     double DaysOfVaultLock = 427,
-    double DaysOfDeletedVaultFiles = 30);
+    double DaysOfDeletedVaultFiles = 30,
+    double RestartsPerMonth = 4.3,
+    double ShareOfPollsAfterRestart = 0.05);

@@ -1,4 +1,5 @@
 using OrleansPim.Client.Administration;
+using OrleansPim.Grains.Access;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Monitoring.Capacity;
@@ -48,6 +49,23 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
 
     private double SubscriberDays => subscribers * Days;
 
+    private Usage Poll => Mix(measured.Poll, measured.PollAfterRestart, _deployment.ShareOfPollsAfterRestart);
+
+    private Usage PollWithChange => Mix(measured.PollWithChange, measured.PollWithChangeAfterRestart, _deployment.ShareOfPollsAfterRestart);
+
+    private Usage Change => Mix(measured.Change, measured.ChangeAfterRestart, Math.Min(1, _deployment.RestartsPerMonth / Days / _workload.ChangesPerDay));
+
+    // The commits of a day that only record a last use. Changes come at random times. After each record, the first change between the two intervals
+    // carries the next one; without such a change, it needs a commit.
+    private double LastUseCommits
+    {
+        get
+        {
+            var missed = Math.Exp(-_workload.ChangesPerDay * (LastUse.Interval - LastUse.JoinInterval).TotalDays);
+            return _workload.LastUsesPerDay * missed / (LastUse.JoinInterval.TotalDays + ((1 - missed) / _workload.ChangesPerDay));
+        }
+    }
+
     private double RestoreTests =>
         Math.Min(subscribers * _deployment.RestoreTestsPerMonth, Days * _deployment.RestoreTestReadsPerDay / measured.RestoreTest.Reads);
 
@@ -60,14 +78,42 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     /// <summary>The sum of all lines.</summary>
     public double Dollars => Lines.Sum(line => line.Dollars);
 
+    /// <summary>The sum if phones poll more often.</summary>
+    public double FrequentPollDollars =>
+        new MonthlyBill(measured, inputs with { Workload = _workload with { PollsPerDay = _workload.FrequentPollsPerDay } }, placement, subscribers).Dollars;
+
     /// <summary>The part of the sum that is traffic between regions or providers.</summary>
     public double TrafficDollars => Dollars - new MonthlyBill(measured, inputs, placement, subscribers) { IsTrafficFree = true }.Dollars;
 
     /// <summary>The sum of the lines for gc, scrub, census and vault.</summary>
     public double BackgroundDollars => Background().Sum(line => line.Dollars);
 
-    /// <summary>What photos add: storage in the regions and the vault, their verification, and their share of the listings.</summary>
-    public BillLine Photos
+    /// <summary>The monthly costs of features that not every deployment has, which are in no total.</summary>
+    public IReadOnlyList<BillLine> Additions => [Invitations, Shares, Photos];
+
+    // What an invitation adds to its change: the delivery, and for the guest one more backup with the message, and a poll that finds a change.
+    private BillLine Invitations
+    {
+        get
+        {
+            var guest = measured.BackedUpChange + new Usage(Reads: 1) + PollWithChange - Poll;
+            var usage = (measured.Invitation - measured.Change + guest) * SubscriberDays * _workload.InvitationsPerDay;
+            return new("invitations, in addition", Measured, Price(usage));
+        }
+    }
+
+    // What a shared calendar adds to each poll. The owner's silo may have restarted too.
+    private BillLine Shares
+    {
+        get
+        {
+            var owner = Mix(measured.SharedPoll - measured.Poll, measured.PollAfterRestart, _deployment.ShareOfPollsAfterRestart);
+            return new("shared calendars, in addition", Measured, Price(owner * SubscriberDays * _workload.PollsPerDay * _workload.SharedCalendars));
+        }
+    }
+
+    // What photos add: storage in the regions and the vault, their verification, and their share of the listings.
+    private BillLine Photos
     {
         get
         {
@@ -98,6 +144,8 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
         }
     }
 
+    private static Usage Mix(Usage usual, Usage other, double shareOfOther) => (usual * (1 - shareOfOther)) + (other * shareOfOther);
+
     // Each blob is looked up in each region, and then written there. The vault is in the first region, so reading it causes no paid traffic.
     private Usage Restore(double bytes, double blobs, double vaultBytes) => new Usage(
         Reads: (Regions * blobs) + (vaultBytes / PhotoChunk), Writes: Regions * blobs, RemoteBytes: (Regions - 1) * bytes, WrittenBytes: Regions * bytes)
@@ -105,17 +153,19 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
 
     private double VaultStorage(double bytes) => bytes / Gigabyte * _providers[0].GigabyteMonth;
 
-    private Usage Listing(double blobs, int pageLength) =>
-        new(Listings: _providers.Sum(provider => blobs / Math.Min(pageLength, provider.KeysPerListing)), RemoteListed: (Regions - 1) * blobs);
+    // The first region is always listed, and each of the others with the given frequency.
+    private Usage Listing(double blobs, int pageLength, double remote = 1) => new(
+        Listings: _providers.Select((provider, index) => (index == 0 ? 1 : remote) * blobs / Math.Min(pageLength, provider.KeysPerListing)).Sum(),
+        RemoteListed: (Regions - 1) * remote * blobs);
 
     private BillLine[] Phones()
     {
-        var (changes, lastUses) = (measured.Change * SubscriberDays * _workload.ChangesPerDay, measured.LastUse * SubscriberDays * _workload.LastUsesPerDay);
+        var (changes, lastUses) = (Change * SubscriberDays * _workload.ChangesPerDay, measured.LastUse * SubscriberDays * LastUseCommits);
         var requests = SubscriberDays * ((RequestsPerPoll * _workload.PollsPerDay) + _workload.ChangesPerDay);
         return
         [
-            new("polls", Measured, Price(measured.Poll * SubscriberDays * (_workload.PollsPerDay - _workload.PollsThatFindAChangePerDay))),
-            new("polls that find a change", Measured, Price(measured.PollWithChange * SubscriberDays * _workload.PollsThatFindAChangePerDay)),
+            new("polls", Measured, Price(Poll * SubscriberDays * (_workload.PollsPerDay - _workload.PollsThatFindAChangePerDay))),
+            new("polls that find a change", Measured, Price(PollWithChange * SubscriberDays * _workload.PollsThatFindAChangePerDay)),
             new("changes", Measured, Price(changes)),
             new("last use", Measured, Price(lastUses)),
             new("old blob versions", Computed, Storage((changes + lastUses).WrittenBytes / Days * _deployment.DaysOfOldVersions)),
@@ -128,13 +178,17 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
         var losses = (measured.LossCheck * _deployment.LossSearchesPerMonth) + (measured.LossSearch * _deployment.VerificationsPerMonth);
         var pages = Days * Math.Ceiling(subscribers / GarbagePage.DefaultLimit);
         var garbage = (measured.GarbageMonth * subscribers) + (measured.GarbagePage * pages) + new Usage(RemoteListed: (Regions - 1) * SubscriberDays);
-        var backups = (measured.Backup + Listing(subscribers, IRegionStore.MaximumPageSize)) * _deployment.BackupsPerMonth;
-        var backedUp = measured.BackedUpChange * SubscriberDays * (_workload.ChangesPerDay + _workload.LastUsesPerDay);
+        var backups = (measured.Backup + Listing(subscribers, IRegionStore.MaximumPageSize, remote: 0.5)) * _deployment.BackupsPerMonth;
+        var backedUp = measured.BackedUpChange * SubscriberDays * (_workload.ChangesPerDay + LastUseCommits);
+
+        // A comparison reads the unchanged registers once in each interval of verification.
+        var compared = _deployment.ComparisonsPerMonth;
+        var comparison = Mix(measured.ComparisonOfChange, measured.Comparison, Math.Min(1, _deployment.VerificationsPerMonth / Math.Max(1, compared)));
         var packs = new Usage(Reads: (subscribers * measured.VaultBytes / PackSlice) + (_deployment.BackupsPerMonth / Days * _workload.AgeInDays));
         return
         [
             new("gc", Measured, Price(garbage)),
-            new("comparison: reads", Measured, Price(measured.Comparison * subscribers * _deployment.ComparisonsPerMonth)),
+            new("comparison: reads", Measured, Price(comparison * subscribers * compared)),
             new("loss search", Measured, Price(losses * subscribers)),
             new("deep verification: reads", Measured, Price(measured.Verification * subscribers * _deployment.VerificationsPerMonth)),
             new("listings of these three", Computed, Price(Walks(Blobs) + (LossListings * _deployment.LossSearchesPerMonth))),

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orleans.Core.Internal;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Workload.Phones;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
@@ -10,7 +10,6 @@ using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Faults;
-using OrleansPim.Silo.Hosting;
 using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Runs;
@@ -28,47 +27,44 @@ internal sealed class SampleMonth
     /// <summary>The cause of the passes that this class runs itself. The node uses it only to rebuild a region.</summary>
     private const TrafficCause Own = TrafficCause.Repair;
 
+    /// <summary>The polls after a restart that are not counted, because a silo may check its first answers against the regions.</summary>
+    private const int FirstPolls = 120;
+
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(25);
 
     // Ledgers are read one continuation after the other, as in a grain.
     private readonly TaskFactory _scheduler = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
     private readonly Measurements _result = new();
-    private readonly PimNode _node;
+    private readonly BillNode _node;
     private readonly UsageMeter _meter;
     private readonly AdministrationClient _administration;
     private readonly CountedVault _vault;
     private readonly CancellationToken _stop;
     private PollingPhone[] _phones = [];
 
-    private SampleMonth(PimNode node, UsageMeter meter, AdministrationClient administration, CountedVault vault, CancellationToken cancellationToken) =>
-        (_node, _meter, _administration, _vault, _stop) = (node, meter, administration, vault, cancellationToken);
+    private SampleMonth(BillNode node, AdministrationClient administration, CountedVault vault, CancellationToken cancellationToken) =>
+        (_node, _meter, _administration, _vault, _stop) = (node, node.Meter, administration, vault, cancellationToken);
 
-    private LedgerSettings Settings => _node.Services.GetRequiredService<LedgerSettings>();
+    private IServiceProvider Services => _node.Node.Services;
 
-    private RegionSupervisor Supervisor => _node.Services.GetRequiredService<RegionSupervisor>();
+    private LedgerSettings Settings => Services.GetRequiredService<LedgerSettings>();
+
+    private RegionSupervisor Supervisor => Services.GetRequiredService<RegionSupervisor>();
 
     public static async Task<Measurements> MeasureAsync(BillWorkload workload, CancellationToken cancellationToken)
     {
         var folder = Directory.CreateTempSubdirectory("orleanspim-benchmark-");
         try
         {
-            using var meter = new UsageMeter();
-            await using var node = PimNode.Build(
-                [
-                    $"--Pim:DataPath={Path.Combine(folder.FullName, "data")}", "--Pim:Gateway:Url=http://127.0.0.1:0", "--Pim:Admin:Url=http://127.0.0.1:0",
-                    "--Pim:Silo:Port=0", "--Pim:Silo:GatewayPort=0", "--Pim:Demo:Subscriber=", "--Pim:Vault:Enabled=false", "--Pim:Faults:Allowed=true",
-                    "--Logging:LogLevel:OrleansPim=Error", "--Logging:LogLevel:Orleans=Error",
-                ],
-                TextWriter.Null);
+            await using var node = new BillNode(Path.Combine(folder.FullName, "data"));
             await node.StartAsync(cancellationToken);
-            using var operators = new HttpClient { BaseAddress = node.AdministrationAddress };
-            using var gateway = new HttpClient { BaseAddress = node.GatewayAddress };
-            var administration = new AdministrationClient(operators, (await File.ReadAllTextAsync(node.TokenFile!, cancellationToken)).Trim());
+            var token = (await File.ReadAllTextAsync(node.Node.TokenFile!, cancellationToken)).Trim();
+            using var operators = new HttpClient { BaseAddress = node.Node.AdministrationAddress };
+            using var gateway = new HttpClient { BaseAddress = node.Node.GatewayAddress };
+            operators.DefaultRequestHeaders.Authorization = new("Bearer", token);
             var vault = new CountedVault(new VaultFolder(Path.Combine(folder.FullName, "vault")));
-            var month = new SampleMonth(node, meter, administration, vault, cancellationToken);
-            await month.RunAsync(gateway, workload);
-            await node.StopAsync(cancellationToken);
+            var month = new SampleMonth(node, new AdministrationClient(operators, token), vault, cancellationToken);
+            await month.RunAsync(gateway, operators, workload);
             return month._result;
         }
         finally
@@ -77,20 +73,21 @@ internal sealed class SampleMonth
         }
     }
 
-    private async Task RunAsync(HttpClient gateway, BillWorkload workload)
+    private async Task RunAsync(HttpClient gateway, HttpClient operators, BillWorkload workload)
     {
         await CollectAsync(SubscriberGarbage.DefaultGrace);
         _result.GarbagePage = await CollectAsync(SubscriberGarbage.DefaultGrace);
         var (comparison, scrub) = (await CountAsync(CompareAsync), await CountAsync(ScrubAsync));
-        _phones = await Task.WhenAll(Enumerable.Range(0, Subscribers).Select(async number =>
-        {
-            var phone = new PollingPhone(gateway, await _administration.AddSubscriberAsync($"phone-{number:D6}", device: null, _stop), TimeProvider.System);
-            await phone.FillAsync(new SubscriberShape(workload.Contacts, workload.Events, (workload.AgeInDays - Days) * workload.ChangesPerDay), _stop);
-            return phone;
-        }));
+        var accounts = await Task.WhenAll(
+            Enumerable.Range(0, Subscribers).Select(number => _administration.AddSubscriberAsync($"phone-{number:D6}", device: null, _stop)));
+        var shape = new SubscriberShape(workload.Contacts, workload.Events, (workload.AgeInDays - Days) * workload.ChangesPerDay);
+        _phones = Array.ConvertAll(accounts, account => new PollingPhone(gateway, account, TimeProvider.System));
+        await Task.WhenAll(_phones.Select(phone => phone.FillAsync(shape, _stop)));
         await ColdAsync(static _ => Task.CompletedTask);
         await CollectAsync(TimeSpan.Zero);
+        var (pollExtra, changeExtra) = await MeasureRestartAsync();
         await PlayMonthAsync(workload);
+        (_result.PollWithChangeAfterRestart, _result.ChangeAfterRestart) = (_result.PollWithChange + pollExtra, _result.Change + changeExtra);
 
         // Listings of all keys have many subscribers in a page, so the bill computes their number.
         var whole = await CountAsync(CompareAsync) - comparison;
@@ -108,6 +105,57 @@ internal sealed class SampleMonth
         var idle = _meter.Of(TrafficCause.Cluster) + _meter.Of(TrafficCause.Phone);
         await Task.Delay(IdleTime, TimeProvider.System, _stop);
         _result.IdleSecond = (_meter.Of(TrafficCause.Cluster) + _meter.Of(TrafficCause.Phone) - idle) / IdleTime.TotalSeconds;
+        await MeasureComparisonOfChangeAsync();
+
+        // These come last, so that the other figures are those of subscribers without shares and guests.
+        var circle = new SampleCircle(_node, accounts, _stop);
+        await circle.ConnectAsync(operators);
+        _result.SharedPoll = await circle.MeasurePollAsync(_phones);
+        _result.Invitation = await circle.MeasureInvitationAsync();
+    }
+
+    // Returns what a restart adds. The blobs that an opening reads vary over the month, so each request is compared with one that follows it closely.
+    private async Task<(Usage PollWithChange, Usage Change)> MeasureRestartAsync()
+    {
+        await ColdAsync(phone => phone.PutAsync(_stop));
+        await _node.StartAsync(_stop);
+        await Task.Delay(MembershipWatch.SettlingTime, TimeProvider.System, _stop);
+        var poll = await ColdAsync(phone => phone.PollAsync(_stop));
+        _result.PollAfterRestart = await ColdAsync(phone => phone.PollAsync(_stop));
+        var change = await ChangeWithoutFoldAsync();
+
+        // Lets the silo finish what its first commits have started in the background.
+        await Task.Delay(SubscriberLedger.MaximumStaleness, TimeProvider.System, _stop);
+        for (var done = 0; done < FirstPolls; done += Subscribers)
+            await ColdAsync(phone => phone.PollAsync(_stop));
+        await ColdAsync(phone => phone.PutAsync(_stop));
+        var (usualPoll, usualChange) = (await ColdAsync(phone => phone.PollAsync(_stop)), await ChangeWithoutFoldAsync());
+        return (poll - usualPoll, change - usualChange);
+    }
+
+    // Few changes fold, so the cheapest of several has not.
+    private async Task<Usage> ChangeWithoutFoldAsync()
+    {
+        var changes = new List<Usage>();
+        foreach (var phone in _phones)
+            changes.Add(await _node.ColdAsync([phone.Subscriber], () => phone.PutAsync(_stop), _stop));
+        return changes.MinBy(change => (change.Writes, change.Reads));
+    }
+
+    // The registers that the idle node writes are in both passes.
+    private async Task MeasureComparisonOfChangeAsync()
+    {
+        var memory = new RegisterMemory(period: 0);
+        await CountAsync(CompareChangedAsync);
+        await ColdAsync(static _ => Task.CompletedTask);
+        var idle = await CountAsync(CompareChangedAsync);
+        await ColdAsync(phone => phone.PutAsync(_stop));
+        _result.ComparisonOfChange = ((await CountAsync(CompareChangedAsync) - idle) / Subscribers) with { Listings = 0, RemoteListed = 0 };
+
+        Task CompareChangedAsync() => new Scrub(Settings.Regions, Settings.Regions.Regions, Settings.NewContext())
+        {
+            Equal = new EqualRegisters(Settings.Regions, memory, new HashSet<ulong>(), allRegisters: 0),
+        }.RunAsync(_stop);
     }
 
     private async Task PlayMonthAsync(BillWorkload workload)
@@ -118,14 +166,14 @@ internal sealed class SampleMonth
         var idleBackup = await BackUpAsync(writer);
 
         // The first restore test writes the base, which needs packs of two days.
-        _node.Services.GetRequiredService<ShiftedClock>().Offset += TimeSpan.FromDays(1);
+        Services.GetRequiredService<ShiftedClock>().Offset += TimeSpan.FromDays(1);
         await ColdAsync(phone => phone.PutAsync(_stop));
         await BackUpAsync(writer);
         await TestRestoreAsync(writer);
         var (firstBytes, vaultUsage) = (_vault.Bytes, _vault.Usage);
         for (var day = 0; day < Days; day++)
         {
-            _node.Services.GetRequiredService<ShiftedClock>().Offset += TimeSpan.FromDays(1);
+            Services.GetRequiredService<ShiftedClock>().Offset += TimeSpan.FromDays(1);
 
             // The last use is written in the background, so it may still be under way during a second poll.
             _result.LastUse += (await ColdAsync(phone => phone.PollAsync(_stop)) + await ColdAsync(phone => phone.PollAsync(_stop))) / Days;
@@ -168,25 +216,9 @@ internal sealed class SampleMonth
         _result.RunBytes = (await _vault.ListAsync(RunManifest.FileFolder, _stop)).Sum(file => file.Length) * months / Subscribers;
     }
 
-    // Returns the usage of one subscriber, including the upkeep when its activation ends.
-    private async Task<Usage> ColdAsync(Func<PollingPhone, Task> task)
-    {
-        var (before, grains) = (_meter.Of(TrafficCause.Phone), _node.Services.GetRequiredService<IGrainFactory>());
-        await Task.WhenAll(_phones.Select(task));
-        await SettleAsync();
-        foreach (var phone in _phones)
-            await grains.GetGrain<ISubscriberGrain>(phone.Subscriber).AsReference<IGrainManagementExtension>().DeactivateOnIdle();
-        await SettleAsync();
-
-        // The idle node lists subscribers too, which a phone never does.
-        return ((_meter.Of(TrafficCause.Phone) - before) / Subscribers) with { Listings = 0, RemoteListed = 0 };
-    }
-
-    private async Task SettleAsync()
-    {
-        for (Usage? seen = null; seen != _meter.Of(TrafficCause.Phone); await Task.Delay(Settling, TimeProvider.System, _stop))
-            seen = _meter.Of(TrafficCause.Phone);
-    }
+    // Returns the usage of one subscriber.
+    private async Task<Usage> ColdAsync(Func<PollingPhone, Task> task) =>
+        await _node.ColdAsync(_phones.Select(phone => phone.Subscriber), () => Task.WhenAll(_phones.Select(task)), _stop) / Subscribers;
 
     // A collection asks the subscriber's grain about a hold, which counts as a phone's request.
     private async Task<Usage> CollectAsync(TimeSpan grace)
@@ -217,58 +249,4 @@ internal sealed class SampleMonth
             return _meter.Of(Own) - before;
         },
         _stop).Unwrap();
-}
-
-/// <summary>What <see cref="SampleMonth"/> measured, for one subscriber unless noted.</summary>
-internal sealed class Measurements
-{
-    public Usage Poll { get; set; }
-
-    public Usage PollWithChange { get; set; }
-
-    public Usage Change { get; set; }
-
-    /// <summary>On top of its poll.</summary>
-    public Usage LastUse { get; set; }
-
-    /// <summary>Of one process.</summary>
-    public Usage IdleSecond { get; set; }
-
-    /// <summary>Thirty daily runs.</summary>
-    public Usage GarbageMonth { get; set; }
-
-    /// <summary>The listing and the cursor of one page of subscribers.</summary>
-    public Usage GarbagePage { get; set; }
-
-    public Usage Comparison { get; set; }
-
-    /// <summary>The daily check, without its listings.</summary>
-    public Usage LossCheck { get; set; }
-
-    public Usage LossSearch { get; set; }
-
-    public Usage Verification { get; set; }
-
-    /// <summary>One run of the vault, without its subscribers.</summary>
-    public Usage Backup { get; set; }
-
-    public Usage BackedUpChange { get; set; }
-
-    /// <summary>One pass of the merger that finds nothing to do, for all subscribers.</summary>
-    public Usage IdleMerge { get; set; }
-
-    public Usage RestoreTest { get; set; }
-
-    /// <summary>In one region.</summary>
-    public double Blobs { get; set; }
-
-    /// <summary>In one region.</summary>
-    public double Bytes { get; set; }
-
-    /// <summary>In packs.</summary>
-    public double VaultBytes { get; set; }
-
-    public double RunBytes { get; set; }
-
-    public double BaseBytes { get; set; }
 }

@@ -8,6 +8,7 @@ namespace OrleansPim.Benchmarks.Bill;
 internal sealed class UsageMeter : IDisposable
 {
     private const string FirstRegion = "alpha";
+    private const string Messages = "pim.scheduling.messages";
 
     /// <summary>The length of an immutable blob's key. The metric counts only the keys of a listing.</summary>
     private const double KeyLength = 86;
@@ -15,17 +16,28 @@ internal sealed class UsageMeter : IDisposable
     private readonly Lock _gate = new();
     private readonly Dictionary<TrafficCause, Usage> _usage = [];
     private readonly MeterListener _listener = new();
+    private long _delivered;
 
     public UsageMeter()
     {
         _listener.InstrumentPublished = static (instrument, listener) =>
         {
-            if (instrument.Name == "pim.replica.bytes")
+            if (instrument.Name is "pim.replica.bytes" or Messages)
                 listener.EnableMeasurementEvents(instrument);
         };
-        _listener.SetMeasurementEventCallback<long>((_, bytes, tags, _) => Add(bytes, tags.ToArray().ToDictionary(tag => tag.Key, tag => $"{tag.Value}")));
+        _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
+        {
+            var labels = tags.ToArray().ToDictionary(tag => tag.Key, tag => $"{tag.Value}");
+            if (instrument.Name != Messages)
+                Add(value, labels);
+            else if (labels["result"] == "delivered")
+                Interlocked.Add(ref _delivered, value);
+        });
         _listener.Start();
     }
+
+    /// <summary>The invitations that have reached a subscriber so far.</summary>
+    public long Delivered => Interlocked.Read(ref _delivered);
 
     /// <summary>The usage so far.</summary>
     public Usage Of(TrafficCause cause)

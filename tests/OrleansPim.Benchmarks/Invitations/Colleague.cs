@@ -82,9 +82,8 @@ internal sealed class Colleague
         return () => PutAsync(href, string.Join("\r\n", lines));
     }
 
-    private static string AddressOf(string id) => $"{id}@pim.example";
-
-    private static string Meeting(string uid, string year, string organizer, IEnumerable<string> guests, string answer)
+    /// <summary>A typical event with guests.</summary>
+    public static string Meeting(string uid, string year, string organizer, IEnumerable<string> guests, string answer)
     {
         var people = guests.Select(guest => $"ATTENDEE;CN={guest.Split('@')[0]};CUTYPE=INDIVIDUAL;ROLE=REQ-PARTICIPANT;PARTSTAT={answer}:mailto:{guest}\r\n");
         var lines = SampleItems.Calendar([uid]).Split("\r\n").Select(line => line switch
@@ -95,6 +94,8 @@ internal sealed class Colleague
         });
         return string.Join("\r\n", lines);
     }
+
+    private static string AddressOf(string id) => $"{id}@pim.example";
 
     private static string ContactWith(string line) =>
         SampleItems.Contact(SampleItems.NewUid()).Replace("END:VCARD", $"{line}\r\nEND:VCARD", StringComparison.Ordinal);
