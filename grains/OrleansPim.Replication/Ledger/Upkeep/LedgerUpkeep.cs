@@ -110,7 +110,9 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
         var limit = settings.Options.TailSoftLimit;
         if (head.TailLength + addedLength <= limit || addedLength > limit / 2)
             return Task.CompletedTask;
-        BeginFold(head);
+
+        // A merge leaves garbage, and a collection costs more than the reads that it saves. But once every snapshot replaces an older one, that is due anyway.
+        BeginFold(head, mergesEagerly: head.Snapshots.Count == LedgerHead.MaximumSnapshots);
         return _folding;
     }
 
@@ -131,18 +133,18 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     private bool HasShrunk(LedgerHead head, TState state) => head.Snapshots is [.., var newest] && newest.Sequence < head.Sequence
         && SnapshotSchedule.HasShrunk(Math.Min(newest.Length, _lengthAtSnapshot), state.StoredLength);
 
-    private void BeginFold(LedgerHead head)
+    private void BeginFold(LedgerHead head, bool mergesEagerly = false)
     {
         if (_fold is null && _folding.IsCompleted)
-            _folding = FoldAsync(head);
+            _folding = FoldAsync(head, mergesEagerly);
     }
 
-    private async Task FoldAsync(LedgerHead head)
+    private async Task FoldAsync(LedgerHead head, bool mergesEagerly)
     {
         try
         {
             // Segments that the finished snapshot covers are not merged, so they need not be readable.
-            _fold = await SegmentFolding.FoldAsync(blobs, _snapshot is null ? head : head.With(_snapshot.Reference), CancellationToken.None);
+            _fold = await SegmentFolding.FoldAsync(blobs, _snapshot is null ? head : head.With(_snapshot.Reference), mergesEagerly, CancellationToken.None);
         }
         catch (ReplicationException exception)
         {

@@ -12,13 +12,20 @@ internal static class SegmentFolding
 
     /// <summary>Folds the whole tail of <paramref name="head"/>, which may grow meanwhile.</summary>
     /// <exception cref="Errors.ReplicationException">Nothing changed; try again.</exception>
-    public static async Task<Fold> FoldAsync(LedgerBlobs blobs, LedgerHead head, CancellationToken cancellationToken)
+    public static Task<Fold> FoldAsync(LedgerBlobs blobs, LedgerHead head, CancellationToken cancellationToken) =>
+        FoldAsync(blobs, head, mergesEagerly: false, cancellationToken);
+
+    /// <summary>The same, optionally with <see cref="SegmentMerge.ChooseEagerly"/>.</summary>
+    /// <inheritdoc cref="FoldAsync(LedgerBlobs, LedgerHead, CancellationToken)"/>
+    public static async Task<Fold> FoldAsync(LedgerBlobs blobs, LedgerHead head, bool mergesEagerly, CancellationToken cancellationToken)
     {
         // Only what a snapshot covers goes to an index: an opening must not need one.
         var covered = head.Snapshots.Count > 0 ? head.Snapshots[^1].Sequence : 0;
         var indexed = head.Segments.TakeWhile(segment => segment.LastSequence <= covered).ToArray();
         var fresh = head.Segments.Skip(indexed.Length).ToArray();
-        var merged = fresh.TakeLast(SegmentMerge.Choose([.. fresh.Select(segment => segment.Length)], head.TailLength)).ToArray();
+        long[] lengths = [.. fresh.Select(segment => segment.Length)];
+        var merged = fresh.TakeLast(mergesEagerly ? SegmentMerge.ChooseEagerly(lengths, head.TailLength) : SegmentMerge.Choose(lengths, head.TailLength))
+            .ToArray();
         SegmentReference segment;
         try
         {
@@ -49,7 +56,7 @@ internal sealed record Fold(SegmentReference Segment, int MergedSegments, Segmen
 /// Size-tiered, as log-structured merge trees do it (O'Neil et al., "The Log-Structured Merge-Tree", 1996): a segment is merged
 /// once enough of its size have gathered, so an entry is rewritten O(log n) times and O(log n) small segments remain. Only what no
 /// snapshot covers is merged, and small segments gather for longer than it takes to the next snapshot of a small state: of most
-/// subscribers no entry is ever rewritten, which is what bounds the commits of a busy node (the disk).
+/// busy subscribers no entry is ever rewritten, which is what bounds the commits of a busy node (the disk).
 /// </remarks>
 internal static class SegmentMerge
 {
@@ -61,6 +68,9 @@ internal static class SegmentMerge
 
     /// <summary>A segment of this length is not merged any more, in bytes; below the longest blob.</summary>
     public const int MaximumLength = 3 * 1024 * 1024;
+
+    /// <summary>An eager merge stops at this length, in bytes, because each fold writes the whole segment again.</summary>
+    public const int EagerLength = 128 * 1024;
 
     /// <summary>The first tier, in bytes: no longer than a full tail.</summary>
     private const int SmallestTier = 64 * 1024;
@@ -88,6 +98,14 @@ internal static class SegmentMerge
             merged += peers;
             total = length;
         }
+    }
+
+    /// <summary>The same for a ledger that is opened far more often than it is folded: all short segments become one, which an opening reads at once.</summary>
+    /// <inheritdoc cref="Choose"/>
+    public static int ChooseEagerly(IReadOnlyList<long> lengths, long runLength)
+    {
+        var total = runLength;
+        return Math.Max(Choose(lengths, runLength), lengths.Reverse().TakeWhile(length => (total += length) <= EagerLength).Count());
     }
 
     private static int Tier(long length)

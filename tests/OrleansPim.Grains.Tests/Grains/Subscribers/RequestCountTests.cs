@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
@@ -59,12 +60,19 @@ public sealed class RequestCountTests
         Assert.All(_stores, store => Assert.Equal((reads, 5), (store.Reads, store.Writes)));
     });
 
-    [Fact]
-    public Task A_fold_of_a_subscriber_that_is_not_in_memory_needs_no_commit_of_its_own() => GrainScheduler.RunAsync(async () =>
+    [Theory, InlineData(0, 2), InlineData(LedgerHead.MaximumSnapshots, 1)]
+    public Task A_cold_fold_needs_no_commit_and_merges_once_snapshots_leave_garbage(int snapshots, int segments) => GrainScheduler.RunAsync(async () =>
     {
         await ProvisionAsync();
+        for (var number = 0; number < snapshots; number++)
+        {
+            await (await _cold.Ledger.OpenAsync(CancellationToken.None)).SnapshotAsync();
+            await _cold.ChangeAsync(StateWorld.NewContact("before", body: $"{number}"));
+        }
+
+        await _cold.Ledger.FinishAsync(TimeSpan.FromSeconds(1));
         var writes = new List<int>();
-        for (var number = 0; number < Commits; number++)
+        for (var number = 0; number < Commits + 2; number++)
         {
             var (before, world) = (_stores[0].Writes, new SubscriberWorld(_cluster, _cold.Ledger.Settings.Regions));
             await world.ChangeAsync(StateWorld.NewContact($"contact-{number}", body: new string('x', 1_000)));
@@ -74,7 +82,8 @@ public sealed class RequestCountTests
         }
 
         Assert.Equal(writes.Min() + 1, writes.Max());
-        Assert.Equal(Commits + 1, await _cold.CountItemsAsync());
+        var ledger = await new SubscriberWorld(_cluster).Ledger.OpenAsync(CancellationToken.None);
+        Assert.Equal((Commits + 3, segments), (ledger.Committed.ItemCount, ledger.Head.Segments.Count));
     });
 
     private async Task ProvisionAsync()

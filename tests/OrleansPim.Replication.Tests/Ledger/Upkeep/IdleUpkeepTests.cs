@@ -16,7 +16,7 @@ public sealed class IdleUpkeepTests
     public Task Changes_that_come_one_per_activation_leave_a_short_tail_and_no_unreferenced_blob(bool isClosedAtOnce) => GrainScheduler.RunAsync(async () =>
     {
         var contents = Enumerable.Range(0, 60).Select(number => $"{number}:".PadRight(1_200, 'x')).ToArray();
-        var snapshots = new HashSet<ByteString>();
+        var (snapshots, segments) = (new HashSet<ByteString>(), new HashSet<ByteString>());
         foreach (var content in contents)
         {
             await using var ledger = await _world.CreateAsync();
@@ -26,13 +26,17 @@ public sealed class IdleUpkeepTests
 
             // The head keeps only some of them, but each was referenced once.
             snapshots.UnionWith(ledger.Head.Snapshots.Select(snapshot => snapshot.Sha256));
+
+            // A merge replaces segments only once snapshots are replaced too.
+            if (ledger.Head.Snapshots.Count < LedgerHead.MaximumSnapshots)
+                segments.Clear();
+            segments.UnionWith((await ledger.Blobs.FindSegmentsAsync(ledger.Head, 0, CancellationToken.None)).Select(segment => segment.Sha256));
         }
 
         await using var last = await _world.OpenAsync();
-        var segments = await last.Blobs.FindSegmentsAsync(last.Head, 0, CancellationToken.None);
         Assert.Equal(contents, last.Committed.Contents);
         Assert.NotEmpty(last.Head.Snapshots);
-        Assert.Equal(Names(segments.Select(segment => segment.Sha256)), StoredNames(LedgerKeys.SegmentPrefix));
+        Assert.Equal(Names(segments), StoredNames(LedgerKeys.SegmentPrefix));
         Assert.Equal(Names(snapshots), StoredNames(LedgerKeys.SnapshotPrefix));
     });
 
