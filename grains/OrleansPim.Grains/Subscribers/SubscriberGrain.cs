@@ -65,7 +65,7 @@ internal sealed partial class SubscriberGrain
     {
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
         _hints = PushHints.Attach(_ledger.Id, _changes, context.ActivationServices);
-        SchedulingOutlet = context.ActivationServices.GetService<ISchedulingOutlet>();
+        (SchedulingOutlet, OutboxShard) = (context.ActivationServices.GetService<ISchedulingOutlet>(), context.ActivationServices.GetService<SiloShard>());
         FindSubscriber = other => GrainFactory.GetGrain<ISubscriberGrain>(other.Value);
     }
 

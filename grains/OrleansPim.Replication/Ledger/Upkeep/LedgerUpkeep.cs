@@ -101,6 +101,21 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             throw new QuorumUnavailableException($"The tail of ledger {blobs.Keys.Id} is full and could not be folded.", _foldFailure);
     }
 
+    /// <summary>Folds the tail before entries make a fold due, so that their commit references the result, and no further commit is needed.</summary>
+    /// <remarks>A failure is only logged: the fold is then due after the commit.</remarks>
+    /// <param name="head">The committed head.</param>
+    /// <param name="addedLength">The bytes that the entries add to the tail.</param>
+    public Task FoldAheadAsync(LedgerHead head, int addedLength)
+    {
+        var limit = settings.Options.TailSoftLimit;
+        if (head.TailLength + addedLength <= limit || addedLength > limit / 2)
+            return Task.CompletedTask;
+
+        // A merge leaves garbage, and a collection costs more than the reads that it saves. But once every snapshot replaces an older one, that is due anyway.
+        BeginFold(head, mergesEagerly: head.Snapshots.Count == LedgerHead.MaximumSnapshots);
+        return _folding;
+    }
+
     /// <summary>Writes a snapshot now, even if none is due.</summary>
     public async Task SnapshotNowAsync(TState state, LedgerHead head)
     {
@@ -118,18 +133,18 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     private bool HasShrunk(LedgerHead head, TState state) => head.Snapshots is [.., var newest] && newest.Sequence < head.Sequence
         && SnapshotSchedule.HasShrunk(Math.Min(newest.Length, _lengthAtSnapshot), state.StoredLength);
 
-    private void BeginFold(LedgerHead head)
+    private void BeginFold(LedgerHead head, bool mergesEagerly = false)
     {
         if (_fold is null && _folding.IsCompleted)
-            _folding = FoldAsync(head);
+            _folding = FoldAsync(head, mergesEagerly);
     }
 
-    private async Task FoldAsync(LedgerHead head)
+    private async Task FoldAsync(LedgerHead head, bool mergesEagerly)
     {
         try
         {
             // Segments that the finished snapshot covers are not merged, so they need not be readable.
-            _fold = await SegmentFolding.FoldAsync(blobs, _snapshot is null ? head : head.With(_snapshot.Reference), CancellationToken.None);
+            _fold = await SegmentFolding.FoldAsync(blobs, _snapshot is null ? head : head.With(_snapshot.Reference), mergesEagerly, CancellationToken.None);
         }
         catch (ReplicationException exception)
         {

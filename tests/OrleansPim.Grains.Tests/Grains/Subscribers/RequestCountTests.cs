@@ -2,6 +2,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.State;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
@@ -73,6 +74,32 @@ public sealed class RequestCountTests
         await _cold.Ledger.FlushAsync(TimeSpan.FromSeconds(1));
 
         Assert.All(_stores, store => Assert.Equal((reads, 5), (store.Reads, store.Writes)));
+    });
+
+    [Theory, InlineData(0, 2), InlineData(LedgerHead.MaximumSnapshots, 1)]
+    public Task A_cold_fold_needs_no_commit_and_merges_once_snapshots_leave_garbage(int snapshots, int segments) => GrainScheduler.RunAsync(async () =>
+    {
+        await ProvisionAsync();
+        for (var number = 0; number < snapshots; number++)
+        {
+            await (await _cold.Ledger.OpenAsync(CancellationToken.None)).SnapshotAsync();
+            await _cold.ChangeAsync(StateWorld.NewContact("before", body: $"{number}"));
+        }
+
+        await _cold.Ledger.FinishAsync(TimeSpan.FromSeconds(1));
+        var writes = new List<int>();
+        for (var number = 0; number < Commits + 2; number++)
+        {
+            var (before, world) = (_stores[0].Writes, new SubscriberWorld(_cluster, _cold.Ledger.Settings.Regions));
+            await world.ChangeAsync(StateWorld.NewContact($"contact-{number}", body: new string('x', 1_000)));
+            await world.Ledger.FinishAsync(TimeSpan.FromSeconds(1));
+            Assert.InRange(world.Ledger.Loader.Current!.Head.TailLength, 0, world.Ledger.Settings.Options.TailSoftLimit);
+            writes.Add(_stores[0].Writes - before);
+        }
+
+        Assert.Equal(writes.Min() + 1, writes.Max());
+        var ledger = await new SubscriberWorld(_cluster).Ledger.OpenAsync(CancellationToken.None);
+        Assert.Equal((Commits + 3, segments), (ledger.Committed.ItemCount, ledger.Head.Segments.Count));
     });
 
     private async Task ProvisionAsync(params AccountChange[] changes)
