@@ -9,11 +9,16 @@ internal sealed class ObservanceClock : ILocalClock
     public const int MaximumObservances = 256;
 
     private const int MaximumYears = 512;
+
+    /// <summary>What a request keeps for its other objects is at most so many years, each with so many onsets, of zones with so many characters.</summary>
+    private const int MaximumSharedYears = 1_024, MaximumSharedOnsets = 64, MaximumSharedLength = 2_000;
+
     private readonly List<Observance> _observances = [];
     private readonly Dictionary<int, List<(DateTime Onset, TimeSpan Offset)>> _years = [];
     private readonly List<Component> _definition = [];
     private readonly StepBudget _budget;
     private readonly TimeSpan _firstOffset;
+    private readonly string? _sharedName;
     private List<(DateTime Onset, TimeSpan Offset)>? _starts;
 
     public ObservanceClock(Component zone, StepBudget budget)
@@ -27,13 +32,15 @@ internal sealed class ObservanceClock : ILocalClock
                 RecurrenceRule? rule = null;
                 if (component.Find("RRULE") is { } text && RecurrenceRule.TryParse(text.Value, out var read))
                     rule = read;
-                _observances.Add(new Observance(start.Local, from, to, rule));
+                _observances.Add(new Observance(start.Local, from, to, rule) { RuleText = component.Find("RRULE")?.Value ?? string.Empty });
                 _observances.AddRange(ListedOnsets(component).Skip(1).Take(MaximumObservances - _observances.Count)
                     .Select(onset => new Observance(onset, from, to, null)));
                 _definition.Add(component);
             }
         }
         _firstOffset = _observances.MinBy(observance => observance.Start)?.From ?? default;
+        if (_observances.Count <= MaximumSharedOnsets && _observances.Sum(one => one.RuleText.Length) <= MaximumSharedLength)
+            _sharedName = string.Join('\n', _observances.Select(one => $"{one.Start.Ticks} {one.From.Ticks} {one.To.Ticks} {one.RuleText}"));
     }
 
     /// <summary>The <c>STANDARD</c> and <c>DAYLIGHT</c> components that are well-formed.</summary>
@@ -63,7 +70,7 @@ internal sealed class ObservanceClock : ILocalClock
     /// <summary>The changes that matter in a year: those within it, and the last one before.</summary>
     private List<(DateTime Onset, TimeSpan Offset)> OnsetsOf(int year)
     {
-        if (_years.TryGetValue(year, out var known))
+        if (_years.TryGetValue(year, out var known) || (_sharedName is not null && _budget.Onsets.TryGetValue((_sharedName, year), out known)))
             return known;
 
         // Without steps a rule yields only its start, so all further years share one list.
@@ -75,6 +82,8 @@ internal sealed class ObservanceClock : ILocalClock
         onsets.Sort((one, other) => one.Onset.CompareTo(other.Onset));
         if (_years.Count < MaximumYears)
             _years.Add(year, onsets);
+        if (_sharedName is not null && !_budget.IsExhausted && onsets.Count <= MaximumSharedOnsets && _budget.Onsets.Count < MaximumSharedYears)
+            _budget.Onsets.Add((_sharedName, year), onsets);
         return onsets;
     }
 
@@ -108,6 +117,8 @@ internal sealed class ObservanceClock : ILocalClock
 
     private sealed record Observance(DateTime Start, TimeSpan From, TimeSpan To, RecurrenceRule? Rule)
     {
+        public string RuleText { get; init; } = string.Empty;
+
         public IEnumerable<DateTime> Onsets(int year, StepBudget budget)
         {
             if (Rule is null)

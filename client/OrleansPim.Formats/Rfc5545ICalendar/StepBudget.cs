@@ -15,6 +15,9 @@ internal sealed class StepBudget(int steps, StepBudget? parent = null)
     /// <summary>Whether it was not enough.</summary>
     public bool IsExhausted => _left < 0 || (parent?.IsExhausted ?? false);
 
+    /// <summary>The offset changes of the zones that this request has computed. Each object has its own copy of a zone, and only the first pays.</summary>
+    public Dictionary<(string Zone, int Year), List<(DateTime Onset, TimeSpan Offset)>> Onsets => parent?.Onsets ?? (field ??= []);
+
     /// <summary>Takes some steps.</summary>
     /// <returns><see langword="false"/> if there are none left.</returns>
     public bool TrySpend(int count)

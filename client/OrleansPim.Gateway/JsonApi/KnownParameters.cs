@@ -8,15 +8,9 @@ using OrleansPim.Gateway.Requests;
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Refuses a query parameter that a route would ignore, so that a misspelt filter does not return an unfiltered result.</summary>
-/// <remarks>
-/// Routes up to 0.5.0 ignored unknown parameters. They still do, except for the filters and options of newer routes, which a caller may expect there too.
-/// Thread-safe; one for a route.
-/// </remarks>
+/// <remarks>Routes up to 0.5.0 ignored unknown parameters, and still do. Thread-safe; one for a route.</remarks>
 internal sealed class KnownParameters
 {
-    private static readonly FrozenSet<string> NewerNames =
-        FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "start", "end", "timeZone", "words", "fields", "share");
-
     /// <summary>The routes of 0.5.0. This list never grows.</summary>
     private static readonly FrozenSet<string> TolerantRoutes = FrozenSet.Create(
         StringComparer.Ordinal, "/collections", "/items", "/content", "/changes", "/events", "/export", "/import", "/account", "/orders", "/restore",
@@ -35,10 +29,10 @@ internal sealed class KnownParameters
     /// <exception cref="HttpRefusal">400: a parameter is unknown, or is repeated although it is no list.</exception>
     public void Check(IQueryCollection query)
     {
+        if (_isTolerant)
+            return;
         foreach (var (name, values) in query)
         {
-            if (_isTolerant && !NewerNames.Contains(name))
-                continue;
             if (!_known.TryGetValue(name, out var parameter))
             {
                 var known = _known.Count == 0 ? "no parameters" : string.Join(", ", _known.Keys.Order(StringComparer.Ordinal));

@@ -7,6 +7,9 @@ namespace OrleansPim.Gateway.Outbound;
 /// <summary>Keeps requests to addresses that subscribers gave out of the operator's own network.</summary>
 internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
 {
+    /// <summary>The message of a connection that the guard refuses.</summary>
+    public const string Refusal = $"The host is not on the public internet and is not listed in {OutboundOptions.Section}:AllowedHosts.";
+
     // What the registries of special addresses (RFC 6890) do not call globally reachable, and multicast.
     private static readonly IPNetwork[] Special =
     [
@@ -79,8 +82,7 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         var host = Bare(context.DnsEndPoint.Host);
         var resolved = IPAddress.TryParse(host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(host, cancellationToken);
         if (!Allows(host, resolved))
-            throw new HttpRequestException(HttpRequestError.ConnectionError,
-                $"The host is not on the public internet and is not listed in {OutboundOptions.Section}:AllowedHosts.");
+            throw new HttpRequestException(HttpRequestError.ConnectionError, Refusal);
 
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try

@@ -18,6 +18,9 @@ internal sealed partial class WebhookSender : IDisposable
     /// <summary>The longest <c>Retry-After</c> that is honoured.</summary>
     public static readonly TimeSpan MaximumRetryAfter = TimeSpan.FromMinutes(10);
 
+    // The guard's own advice would open the receiver to every subscriber.
+    private const string PrivateAddress = $"its name resolves to a private address, which needs {WebhookOptions.Section}:AllowsPrivateAddress=true";
+
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(1), RequestTimeout = TimeSpan.FromSeconds(15), LookupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
@@ -83,7 +86,8 @@ internal sealed partial class WebhookSender : IDisposable
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var reason = exception is HttpRequestException ? exception.GetBaseException().Message.TrimEnd('.') : "no response in time";
+            var cause = exception.GetBaseException().Message;
+            var reason = exception is not HttpRequestException ? "no response in time" : cause == OutboundGuard.Refusal ? PrivateAddress : cause.TrimEnd('.');
             return Fail(reason, TimeSpan.Zero);
         }
     }

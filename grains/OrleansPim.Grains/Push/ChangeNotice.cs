@@ -1,4 +1,5 @@
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Push;
 
@@ -27,7 +28,13 @@ internal sealed record ChangeNotice(SubscriberId Subscriber, ChangeKinds Kinds, 
     {
         if (before.Stored.Epoch != after.Stored.Epoch || before.IsDeleted != after.IsDeleted || Resyncs.SequenceOf(before) != Resyncs.SequenceOf(after))
             return ChangeKinds.All;
-        var kinds = ChangeKinds.None;
+
+        // During a suspension, the devices could not fetch what others had changed.
+        if (before.IsSuspended() != after.IsSuspended())
+            return ChangeKinds.All;
+        var kinds = HasSameFeeds(before, after) && before.Scheduling.InboxSequence == after.Scheduling.InboxSequence
+            ? ChangeKinds.None
+            : ChangeKinds.Calendar;
         foreach (var (id, collection) in after.Collections)
         {
             if (before.FindCollection(id)?.Stored.Sequence != collection.Stored.Sequence)
@@ -41,7 +48,7 @@ internal sealed record ChangeNotice(SubscriberId Subscriber, ChangeKinds Kinds, 
         }
 
         var hasSameDevices = ReferenceEquals(before.Devices, after.Devices) || before.Devices.Keys.SequenceEqual(after.Devices.Keys);
-        return hasSameDevices && before.Stored.ShareLinks.Equals(after.Stored.ShareLinks) ? kinds : kinds | ChangeKinds.Account;
+        return hasSameDevices && HasSameSettings(before.Stored, after.Stored) ? kinds : kinds | ChangeKinds.Account;
     }
 
     /// <summary>Returns one notice that stands for this one and for another of the same subscriber.</summary>
@@ -50,6 +57,17 @@ internal sealed record ChangeNotice(SubscriberId Subscriber, ChangeKinds Kinds, 
         Position = Position is { } own && other.Position is { } theirs ? Math.Max(own, theirs) : null,
         Device = Device == other.Device ? Device : null,
     };
+
+    private static bool HasSameSettings(StoredSubscriber before, StoredSubscriber after) => ReferenceEquals(before, after)
+        || (Equals(before.Terms, after.Terms) && Equals(before.Profile, after.Profile) && before.Grants.Equals(after.Grants)
+            && before.ShareLinks.Equals(after.ShareLinks)
+            && before.CalendarLinks.Select(link => link.Hash).SequenceEqual(after.CalendarLinks.Select(link => link.Hash)));
+
+    // A fetch that found the same events is bookkeeping.
+    private static bool HasSameFeeds(SubscriberState before, SubscriberState after) =>
+        before.Stored.Feeds.Equals(after.Stored.Feeds) || before.Stored.Feeds.Select(WithoutTime).SequenceEqual(after.Stored.Feeds.Select(WithoutTime));
+
+    private static StoredFeed WithoutTime(StoredFeed feed) => new(feed) { ReadUnixMs = 0 };
 }
 
 /// <summary>The kinds of data in a <see cref="ChangeNotice"/>.</summary>
@@ -61,7 +79,7 @@ internal enum ChangeKinds
     Calendar = 2,
     Photos = 4,
 
-    /// <summary>The list of devices or of received shares, or the account as a whole.</summary>
+    /// <summary>The status, the plan, the profile, or the list of devices, shares or secret URLs.</summary>
     Account = 8,
 
     All = AddressBook | Calendar | Photos | Account,

@@ -52,7 +52,7 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWe
             });
         }
 
-        if (before.Stored.Grants.Count > 0)
+        if (before.Stored.Grants.Count > 0 || before.IsDeleted)
             Forward(before, after, now);
     }
 
@@ -67,9 +67,10 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWe
 
     private void Forward(SubscriberState before, SubscriberState after, DateTimeOffset now)
     {
-        foreach (var grant in before.Stored.Grants.Where(one => one.State == (int)ShareState.Accepted))
+        // A deleted account has no grants, and its return brings them back.
+        foreach (var grant in (before.IsDeleted ? after : before).Stored.Grants.Where(one => one.State == (int)ShareState.Accepted))
         {
-            if (ViewOf(before, grant) == ViewOf(after, after.Stored.Grants.FirstOrDefault(one => one.Id == grant.Id)))
+            if ((before.IsDeleted ? 0 : ViewOf(before, grant)) == ViewOf(after, after.Stored.Grants.FirstOrDefault(one => one.Id == grant.Id)))
                 continue;
             var holder = SubscriberId.Parse(grant.With);
             outlet.Forward(holder, new LinkHint(StoredShares.ToId(grant.Id).AddressIn(grant.Key.ToId().Kind), after.Sequence, AnnouncedBy(holder)));

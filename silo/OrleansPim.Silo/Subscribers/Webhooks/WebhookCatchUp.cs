@@ -21,12 +21,16 @@ internal sealed partial class WebhookCatchUp : IPeriodicJob
     /// <summary>An entry that follows a lost one may come from a silo whose clock is behind by so much.</summary>
     public static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
+    /// <summary>After so many failures of a page, a subscriber that cannot be read counts as changed, so that it does not stop the pass.</summary>
+    private const int MaximumFailures = 10;
+
     private readonly WebhookHeartbeat _heartbeat;
     private readonly WebhookSender _sender;
     private readonly SubscriberListing _subscribers;
     private readonly LedgerSettings _settings;
     private readonly PimClient _client;
     private readonly ILogger _logger;
+    private int _failures;
 
     public WebhookCatchUp(
         WebhookHeartbeat heartbeat, WebhookSender sender, SubscriberListing subscribers, LedgerSettings settings, PimClient client, IMeterFactory meters,
@@ -46,7 +50,15 @@ internal sealed partial class WebhookCatchUp : IPeriodicJob
         var page = await _subscribers.QueryAsync(catchUp.Cursor, SubscriberList.MaximumLimit, cancellationToken);
         var found = new IReadOnlyList<ChangeNotice>[page.Subscribers.Count];
         var pace = new ParallelOptions { MaxDegreeOfParallelism = SubscriberRound.Pace.Parallel, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, found.Length, pace, async (index, stop) => found[index] = await FindAsync(page.Subscribers[index], catchUp.Since, stop));
+        try
+        {
+            await Parallel.ForAsync(0, found.Length, pace, async (index, stop) => found[index] = await FindAsync(page.Subscribers[index], catchUp.Since, stop));
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            _failures++;
+            throw;
+        }
         var merged = found.SelectMany(notices => notices).GroupBy(notice => notice.Subscriber).Select(same => same.Aggregate((one, other) => one.Merge(other)));
         foreach (var notices in merged.Chunk(WebhookBatch.MaximumNotices))
         {
@@ -56,6 +68,7 @@ internal sealed partial class WebhookCatchUp : IPeriodicJob
         }
 
         await _heartbeat.AdvanceAsync(catchUp, page.After, cancellationToken);
+        _failures = 0;
         if (page.After is null)
             LogDone(_logger, catchUp.Since);
     }
@@ -64,15 +77,26 @@ internal sealed partial class WebhookCatchUp : IPeriodicJob
 
     private async Task<IReadOnlyList<ChangeNotice>> FindAsync(string id, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        if (!SubscriberId.TryParse(id, out var subscriber) || await ReadLastChangeAsync(id, cancellationToken) < since - ClockMargin)
+        if (!SubscriberId.TryParse(id, out var subscriber))
             return [];
-        var grants = await ReadGrantsAsync(_client.Subscriber(subscriber), cancellationToken);
-        return
-        [
-            new ChangeNotice(subscriber, ChangeKinds.All, since),
-            .. grants.Where(grant => grant.State == ShareState.Accepted)
-                .Select(grant => new ChangeNotice(grant.With, ChangeNotice.KindOf(grant.Collection), since)),
-        ];
+
+        var own = new ChangeNotice(subscriber, ChangeKinds.All, since);
+        try
+        {
+            if (await ReadLastChangeAsync(id, cancellationToken) < since - ClockMargin)
+                return [];
+            var grants = await ReadGrantsAsync(_client.Subscriber(subscriber), cancellationToken);
+            return
+            [
+                own,
+                .. grants.Where(grant => grant.State == ShareState.Accepted)
+                    .Select(grant => new ChangeNotice(grant.With, ChangeNotice.KindOf(grant.Collection), since)),
+            ];
+        }
+        catch (Exception exception) when (IsExpected(exception) && _failures >= MaximumFailures)
+        {
+            return [own];
+        }
     }
 
     // A missing or damaged head gives null, which counts as a change.

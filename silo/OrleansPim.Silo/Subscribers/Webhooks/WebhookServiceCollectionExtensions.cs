@@ -37,8 +37,9 @@ internal sealed partial class WebhookStart(WebhookSender sender, WebhookHeartbea
 {
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        // The name's owner can change its address at any time, which must not keep a silo from starting.
         if (await sender.IsForbiddenAsync(cancellationToken))
-            throw new StartRefusedException(NodeExitCode.WrongSetting, WebhookOptions.Forbidden);
+            LogForbidden(logger, WebhookOptions.Forbidden);
         try
         {
             await heartbeat.RunAsync(cancellationToken);
@@ -54,4 +55,7 @@ internal sealed partial class WebhookStart(WebhookSender sender, WebhookHeartbea
 
     [LoggerMessage(9403, LogLevel.Warning, "The webhook journal cannot be written yet. Until it is, a crash of this silo may lose notifications: {Reason}")]
     private static partial void LogNotEntered(ILogger logger, string reason);
+
+    [LoggerMessage(9404, LogLevel.Warning, "The webhook receiver's name resolves to a private address, so its notifications wait. {Rule}")]
+    private static partial void LogForbidden(ILogger logger, string rule);
 }

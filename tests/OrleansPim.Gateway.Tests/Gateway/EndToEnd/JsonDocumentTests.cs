@@ -88,9 +88,9 @@ public sealed class JsonDocumentTests(GatewayHost host)
 
     [Theory]
     [InlineData("items", "colour=red", 200), InlineData("changes", "_=1&_=2", 200)]
-    [InlineData("items", "start=2026-01-01T00:00:00Z", 400), InlineData("items", "fields=true", 400), InlineData("changes", "share=1", 400)]
+    [InlineData("items", "start=0&timeZone=UTC", 200), InlineData("items", "fields=name,etag", 200), InlineData("changes", "share=1", 200)]
     [InlineData("changes", "bodies=maybe", 400), InlineData("changes", "fields=1", 400), InlineData("history", "share=x", 400)]
-    public async Task A_released_route_ignores_only_what_means_nothing_in_the_API(string path, string query, int status)
+    public async Task A_released_route_ignores_every_parameter_that_it_does_not_take(string path, string query, int status)
     {
         var phone = await host.NewPhoneAsync();
 

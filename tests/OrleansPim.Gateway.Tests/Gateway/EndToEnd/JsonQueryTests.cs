@@ -3,6 +3,7 @@ using OrleansPim.Client;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.TestKit;
 using OrleansPim.Tests.Gateway.Sharing;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
@@ -63,6 +64,27 @@ public sealed class JsonQueryTests(GatewayHost host)
         Assert.Equal([true, true, false], changes.Select(change => change["item"]!["body"] is not null));
         Assert.DoesNotContain(changes, change => (bool)change["deleted"]!);
         Assert.Equal((9_000, null), ((int)photo["item"]!["length"]!, (string?)photo["item"]!["bodyBase64"]));
+    }
+
+    [Fact]
+    public async Task An_item_whose_body_is_lost_is_never_deleted_or_missing()
+    {
+        var phone = await host.NewPhoneAsync();
+        await phone.PutEventAsync(phone.Calendar + "a.ics", Samples.Event("a", more: $"DESCRIPTION:{new string('x', 20_000)}\r\n"));
+        var (regions, prefix) = (Enumerable.Range(0, host.Cluster.Stores.Count), $"content/{phone.Subscriber}/");
+        List<string> KeysOf(int region) =>
+            [.. host.Cluster.Stores[region].TakeSnapshot()!.Keys.Select(key => key.Value).Where(key => key.StartsWith(prefix, StringComparison.Ordinal))];
+        await Eventually.HoldsAsync("all regions have the content", () => regions.All(region => KeysOf(region).Count > 0));
+        foreach (var region in regions)
+            KeysOf(region).ForEach(key => host.Cluster.Delete(region, key));
+
+        var change = (await phone.ReadJsonAsync("changes?kind=calendar&collection=calendar&bodies=true&fields=true")).All("changes").Single();
+        var found = (await phone.ReadJsonAsync("multiget?kind=calendar&collection=calendar&name=a.ics")).All("items").Single();
+
+        Assert.Equal((false, false), ((bool)change["deleted"]!, (bool)found["missing"]!));
+        Assert.All([change, found], one => Assert.Null(one["item"]!["body"]));
+        Assert.Equal("a.ics", $"{(await phone.ReadJsonAsync(January)).All("incomplete").Single()}");
+        Assert.Equal("a.ics", $"{(await phone.ReadJsonAsync("search?kind=calendar&collection=calendar&words=a")).All("unreadable").Single()}");
     }
 
     [Fact]

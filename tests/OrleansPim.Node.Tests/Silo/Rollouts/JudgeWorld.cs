@@ -8,6 +8,7 @@ using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Rollouts.Judging;
 using OrleansPim.Silo.Rollouts.Repair;
+using OrleansPim.Silo.Webhooks;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Subscribers;
@@ -27,7 +28,8 @@ internal sealed class JudgeWorld : IDisposable
         Restarts = new RestartHistory(Cluster.Time);
         Processes = new KnownProcesses(Cluster.Time);
         var old = new SubscriberWorld(Cluster, Cluster.NewProcess(), release: Old);
-        var repair = new RequestRepair(old.Ledger.Settings, old.Ledger.Instruments, new NoWitness(), old.Silos);
+        Webhooks = new WebhookQueue(Cluster.Ids, Cluster.Time);
+        var repair = new RequestRepair(old.Ledger.Settings, old.Ledger.Instruments, new NoWitness(), old.Silos, Webhooks);
         Judge = new RolloutJudgeGrain(
             Watch, Store, new RolloutInstruments(Watch, _meters), Restarts, Processes, repair, old.Ledger.Settings, Cluster.Time,
             NullLogger<RolloutJudgeGrain>.Instance);
@@ -46,6 +48,8 @@ internal sealed class JudgeWorld : IDisposable
     public KnownProcesses Processes { get; }
 
     public RolloutJudgeGrain Judge { get; }
+
+    public WebhookQueue Webhooks { get; }
 
     public DocumentPool NewDocuments() => new(Cluster.NewProcess(), Cluster.Ids, Cluster.Time, Cluster.Options, NullLogger<DocumentPool>.Instance);
 

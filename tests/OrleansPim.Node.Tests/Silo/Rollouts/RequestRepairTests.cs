@@ -41,6 +41,14 @@ public sealed class RequestRepairTests : IDisposable
     });
 
     [Fact]
+    public Task Repaired_change_is_reported_to_the_backend() => RunAsync(async () =>
+    {
+        Assert.Empty(await CheckAsync(await SendAsync(Put("n", "new") with { MustNotExist = true })));
+
+        Assert.Equal(1, _world.Webhooks.Count);
+    });
+
+    [Fact]
     public Task Changes_that_were_acknowledged_and_never_stored_are_named_and_stored_once() => RunAsync(async () =>
     {
         ChangeReceipt[] receipts =

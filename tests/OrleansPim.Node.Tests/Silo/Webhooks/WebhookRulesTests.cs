@@ -2,6 +2,7 @@ using Microsoft.Extensions.Configuration;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.Webhooks;
 using OrleansPim.Grains.Push;
+using OrleansPim.Grains.State;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
@@ -70,6 +71,14 @@ public sealed class WebhookRulesTests
         var next = (both with { Running = null }).ClaimedBy(silo).After(recovery);
 
         Assert.Equal((now, DateTimeOffset.UnixEpoch, null), (both.Running!.Since, next.Running!.Since, next.Due));
+    }
+
+    [Fact]
+    public void Change_of_the_inbox_is_one_of_the_calendar()
+    {
+        var after = SubscriberState.Empty with { Scheduling = new() { InboxSequence = 1 } };
+
+        Assert.Equal(ChangeKinds.Calendar, ChangeNotice.FindKinds(SubscriberState.Empty, after));
     }
 
     /// <summary>The grain reports its own commits. The drill's defective release changes only the accounts of drills.</summary>

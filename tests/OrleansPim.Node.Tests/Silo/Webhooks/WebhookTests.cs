@@ -1,7 +1,9 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
@@ -69,6 +71,76 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
 
         Assert.Equal(("addressBook calendar", "calendar"), (KindsOf(changes, _ann), KindsOf(changes, _ben)));
         Assert.DoesNotContain(changes, change => change.TryGetProperty("device", out _));
+    }
+
+    [Fact]
+    public async Task Plan_suspension_and_resumption_are_reported()
+    {
+        host.Gateway.Cluster.Regions.RequiresReader6 = true;
+        var suspension = new AccountSuspension(TimeProvider.System.GetUtcNow(), "billing", IsByProgram: true);
+        var kinds = new List<string>();
+
+        foreach (var change in (AccountChange[])[new SetPlan(new() { Name = "L" }), new SuspendAccount(suspension), new ResumeAccount(IsByProgram: true)])
+        {
+            await GrainOf(_ann).ChangeAccountAsync(NewRequest(), change, Stop);
+            kinds.Add(KindsOf(await DeliverAsync(), _ann));
+        }
+
+        Assert.Equal(["account", Everything, Everything], kinds);
+    }
+
+    [Fact]
+    public async Task Profile_feeds_and_given_shares_are_reported()
+    {
+        await GrainOf(_ann).SetProfileAsync(NewRequest(), Device, new SubscriberProfile { Name = "Ann" }, Stop);
+        Assert.Equal("account", KindsOf(await DeliverAsync(), _ann));
+
+        await GrainOf(_ann).ChangeFeedsAsync(NewRequest(), Device, new PutFeed { Id = Feed.Birthdays, IsOn = true }, Stop);
+        Assert.Equal("calendar", KindsOf(await DeliverAsync(), _ann));
+
+        await host.Gateway.Client.Shares(_ann.Subscriber).EndAsync(NewRequest(), Device, new EndShare(CollectionId.Calendar, _ben.Subscriber), Stop);
+        Assert.Equal("account", KindsOf(await DeliverAsync(), _ann));
+    }
+
+    [Fact]
+    public async Task Deletion_and_return_are_reported_also_to_a_recipient()
+    {
+        await GrainOf(_ann).DeleteAccountAsync(Stop);
+        var deleted = await DeliverAsync();
+        await GrainOf(_ann).ReturnAccountAsync(Stop);
+        var returned = await DeliverAsync();
+
+        Assert.All([deleted, returned], changes => Assert.Equal((Everything, "calendar"), (KindsOf(changes, _ann), KindsOf(changes, _ben))));
+    }
+
+    [Fact]
+    public async Task Catch_up_reports_a_subscriber_whose_head_cannot_be_read_and_ends()
+    {
+        await host.StartAsync("here");
+
+        SetAll(fault => fault.FailsRead = key => key.Value.Contains(_ann.Subscriber.Value, StringComparison.Ordinal));
+        for (var run = 0; run < 20; run++)
+            await Record.ExceptionAsync(() => host.Tasks.CatchUp.RunAsync(Stop));
+        SetAll(fault => fault.FailsRead = null);
+
+        var changes = host.Receiver.Take();
+        Assert.Equal((Everything, Everything), (KindsOf(changes, _ann), KindsOf(changes, _ben)));
+        Assert.Null(host.Tasks.Heartbeat.Own);
+    }
+
+    /// <summary>The name is that of the test's own receiver. The settings would refuse it, so the sender gets it directly.</summary>
+    [Fact]
+    public async Task Name_of_a_private_address_gets_no_request_and_does_not_stop_the_start()
+    {
+        var options = new WebhookOptions { Url = host.Receiver.Url.Replace("127.0.0.1", "localhost", StringComparison.Ordinal) };
+        options.Secrets.Add(host.Receiver.Secret);
+        using var sender = ActivatorUtilities.CreateInstance<WebhookSender>(host.Gateway.Services, Options.Create(options));
+
+        await ActivatorUtilities.CreateInstance<WebhookStart>(host.Gateway.Services, sender, host.Tasks.Heartbeat).StartAsync(Stop);
+
+        Assert.False(await sender.TrySendAsync("msg_1", [], Stop));
+        Assert.Contains("Pim:Webhook:AllowsPrivateAddress", sender.Error, StringComparison.Ordinal);
+        Assert.Empty(host.Receiver.Requests);
     }
 
     [Fact]
