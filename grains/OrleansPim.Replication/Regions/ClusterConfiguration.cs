@@ -21,6 +21,7 @@ public sealed record ClusterConfiguration(
     internal const long FirstId = 1;
 
     private const uint Reader = 6;
+    private const uint ReaderOfTermsAndPlans = 6;
     private const uint ReaderOfResizeAndKeyRing = 5;
     private const uint ReaderOfFinalizedUpgrade = 4;
     private const uint ReaderOfRecovery = 3;
@@ -159,7 +160,7 @@ public sealed record ClusterConfiguration(
     {
         var message = new ConfigurationMessage
         {
-            MinimumReader = RequiresReader6 ? Reader
+            MinimumReader = RequiresReader6 ? ReaderOfTermsAndPlans
                 : KeyRing is not null || Resize is not null || ConfigurationId != FirstId ? ReaderOfResizeAndKeyRing
                 : IsUpgradeFinalized ? ReaderOfFinalizedUpgrade
                 : Recovery is { IsUnderWay: true } || Recoveries.Restore is not null ? ReaderOfRecovery
@@ -216,7 +217,7 @@ public sealed record ClusterConfiguration(
                 DisplacedRestore = message.DisplacedRestore is { } restore ? ClusterRecovery.ReadFrom(restore) : null,
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),
                 IsUpgradeFinalized = message.IsUpgradeFinalized,
-                RequiresReader6 = message.MinimumReader == Reader,
+                RequiresReader6 = message.MinimumReader >= ReaderOfTermsAndPlans,
                 Withheld = ReadIncarnations(message.Withheld),
                 TotalLossAt = message.TotalLossUnixMs == 0 ? null
                     : DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(message.TotalLossUnixMs, 1, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())),

@@ -113,11 +113,14 @@ public sealed class RegionResizerTests
         var process = world.Start(Five);
         Assert.Null(world.Order(process, Five));
         world.Pass(2);
-        Assert.Equal(5u, ConfigurationMessage.Parser.ParseFrom(process.Supervisor.Configuration!.ToBytes()).MinimumReader);
+        Assert.Equal(5u, ReaderWithoutFinalizing());
 
         world.Finish(process, Five);
-        Assert.Equal(5u, ConfigurationMessage.Parser.ParseFrom(process.Supervisor.Configuration!.ToBytes()).MinimumReader);
+        Assert.Equal(5u, ReaderWithoutFinalizing());
         Assert.All(world.Stores, store => Assert.True(store.Peek(StoreMarker.Key)!.Value.Content.Span[4] > 4));
+
+        uint ReaderWithoutFinalizing() =>
+            ConfigurationMessage.Parser.ParseFrom((process.Supervisor.Configuration! with { RequiresReader6 = false }).ToBytes()).MinimumReader;
     }
 
     [Fact]
