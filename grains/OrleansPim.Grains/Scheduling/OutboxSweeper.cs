@@ -18,6 +18,9 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
     /// <summary>How many subscribers are woken at a time.</summary>
     private const int Concurrency = 8;
 
+    /// <summary>How many subscribers are woken before their ended rounds are removed. A removal needs a leadership, and holds up the other retries.</summary>
+    private const int RemovalBatch = SiloShard.LongShard;
+
     private readonly Dictionary<BlobKey, (string Versions, List<PendingOutbox> Entries)> _shards = [];
     private Dictionary<PendingOutbox, Progress> _progress = [];
 
@@ -33,13 +36,21 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
     {
         var failure = await RefreshAsync(cancellationToken);
         Count();
-        foreach (var some in _progress.Where(pair => settings.Time.GetElapsedTime(pair.Value.SeenAt) >= pair.Value.DueAfter).ToList().Chunk(Concurrency))
+        foreach (var batch in _progress.Where(pair => settings.Time.GetElapsedTime(pair.Value.SeenAt) >= pair.Value.DueAfter).ToList().Chunk(RemovalBatch))
         {
-            var haveEnded = await Task.WhenAll(some.Select(pair => WakeAsync(pair.Key, pair.Value, cancellationToken)));
-            HashSet<PendingOutbox> ended = [.. some.Where((_, index) => haveEnded[index]).Select(pair => pair.Key)];
+            HashSet<PendingOutbox> ended = [];
+            foreach (var some in batch.Chunk(Concurrency))
+            {
+                var haveEnded = await Task.WhenAll(some.Select(pair => WakeAsync(pair.Key, pair.Value, cancellationToken)));
+                ended.UnionWith(some.Where((_, index) => haveEnded[index]).Select(pair => pair.Key));
+            }
+
             var shards = _shards.Where(shard => ended.Count > 0 && shard.Value.Entries.Exists(ended.Contains)).Select(shard => shard.Key).ToList();
-            foreach (var (key, entries) in shards.Zip(await Task.WhenAll(shards.Select(key => TryRemoveAsync(key, ended, cancellationToken)))))
-                _shards[key] = entries is null ? _shards[key] : (string.Empty, entries);
+            foreach (var some in shards.Chunk(Concurrency))
+            {
+                foreach (var (key, entries) in some.Zip(await Task.WhenAll(some.Select(key => TryRemoveAsync(key, ended, cancellationToken)))))
+                    _shards[key] = entries is null ? _shards[key] : (string.Empty, entries);
+            }
         }
 
         Count();

@@ -8,7 +8,8 @@ namespace OrleansPim.Vault.Intake;
 /// <summary>Tells from the listings of the regions which ledgers changed since they were last taken.</summary>
 /// <remarks>
 /// What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. A run lists only a quorum: the nearest
-/// region, and the others in turn. So a change that a faulty region hides is found one run later. Not thread-safe.
+/// region, and those that were listed longest ago. So two successive runs list every region, and the second finds a change that a faulty region has hidden
+/// from the first. Not thread-safe.
 /// </remarks>
 internal sealed class HeadWatch
 {
@@ -17,26 +18,31 @@ internal sealed class HeadWatch
     // Found and not taken yet. A run that fails halfway leaves the vault ahead of _taken, so a rollback to those versions must count as a change.
     private readonly HashSet<string> _open = new(StringComparer.Ordinal);
 
-    private int _turn;
+    // The number of each region's last complete listing, counted over all regions.
+    private readonly Dictionary<RegionName, long> _listedAs = [];
+    private long _listings;
 
     /// <summary>Lists all heads.</summary>
     /// <param name="settings">The regions.</param>
-    /// <param name="nearest">The region that is listed in every run, because its traffic is the cheapest.</param>
+    /// <param name="nearest">The region that is listed in every run, because its traffic is the cheapest; <see langword="null"/> lists all regions.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>Those that changed, in no order. They count as changed until <see cref="Take"/>.</returns>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
-    public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, RegionName nearest, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, RegionName? nearest, CancellationToken cancellationToken)
     {
-        var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote).ToList();
+        var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote)
+            .OrderBy(region => region.Name != nearest).ThenBy(region => _listedAs.GetValueOrDefault(region.Name)).ToList();
         var (changes, failures) = (new Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>>(StringComparer.Ordinal), new List<string>());
         var (needed, listed) = (settings.Regions.Quorum.Size, 0);
 
-        // One after the other: a commit needs a quorum of regions, and so never waits for a listing. The first run lists all of them.
-        foreach (var region in Order(voting, nearest, needed).TakeWhile(_ => listed < needed || _taken.Count == 0))
+        // One after the other: a commit needs a quorum of regions, and so never waits for a listing. The first run lists all of them. So does a run
+        // whose quorum lacks a ledger that is still open, or it would count as complete without that ledger.
+        foreach (var region in voting.TakeWhile(_ => listed < needed || nearest is null || _taken.Count == 0 || !_open.All(changes.ContainsKey)))
         {
             try
             {
                 await FindAsync(settings, region, changes, cancellationToken);
+                _listedAs[region.Name] = ++_listings;
                 listed++;
             }
             catch (QuorumUnavailableException exception)
@@ -73,13 +79,6 @@ internal sealed class HeadWatch
     {
         foreach (var heads in _taken.Values)
             heads.Remove(ledger.Value);
-    }
-
-    private List<Region> Order(List<Region> voting, RegionName nearest, int needed)
-    {
-        var others = voting.FindAll(region => region.Name != nearest);
-        _turn = (_turn + needed - 1) % Math.Max(1, others.Count);
-        return [.. voting.Except(others), .. others.Skip(_turn), .. others.Take(_turn)];
     }
 
     // Page by page: all heads at once would be garbage that has lived long enough to cost a commit its time.

@@ -117,6 +117,19 @@ public sealed class OutboxIndexTests
     });
 
     [Fact]
+    public Task Sweeper_empties_a_shard_that_a_silo_has_left_with_one_leadership() => RunAsync(async _ =>
+    {
+        await using (var left = new OutboxShard(_settings, OutboxShard.KeyOf(0)))
+            await left.ChangeAsync([.. Enumerable.Range(0, 64).Select(number => Entry($"user-{number}", 0))], _ => false, Stop);
+        var (before, grains) = (Writes, new SchedulingWorld());
+
+        await new OutboxSweeper(_settings, id => grains[id.Value]).SweepAsync(Stop);
+
+        Assert.Empty(await ReadAsync());
+        Assert.Equal(6, Writes - before);
+    });
+
+    [Fact]
     public Task Until_the_upgrade_is_finalized_an_entry_is_in_the_shard_of_its_hash_and_leaves_at_once() => RunAsync(async index =>
     {
         _settings.Regions.RequiresReader6 = false;
