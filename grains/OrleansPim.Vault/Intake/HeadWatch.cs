@@ -7,9 +7,7 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Tells from the listings of the regions which ledgers changed since they were last taken.</summary>
 /// <remarks>
-/// What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. A run lists only a quorum: the nearest
-/// region, and those that were listed longest ago. So two successive runs list every region, and the second finds a change that a faulty region has hidden
-/// from the first. Not thread-safe.
+/// What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. Not thread-safe.
 /// </remarks>
 internal sealed class HeadWatch
 {
@@ -18,32 +16,20 @@ internal sealed class HeadWatch
     // Found and not taken yet. A run that fails halfway leaves the vault ahead of _taken, so a rollback to those versions must count as a change.
     private readonly HashSet<string> _open = new(StringComparer.Ordinal);
 
-    // The number of each region's last complete listing, counted over all regions.
-    private readonly Dictionary<RegionName, long> _listedAs = [];
-    private long _listings;
-
     /// <summary>Lists all heads.</summary>
-    /// <param name="settings">The regions.</param>
-    /// <param name="nearest">The region that is listed in every run, because its traffic is the cheapest; <see langword="null"/> lists all regions.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>Those that changed, in no order. They count as changed until <see cref="Take"/>.</returns>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
-    public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, RegionName? nearest, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, CancellationToken cancellationToken)
     {
-        var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote)
-            .OrderBy(region => region.Name != nearest).ThenBy(region => _listedAs.GetValueOrDefault(region.Name)).ToList();
+        var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote).ToList();
         var (changes, failures) = (new Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>>(StringComparer.Ordinal), new List<string>());
-        var (needed, listed) = (settings.Regions.Quorum.Size, 0);
 
-        // One after the other: a commit needs a quorum of regions, and so never waits for a listing. The first run lists all of them. So does a run
-        // whose quorum lacks a ledger that is still open, or it would count as complete without that ledger.
-        foreach (var region in voting.TakeWhile(_ => listed < needed || nearest is null || _taken.Count == 0 || !_open.All(changes.ContainsKey)))
+        // One after the other: a commit needs a quorum of regions, and so never waits for a listing.
+        foreach (var region in voting)
         {
             try
             {
                 await FindAsync(settings, region, changes, cancellationToken);
-                _listedAs[region.Name] = ++_listings;
-                listed++;
             }
             catch (QuorumUnavailableException exception)
             {
@@ -51,10 +37,11 @@ internal sealed class HeadWatch
             }
         }
 
-        if (listed < needed)
+        var needed = settings.Regions.Quorum.Size;
+        if (voting.Count - failures.Count < needed)
         {
             throw new QuorumUnavailableException(
-                $"{listed} of {settings.Regions.Quorum.Replicas} regions listed their ledgers; {needed} are needed. {string.Join(' ', failures)}");
+                $"{voting.Count - failures.Count} of {settings.Regions.Quorum.Replicas} regions listed their ledgers; {needed} are needed. {string.Join(' ', failures)}");
         }
 
         _open.UnionWith(changes.Keys);
@@ -114,7 +101,5 @@ internal sealed class HeadWatch
 
 /// <summary>A ledger whose head is another than when it was last taken.</summary>
 /// <param name="Ledger">Whose.</param>
-/// <param name="Versions">
-/// What the listed regions hold, and then <see cref="LedgerIntake.Versions"/>. Without those, a region's next listing would show the same change again.
-/// </param>
-internal sealed record HeadChange(LedgerId Ledger, List<KeyValuePair<RegionName, BlobVersion>> Versions);
+/// <param name="Versions">What the regions that answered hold now.</param>
+internal sealed record HeadChange(LedgerId Ledger, IReadOnlyList<KeyValuePair<RegionName, BlobVersion>> Versions);

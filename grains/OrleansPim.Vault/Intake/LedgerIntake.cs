@@ -4,8 +4,6 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Register.Acquiring;
-using OrleansPim.Replication.Stores;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Packs;
 
@@ -34,9 +32,6 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     /// <summary>Whether a chunk was left out because it is pending.</summary>
     public bool HasPendingContent { get; private set; }
 
-    /// <summary>The versions at which regions had exactly the head that <see cref="RunAsync"/> has read.</summary>
-    public IReadOnlyList<KeyValuePair<RegionName, BlobVersion>> Versions { get; private set; } = [];
-
     /// <summary>Takes all of it.</summary>
     /// <param name="isThorough">Whether content is looked for that was named before: a pack that had it may be lost.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
@@ -47,13 +42,9 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     {
         await using var register = settings.NewRegister(_blobs.Keys.Head);
 
-        // Makes the register keep the responses to its read.
-        register.Uncontested = new RecentReads();
-
         // Who is being brought back from this very vault is not there yet, and contradicts nothing.
         if (await register.ReadAsync(cancellationToken) is not { } value)
             return known.Tip.Sequence == 0 || settings.Regions.Restore is { Cause: RecoveryCause.Restored } or { Outlook: null };
-        Versions = register.LastRead?.FindVersions() ?? [];
         var head = LedgerHead.Read(known.Subscriber, value.Payload);
         var isContinued = await AgreesWithFarthestAsync(head, cancellationToken)
             && ((head.Chain == known.Tip && !await IsMissedAsync(head, cancellationToken))

@@ -1,4 +1,3 @@
-using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Checkpoints;
@@ -69,9 +68,6 @@ internal sealed class VaultWriter : IAsyncDisposable
 
     /// <summary>The average number of vault reads a day that <see cref="RehearseAsync"/> may use.</summary>
     public double RestoreTestReadsPerDay { get; set; } = double.PositiveInfinity;
-
-    /// <summary>Whether a run lists every region instead of a quorum, so that no faulty region can hide a change until the next run.</summary>
-    public bool ListsAllRegions { get; set; }
 
     /// <summary>Keeps the key history in each run; <see langword="null"/> for none.</summary>
     public KeyHistoryKeeper? KeyHistory { get; set; }
@@ -160,14 +156,12 @@ internal sealed class VaultWriter : IAsyncDisposable
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var ledger in _pending.FindDue(regions.Regions, startedAt))
             _heads.Forget(ledger);
-        var changes = await _heads.FindAsync(regions, ListsAllRegions ? null : ReadOrder.Of(_settings.Regions, _settings.Time).First().Name, cancellationToken);
+        var changes = await _heads.FindAsync(regions, cancellationToken);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
         await Parallel.ForEachAsync(changes, options, async (change, stop) =>
         {
-            var intake = new LedgerIntake(regions, Index.Tips.Of(change.Ledger), sink);
-            if (await TryTakeAsync(intake, change.Ledger, stop) is { } reason)
+            if (await TryTakeAsync(new LedgerIntake(regions, Index.Tips.Of(change.Ledger), sink), change.Ledger, stop) is { } reason)
                 postponed.Add(change.Ledger.Value, reason);
-            change.Versions.AddRange(intake.Versions);
         });
         await sink.FlushAsync(cancellationToken);
         var needsRenewal = await _keys.NeedsRenewalAsync(startedAt, cancellationToken);

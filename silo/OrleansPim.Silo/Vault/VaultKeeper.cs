@@ -94,10 +94,10 @@ internal sealed partial class VaultKeeper(
     /// <summary>Within how long everybody was rehearsed; in the first round, for how long it has gone on.</summary>
     public TimeSpan RehearsedWithin => _state.Rehearsals is { } note ? time.GetUtcNow() - (note.CompleteSince ?? note.RoundBegan) : TimeSpan.Zero;
 
-    /// <summary>Brings the vault up to date, from the listings of all regions; only the end of the node cuts it off.</summary>
+    /// <summary>Brings the vault up to date; only the end of the node cuts it off.</summary>
     /// <param name="mayBegin">Whether a person has said that a new vault may begin where the former one is gone.</param>
     /// <returns>How it is now; a failure is in it.</returns>
-    public Task<VaultState> RunAsync(bool mayBegin = false) => StartTurnAsync(mayBegin, listsAll: true);
+    public Task<VaultState> RunAsync(bool mayBegin = false) => _scheduler.StartNew(() => TakeTurnAsync(mayBegin, _limit.Token), _limit.Token).Unwrap();
 
     /// <summary>Finds where the regions and the vault part.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork.</returns>
@@ -165,7 +165,7 @@ internal sealed partial class VaultKeeper(
             isLast = _stopping.IsCancellationRequested;
             if (isLast && !supervisor.HasQuorum)
                 return;
-            await ((Task)StartTurnAsync(mayBegin: false, listsAll: isLast)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)RunAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_state.Error is null && !isLast)
                 merging.Wake();
             await _scheduler.StartNew(() => RehearseAsync(_stopping.Token), CancellationToken.None).Unwrap().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -194,16 +194,13 @@ internal sealed partial class VaultKeeper(
             await Task.Delay(rest, time, cancellationToken);
     }
 
-    private Task<VaultState> StartTurnAsync(bool mayBegin, bool listsAll) =>
-        _scheduler.StartNew(() => TakeTurnAsync(mayBegin, listsAll, _limit.Token), _limit.Token).Unwrap();
-
-    private async Task<VaultState> TakeTurnAsync(bool mayBegin, bool listsAll, CancellationToken cancellationToken)
+    private async Task<VaultState> TakeTurnAsync(bool mayBegin, CancellationToken cancellationToken)
     {
         RegionTraffic.AttributeTo(TrafficCause.Vault);
         await _turn.TakeAsync(cancellationToken);
         try
         {
-            return _state = await RunOnceAsync(mayBegin, listsAll, cancellationToken);
+            return _state = await RunOnceAsync(mayBegin, cancellationToken);
         }
         catch (ReplicationException exception)
         {
@@ -271,7 +268,7 @@ internal sealed partial class VaultKeeper(
         }
     }
 
-    private async Task<VaultState> RunOnceAsync(bool mayBegin, bool listsAll, CancellationToken cancellationToken)
+    private async Task<VaultState> RunOnceAsync(bool mayBegin, CancellationToken cancellationToken)
     {
         if (supervisor is not { HasQuorum: true, Configuration: { } configuration })
             throw new QuorumUnavailableException($"Too few regions have a vote. {supervisor.KeyObstacle}".TrimEnd());
@@ -283,7 +280,6 @@ internal sealed partial class VaultKeeper(
         }
 
         _vault ??= await OpenAsync(configuration.Deployment, mayBegin, cancellationToken);
-        _vault.Writer.ListsAllRegions = listsAll;
         var run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);
         if (await _vault.Writer.VerifyAsync(cancellationToken))
             run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);

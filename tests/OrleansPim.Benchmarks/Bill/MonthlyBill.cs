@@ -153,10 +153,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
 
     private double VaultStorage(double bytes) => bytes / Gigabyte * _providers[0].GigabyteMonth;
 
-    // The first region is always listed, and each of the others with the given frequency.
-    private Usage Listing(double blobs, int pageLength, double remote = 1) => new(
-        Listings: _providers.Select((provider, index) => (index == 0 ? 1 : remote) * blobs / Math.Min(pageLength, provider.KeysPerListing)).Sum(),
-        RemoteListed: (Regions - 1) * remote * blobs);
+    private Usage Listing(double blobs, int pageLength) => new(
+        Listings: _providers.Sum(provider => blobs / Math.Min(pageLength, provider.KeysPerListing)),
+        RemoteListed: (Regions - 1) * blobs);
 
     private BillLine[] Phones()
     {
@@ -178,7 +177,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
         var losses = (measured.LossCheck * _deployment.LossSearchesPerMonth) + (measured.LossSearch * _deployment.VerificationsPerMonth);
         var pages = Days * Math.Ceiling(subscribers / GarbagePage.DefaultLimit);
         var garbage = (measured.GarbageMonth * subscribers) + (measured.GarbagePage * pages) + new Usage(RemoteListed: (Regions - 1) * SubscriberDays);
-        var backups = (measured.Backup + Listing(subscribers, IRegionStore.MaximumPageSize, remote: 0.5)) * _deployment.BackupsPerMonth;
+        var backups = (measured.Backup + Listing(subscribers, IRegionStore.MaximumPageSize)) * _deployment.BackupsPerMonth;
         var backedUp = measured.BackedUpChange * SubscriberDays * (_workload.ChangesPerDay + LastUseCommits);
 
         // A comparison reads the unchanged registers once in each interval of verification.

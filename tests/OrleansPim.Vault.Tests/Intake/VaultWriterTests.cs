@@ -282,42 +282,6 @@ public sealed class VaultWriterTests : IDisposable
     });
 
     [Fact]
-    public Task Run_lists_a_quorum_of_regions_and_reads_a_changed_head_once() => GrainScheduler.RunAsync(async () =>
-    {
-        List<CountingRegionStore> stores = [.. _ann.Cluster.Faults.Select(store => new CountingRegionStore(store))];
-        var settings = _ann.Ledger.Settings with { Regions = _ann.Cluster.NewProcess(_ann.Cluster.NewSeals(), index => stores[index]) };
-        _writer = await VaultWriter.OpenAsync(settings, _vault.Store, VaultSample.Deployment, Stop);
-        await _ann.ProvisionAsync();
-        await RunAsync();
-        await _ann.ChangeAsync(StateWorld.NewContact("bob"));
-        var before = stores.ConvertAll(store => store.Reads);
-
-        int[] changed = [(await RunAsync()).Changed, (await RunAsync()).Changed];
-
-        Assert.Equal([1, 0], changed);
-        Assert.Equal([3, 2, 2], stores.Zip(before, (store, reads) => store.Reads - reads));
-    });
-
-    [Theory, InlineData(0), InlineData(1), InlineData(2)]
-    public Task Every_run_finds_a_change_that_one_region_has_missed(int lagging) => GrainScheduler.RunAsync(async () =>
-    {
-        await _ann.ProvisionAsync();
-        await RunAsync();
-        for (var run = 0; run < 2; run++)
-        {
-            _ann.Cluster.Lose(lagging);
-            var world = new SubscriberWorld(_ann.Cluster, _ann.Cluster.NewProcess());
-            await _ann.Cluster.DriveAsync(world.ChangeAsync(StateWorld.NewContact($"contact-{run}")));
-            await world.Ledger.DisposeAsync();
-            _ann.Cluster.Heal(lagging);
-
-            Assert.Equal(1, (await RunAsync()).Packs);
-        }
-
-        await AssertSameAsync();
-    });
-
-    [Fact]
     public Task A_vault_of_another_deployment_is_refused() => GrainScheduler.RunAsync(async () =>
     {
         await RunAsync();

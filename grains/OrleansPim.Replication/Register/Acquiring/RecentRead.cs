@@ -1,5 +1,4 @@
 using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register.Acquiring;
 
@@ -24,14 +23,6 @@ internal sealed class RecentRead(ReplicaClock clock, long beganAt, AnswerCollect
 
     /// <summary>The result; <see langword="null"/> once it is too old, or was dropped.</summary>
     public ReadResult? Result => clock.ElapsedSince(_endedAt) <= clock.Patience ? _result : null;
-
-    /// <summary>The version in each region that responded with the chosen value; none once there is no <see cref="Result"/>.</summary>
-    public List<KeyValuePair<RegionName, BlobVersion>> FindVersions() => Result is not { } result ? [] :
-    [
-        .. Voters.Regions.Zip(result.Answers.Snapshot())
-            .Where(one => one.Second is { Kind: AnswerKind.Record, Record: { } record } && record.WriteId == result.Value.WriteId)
-            .Select(one => KeyValuePair.Create(one.First.Name, one.Second.Version!.Value)),
-    ];
 
     /// <summary>Frees the responses.</summary>
     public void Drop() => _result = null;
