@@ -7,6 +7,13 @@ namespace OrleansPim.Client;
 /// </remarks>
 internal static class ConfirmedAddresses
 {
+    /// <summary>How long the grain answers a repeated recovery with the same password.</summary>
+    private static readonly TimeSpan RepeatWindow = TimeSpan.FromMinutes(10);
+
+    /// <summary>Whether a recovery can still be repeated. It has ended the address's confirmation, and its retry must find the account.</summary>
+    public static bool WasJustRecovered(SubscriberInfo info, DateTimeOffset now) =>
+        info.Devices.Any(device => device.Kind == DeviceKind.Account && now - device.CreatedAt < RepeatWindow);
+
     /// <summary>Whether a text can be an address.</summary>
     public static bool IsAddress(string text) => text.Length <= SubscriberProfile.MaximumLength && text.Contains('@', StringComparison.Ordinal);
 
@@ -35,7 +42,7 @@ internal static class ConfirmedAddresses
         }
 
         var found = new List<SubscriberId>();
-        PimException? failure = candidates.IsComplete ? null : new UnavailableException("The directory of email addresses is incomplete or outdated.");
+        PimException? failure = null;
         foreach (var candidate in candidates.Subscribers)
         {
             try
@@ -53,15 +60,25 @@ internal static class ConfirmedAddresses
             }
         }
 
-        return new AddressOwners(found, failure);
+        return failure is null && !candidates.IsComplete
+            ? new AddressOwners(found, new UnavailableException("The directory of email addresses is incomplete or outdated.")) { AreCandidatesRead = true }
+            : new AddressOwners(found, failure);
     }
 
     /// <summary>Returns the only subscriber who has confirmed an address; <see langword="null"/> if there are none or several, or it is a user name.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="address">The text, in lower case.</param>
+    /// <param name="isOwn">
+    /// Whether the asker has proved to own the address. An incomplete directory then fails only an unknown address, a difference that strangers must not see.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="PimException">The directory or a candidate cannot be read.</exception>
-    public static async Task<SubscriberId?> FindOnlyOwnerAsync(this PimClient client, string address, CancellationToken cancellationToken)
+    public static async Task<SubscriberId?> FindOnlyOwnerAsync(this PimClient client, string address, bool isOwn, CancellationToken cancellationToken)
     {
-        var (found, failure) = await client.FindOwnersAsync(address, wasConfirmed: null, cancellationToken).ConfigureAwait(false);
-        return failure is not null ? throw failure : found is [var only] ? only : null;
+        var owners = await client.FindOwnersAsync(address, wasConfirmed: null, cancellationToken).ConfigureAwait(false);
+        if (owners.Failure is { } failure && !(isOwn && owners is { AreCandidatesRead: true, Found.Count: > 0 }))
+            throw failure;
+        return owners.Found is [var only] ? only : null;
     }
 
     private static async Task<SubscriberInfo?> FindInfoAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken)
@@ -80,4 +97,8 @@ internal static class ConfirmedAddresses
 /// <summary>The subscribers who have confirmed an address.</summary>
 /// <param name="Found">Those who are known.</param>
 /// <param name="Failure">Why there may be more; <see langword="null"/> if there are not.</param>
-internal sealed record AddressOwners(IReadOnlyList<SubscriberId> Found, PimException? Failure);
+internal sealed record AddressOwners(IReadOnlyList<SubscriberId> Found, PimException? Failure)
+{
+    /// <summary>Whether the failure is only that the directory may lack some subscribers.</summary>
+    public bool AreCandidatesRead { get; init; }
+}

@@ -4,7 +4,8 @@ namespace OrleansPim.Client;
 /// <remarks>
 /// Every call carries the credential of the sign-in, and so do those of the parts, streams and enumerations that the client returns. After a revocation or the
 /// account's deletion, each throws <see cref="InvalidException"/> with <see cref="InvalidReason.CredentialRevoked"/>. A call that needs an owner's password or
-/// an operator throws <see cref="InvalidReason.NotAuthorized"/>. Thread-safe; it holds no resources, and may be kept for any time.
+/// an operator throws <see cref="InvalidReason.NotAuthorized"/>. While the account is suspended, each call throws
+/// <see cref="InvalidReason.AccountSuspended"/>. Thread-safe; it holds no resources, and may be kept for any time.
 /// </remarks>
 public interface ISignedInClient : ISubscriberClient
 {

@@ -22,7 +22,7 @@ internal sealed class PositionSync(SubscriberClient subscriber, CallPolicy polic
     public async Task<ChangePage> ReadWithBodiesAsync(string? position, CancellationToken cancellationToken)
     {
         var request = Positions.ToRequest(position, device);
-        var (page, bodies) = await new BodyPages(subscriber, collection, memory: null).SyncAsync(request, cancellationToken).ConfigureAwait(false);
+        var (page, bodies) = await new BodyPages(subscriber.ForDevice, collection, memory: null).SyncAsync(request, cancellationToken).ConfigureAwait(false);
         var told = Positions.ToPage(page) with { Bodies = bodies };
         return Reports(told, page!) ? told : throw subscriber.Fail(CheckKind.Sync, "a page differs from the one that the grain returned");
     }
@@ -46,7 +46,7 @@ internal sealed class PositionSync(SubscriberClient subscriber, CallPolicy polic
     {
         var first = Positions.ToRequest(position, device);
         var since = position is null ? 0 : first.Since;
-        var pages = SyncCheck.RunAsync(subscriber, since, (client, stop) => loop(client, first, stop), Reports, cancellationToken);
+        var pages = SyncCheck.RunAsync(subscriber.ForDevice, since, (client, stop) => loop(client, first, stop), Reports, cancellationToken);
         await foreach (var page in pages.ConfigureAwait(false))
             yield return page;
     }

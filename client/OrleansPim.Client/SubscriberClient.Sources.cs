@@ -11,6 +11,10 @@ public partial class SubscriberClient
     /// <summary>Gets the observer that <see cref="ObservedBy"/> attached.</summary>
     internal CallObserver? Observer { get; private init; }
 
+    /// <summary>Gets the client for a sync that leaves the library. Whoever has signed in, it makes a device delete what the account lacks (rule L8).</summary>
+    internal SubscriberClient ForDevice =>
+        _policy.Binding is { IsForPerson: true } caller ? Copy(_view, _batch, Observer, _policy.For(caller with { IsForPerson = false })) : this;
+
     /// <summary>Returns a client for the same subscriber, for one request on a collection from another source.</summary>
     /// <param name="info">The subscriber's information, which is not read again.</param>
     /// <param name="source">The source that serves all calls on that collection and all content calls.</param>
@@ -19,6 +23,8 @@ public partial class SubscriberClient
     /// <summary>Returns a client for one user action. The requests that it builds from lists of changes form a single event in the history.</summary>
     /// <param name="fileName">The name of the imported file, or <see langword="null"/>.</param>
     public SubscriberClient InBatch(string? fileName) => Copy(_view, new ChangeBatch(_requestIds.Next(), fileName), Observer);
+
+    Task<SyncPage?> ISubscriberClient.SyncAsync(SyncRequest request, CancellationToken cancellationToken) => ForDevice.SyncAsync(request, cancellationToken);
 
     /// <summary>Returns a client whose calls an observer sees, as do those of all clients that are made from it.</summary>
     internal SubscriberClient ObservedBy(CallObserver? observer) => Copy(_view, _batch, observer);
@@ -57,8 +63,14 @@ public partial class SubscriberClient
     internal ValueTask<byte[]> ReadBodyAsync(byte[]? inline, ContentReference? content, CancellationToken cancellationToken) =>
         ContentReader.ReadAllAsync(this, inline, content, cancellationToken);
 
-    private SubscriberClient Copy(HomeView? view, ChangeBatch? batch, CallObserver? observer) =>
-        new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = view, _batch = batch, Observer = observer, Entry = Entry };
+    private SubscriberClient Copy(HomeView? view, ChangeBatch? batch, CallObserver? observer, CallPolicy? policy = null) =>
+        new(Id, _grain, policy ?? _policy, _requestIds, _instruments, _quota, _checksItems)
+        {
+            _view = view,
+            _batch = batch,
+            Observer = observer,
+            Entry = Entry,
+        };
 
     private ICollectionSource? SourceOf(CollectionId collection) => Source is { } source && source.Id == collection ? source : null;
 }

@@ -95,13 +95,14 @@ public static class FrontEnd
                 InvalidException { Reason: InvalidReason.NotAuthorized } => 403,
                 InvalidException { Reason: InvalidReason.PositionExpired } => 410,
                 InvalidException { Reason: InvalidReason.TooLarge } => 413,
-                InvalidException => 400,
+                InvalidException { Reason: InvalidReason.AccountSuspended or InvalidReason.UploadLimit } => 429,
+                InvalidException { Reason: not InvalidReason.ContentMissing } => 400,
                 _ => 503,   // never an empty list: the phone keeps its copy and retries
             };
             http.Response.Clear();
             if (status == 401)
                 http.Response.Headers.WWWAuthenticate = "Basic realm=\"OrleansPim\"";
-            if (CallPolicy.RetryAfterOf(failure) is { } wait)
+            if ((status == 429 ? TimeSpan.FromMinutes(5) : CallPolicy.RetryAfterOf(failure)) is { } wait)
                 http.Response.Headers.RetryAfter = Math.Ceiling(wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
             await Results.Problem(status == 503 ? "Retry later." : failure.Message, statusCode: status).ExecuteAsync(http);
         }

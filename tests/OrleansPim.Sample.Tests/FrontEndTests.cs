@@ -14,6 +14,7 @@ using OrleansPim.Client;
 using OrleansPim.Client.Testing;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Sample.Tests;
 
@@ -90,6 +91,21 @@ public sealed class FrontEndTests : IAsyncLifetime
         using var body = new LateContent(Card("late", ""), () => ann.RevokeDeviceAsync(Phone, Stop));
 
         Assert.Equal(HttpStatusCode.Unauthorized, (await _phone.PutAsync($"/items/late.vcf?{Contacts}", body, Stop)).StatusCode);
+        Assert.Null(await ann.GetItemAsync(CollectionId.Contacts, new ItemName("late.vcf"), Stop));
+    }
+
+    [Fact]
+    public async Task Suspended_phone_gets_429_and_stores_nothing()
+    {
+        var ann = _pim.Operator.Subscriber(Ann);
+        var suspend = new SuspendAccount(new AccountSuspension(DateTimeOffset.UnixEpoch, "billing", IsByProgram: true));
+        _phone.DefaultRequestHeaders.ExpectContinue = true;
+        using var body = new LateContent(Card("late", ""), () => ann.Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), suspend, Stop));
+
+        HttpResponseMessage[] answers =
+            [await _phone.PutAsync($"/items/late.vcf?{Contacts}", body, Stop), await _phone.GetAsync($"/changes?{Contacts}", Stop)];
+
+        Assert.All(answers, answer => Assert.Equal((HttpStatusCode.TooManyRequests, true), (answer.StatusCode, answer.Headers.RetryAfter is not null)));
         Assert.Null(await ann.GetItemAsync(CollectionId.Contacts, new ItemName("late.vcf"), Stop));
     }
 

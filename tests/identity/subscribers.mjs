@@ -1,5 +1,6 @@
 // An OpenID provider for subscribers, with the clients "portal" and "app". It prints the port of the loopback address on which it listens.
 // Any login is accepted. "ann" has the verified address ann@example.org, "ann~2" is another person with that address, and "ann~unverified" has not verified it.
+// The ID tokens of "ann~unsigned" and "ann~forged" have no signature and a wrong one.
 // The library's own pages load fonts from the internet, so all pages are replaced.
 import { createServer } from 'node:http';
 import Provider from 'oidc-provider';
@@ -41,6 +42,15 @@ const provider = new Provider(issuer, {
 
 // The gateways get their ports after the provider has started.
 provider.Client.prototype.redirectUriAllowed = (uri) => /^http:\/\/127\.0\.0\.1(:\d+)?\/(sign-in\/provider\/callback|app)$/.test(uri);
+
+provider.use(async (context, next) => {
+  await next();
+  if (!context.body?.id_token) return;
+  const [header, claims, signature] = context.body.id_token.split('.');
+  const { sub } = JSON.parse(Buffer.from(claims, 'base64url'));
+  if (sub.endsWith('~unsigned')) context.body.id_token = `${Buffer.from('{"alg":"none"}').toString('base64url')}.${claims}.`;
+  if (sub.endsWith('~forged')) context.body.id_token = `${header}.${claims}.${Buffer.from(signature, 'base64url').reverse().toString('base64url')}`;
+});
 
 const serve = provider.callback();
 server.on('request', async (request, response) => {

@@ -12,9 +12,25 @@ internal static class AccountCommands
     {
         subscriber.Subcommands.Add(Delete(context));
         subscriber.Subcommands.Add(Return(context));
+        subscriber.Subcommands.Add(Unlink(context));
         subscriber.Subcommands.Add(CarrierCommands.CreatePlan(context));
         subscriber.Subcommands.Add(CarrierCommands.CreateRecycle(context));
         subscriber.Subcommands.Add(CarrierCommands.CreateDropOutbox(context));
+    }
+
+    private static Command Unlink(CommandContext context)
+    {
+        var id = Id();
+        var command = new Command("unlink", "Unlink an account from its single sign-on identity. Verify the person first.") { id };
+        context.SetAction(
+            command,
+            async (client, parsed, cancellationToken) =>
+            {
+                await client.UnlinkAsync(parsed.GetRequiredValue(id), cancellationToken).ConfigureAwait(false);
+                return new AccountUnlinked(parsed.GetRequiredValue(id));
+            },
+            static (printer, unlinked) => printer.Line($"Subscriber {unlinked.Id} is unlinked. The next sign-in through the provider links the account."));
+        return command;
     }
 
     private static Command Delete(CommandContext context)
@@ -50,4 +66,6 @@ internal static class AccountCommands
     private static Argument<string> Id() => new("id") { Description = "The subscriber's id." };
 
     private sealed record AccountReturned(string Id);
+
+    private sealed record AccountUnlinked(string Id);
 }

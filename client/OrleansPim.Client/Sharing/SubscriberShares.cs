@@ -39,7 +39,7 @@ public sealed class SubscriberShares
     /// <exception cref="UnknownOutcomeException">Also thrown if the grant was committed but the invitation may not have arrived.</exception>
     public async Task<RefusalReason?> GiveAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {
-        share = share with { Recipient = await _client.FindOnlyOwnerAsync(share.With.Value, cancellationToken).ConfigureAwait(false) };
+        share = share with { Recipient = await _client.FindOnlyOwnerAsync(share.With.Value, isOwn: false, cancellationToken).ConfigureAwait(false) };
         var result = await GrantAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         if (result.Offer is not { } offer)
             return result.Refusal;

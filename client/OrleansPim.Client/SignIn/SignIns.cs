@@ -1,11 +1,21 @@
+using System.Runtime.CompilerServices;
+
 namespace OrleansPim.Client.SignIn;
 
 /// <summary>Exchanges a password, a link or a recovery code for a client that is bound to its credential.</summary>
 internal readonly struct SignIns(PimClient client)
 {
     /// <inheritdoc cref="IPimClient.SignInAsync"/>
-    public async Task<ISignedInClient?> ByPasswordAsync(SubscriberId id, string password, bool isForPerson, CancellationToken cancellationToken) =>
-        await CheckAsync(id, password, isForPerson, cancellationToken).ConfigureAwait(false) is { } credential ? client.Bind(credential, isForPerson) : null;
+    public async Task<ISignedInClient?> ByPasswordAsync(SubscriberId name, string password, bool isForPerson, CancellationToken cancellationToken)
+    {
+        await foreach (var id in AccountsOfAsync(name, wasConfirmed: null, cancellationToken).ConfigureAwait(false))
+        {
+            if (await CheckAsync(id, password, isForPerson, cancellationToken).ConfigureAwait(false) is { } credential)
+                return client.Bind(credential, isForPerson);
+        }
+
+        return null;
+    }
 
     /// <inheritdoc cref="IPimClient.SignInByLinkAsync"/>
     public async Task<ISignedInClient?> ByLinkAsync(string token, RequestId attempt, CancellationToken cancellationToken)
@@ -20,10 +30,34 @@ internal readonly struct SignIns(PimClient client)
     }
 
     /// <inheritdoc cref="IPimClient.RedeemAsync"/>
-    public async Task<Redemption> RedeemAsync(SubscriberId id, string secret, RequestId attempt, CancellationToken cancellationToken)
+    public async Task<Redemption> RedeemAsync(SubscriberId name, string secret, RequestId attempt, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(secret);
-        var result = await client.Operator.Subscriber(id).Access.RedeemAsync(secret, attempt, cancellationToken).ConfigureAwait(false);
+        var now = client.Policy.Time.GetUtcNow();
+        await foreach (var id in AccountsOfAsync(name, info => ConfirmedAddresses.WasJustRecovered(info, now), cancellationToken).ConfigureAwait(false))
+        {
+            var result = await client.Operator.Subscriber(id).Access.RedeemAsync(secret, attempt, cancellationToken).ConfigureAwait(false);
+            if (result.Refusal != RefusalReason.ItemMissing)
+                return await ContinueAsync(id, result, attempt, cancellationToken).ConfigureAwait(false);
+        }
+
+        return new Redemption(new AddDeviceResult(null, RefusalReason.ItemMissing), null);
+    }
+
+    // The account of that name, and then those that have confirmed it as their address. It throws instead of ending if there may be more.
+    private async IAsyncEnumerable<SubscriberId> AccountsOfAsync(
+        SubscriberId name, Func<SubscriberInfo, bool>? wasConfirmed, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        yield return name;
+        var (owners, failure) = await client.FindOwnersAsync(name.Value, wasConfirmed, cancellationToken).ConfigureAwait(false);
+        foreach (var owner in owners)
+            yield return owner;
+        if (failure is not null)
+            throw failure;
+    }
+
+    private async Task<Redemption> ContinueAsync(SubscriberId id, AddDeviceResult result, RequestId attempt, CancellationToken cancellationToken)
+    {
         try
         {
             if (result.Credential is not { Password: var password }

@@ -8,9 +8,6 @@ internal sealed class SignedInClient(
 {
     public DeviceId Device => credential.Device;
 
-    // Rule L8: whoever has signed in, a sync makes a device delete what the account lacks.
-    private SubscriberClient ForDevice => Policy.Binding!.IsForPerson ? client.Bind(credential, isForPerson: false) : this;
-
     public string CreateSession(TimeSpan lifetime) => new SessionTokens(Policy).Create(credential, Policy.Binding!.IsForPerson, lifetime);
 
     public async Task<ISignedInClient> RememberBrowserAsync(RequestId browser, string name, CancellationToken cancellationToken) =>
@@ -19,17 +16,4 @@ internal sealed class SignedInClient(
             : throw CallerCredential.Revoked();
 
     public Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(CancellationToken cancellationToken) => client.OrdersOfAsync(this, cancellationToken);
-
-    Task<SyncPage?> ISubscriberClient.SyncAsync(SyncRequest request, CancellationToken cancellationToken) => ForDevice.SyncAsync(request, cancellationToken);
-
-    IAsyncEnumerable<SyncPage> ISubscriberClient.WatchAsync(SyncRequest request, CancellationToken cancellationToken) =>
-        ForDevice.WatchAsync(request, cancellationToken);
-
-    IAsyncEnumerable<ChangePage> ISubscriberClient.CatchUpAsync(
-        CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
-        ForDevice.CatchUpAsync(collection, position, device, cancellationToken);
-
-    IAsyncEnumerable<ChangePage> ISubscriberClient.FollowAsync(
-        CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
-        ForDevice.FollowAsync(collection, position, device, cancellationToken);
 }

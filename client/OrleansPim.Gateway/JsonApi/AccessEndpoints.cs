@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -56,6 +57,7 @@ internal sealed class AccessEndpoints(RequestIdSource requestIds)
 
     public static async Task<Ok<AddedDeviceModel>> AddAsync(HttpContext http)
     {
+        SubscriberProvider.RequireOwnerPasswords(http);
         var (call, model) = (JsonCall.Of(http), await JsonBody.ReadAsync<NewDeviceModel>(http, JsonApiLimits.SettingBytes, "device"));
         if (model.Name.Trim() is not { Length: > 0 } name || !LinkRequest.IsName(name))
             throw HttpRefusal.BadRequest($"The name must be one line of 1 to {LinkRequest.MaximumNameLength} characters.");
@@ -68,6 +70,7 @@ internal sealed class AccessEndpoints(RequestIdSource requestIds)
 
     public async Task<Ok<DevicesModel>> SignOutAsync(HttpContext http, [TextParameter(DeviceText)] string device)
     {
+        SubscriberProvider.RequireOwnerPasswords(http);
         var (call, id) = (JsonCall.Of(http), DeviceId.Parse(device));
         if (id == call.Device)
             throw RefusedException.Of(RefusalReason.NotAllowed, "A device cannot sign itself out, because it could not undo that. Use another device.");
@@ -80,6 +83,7 @@ internal sealed class AccessEndpoints(RequestIdSource requestIds)
 
     public async Task<Ok<DevicesModel>> ReinstateAsync(HttpContext http, [TextParameter(DeviceText)] string device)
     {
+        SubscriberProvider.RequireOwnerPasswords(http);
         var call = JsonCall.Of(http);
         return await call.Subscriber.Access.LetInAsync(requestIds.Next(), DeviceId.Parse(device), call.Device, call.Cancellation) switch
         {

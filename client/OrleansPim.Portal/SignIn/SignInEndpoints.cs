@@ -11,9 +11,6 @@ internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, 
     /// <summary>The page after a session of the identity provider has ended.</summary>
     public const string SignedOut = $"/sign-in?{SignInGate.SignedOutParameter}=1";
 
-    /// <summary>How long the grain answers a repeated recovery with the same password.</summary>
-    private static readonly TimeSpan RepeatWindow = TimeSpan.FromMinutes(10);
-
     public void Map(PortalRoutes routes)
     {
         routes.GetOpen("/sign-in", guest => Task.FromResult(guest.Show<SignInPage>(new SignInForm(SignInReason.First, string.Empty))));
@@ -64,9 +61,7 @@ internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, 
             ? await redemptions.ShowAsync(guest, id, credential)
             : null;
 
-        // A recovery ends the address's confirmation, and a second click must still find the account.
-        bool WasJustRecovered(SubscriberInfo info) =>
-            info.Devices.Any(device => device.Kind == DeviceKind.Account && guest.Words.Now - device.CreatedAt < RepeatWindow);
+        bool WasJustRecovered(SubscriberInfo info) => ConfirmedAddresses.WasJustRecovered(info, guest.Words.Now);
 
         IResult Refuse(string key, int status) => guest.Show<RecoveryPage>(new RecoveryForm(guest.Field("user"), guest.Words[key]), status);
     }

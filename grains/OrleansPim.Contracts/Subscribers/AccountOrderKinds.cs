@@ -48,6 +48,9 @@ public static class AccountOrderKinds
     /// <summary>The account was deleted.</summary>
     public const string DeleteAccount = "delete-account";
 
+    /// <summary>The account was unlinked from its identity at the provider.</summary>
+    public const string Unlink = "unlink";
+
     /// <summary>The plan was changed.</summary>
     public const string Plan = "plan";
 

@@ -40,7 +40,6 @@ internal static class SignOutDecider
     }
 
     /// <summary>Revokes a device for an operator or a program, which may end any of them.</summary>
-    /// <remarks>For <see cref="DeviceId.Provider"/>, it also unlinks the account from its identity, even if no browser is signed in.</remarks>
     public static Decision<bool> DecideRevocation(SubscriberState state, RequestId requestId, DeviceId device, DateTimeOffset time)
     {
         if (state.Requests.Find(requestId) is { } done)
@@ -48,13 +47,20 @@ internal static class SignOutDecider
 
         // That there was none is remembered as well: an earlier attempt that reaches its silo later would revoke a device that was added since.
         var found = state.Devices.GetValueOrDefault(device.Value);
-        var unlinks = device == DeviceId.Provider && state.Access().Provider is not null;
-        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null || unlinks } };
+        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null } };
         if (found is not null)
-            content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time).SignOut(unlinks ? ProviderDecider.Unlink : null));
-        else if (unlinks)
-            content.Mutations.Add(AccessEntry.Change(state, Unlink));
-        return Decision<bool>.Commit(content, _ => found is not null || unlinks).EvenIfDeleted();
+            content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time).SignOut());
+        return Decision<bool>.Commit(content, _ => found is not null).EvenIfDeleted();
+    }
+
+    /// <summary>Unlinks the account from its identity at the provider. No revocation does that, because anyone who has the claim can link it next.</summary>
+    public static Decision<int> DecideUnlink(SubscriberState state, RequestId requestId, DateTimeOffset time)
+    {
+        if (IsDone(state, requestId) || state.Access().Provider is null)
+            return Decision<int>.Nothing(0);
+        return state.Devices.GetValueOrDefault(DeviceId.Provider.Value) is { } browsers
+            ? AccessEntry.Commit(0, new Revocation(state, browsers, DeviceId.Administration, time).SignOut(ProviderDecider.Unlink))
+            : AccessEntry.Commit(state, 0, Unlink);
 
         void Unlink(StoredAccess access)
         {

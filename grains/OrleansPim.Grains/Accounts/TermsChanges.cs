@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Scheduling;
@@ -26,6 +27,12 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
         ChangeRules.Check(requestId, DeviceId.Administration);
         TermsDecider.Check(change);
         RequireUpgrade(subscriber.Settings.Regions);
+        if (change is UnlinkIdentity)
+        {
+            return await changes.RunAsync(
+                requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, requestId, time), cancellationToken);
+        }
+
         var dropped = await changes.RunAsync(
             requestId, DeviceId.Administration, (state, _) => TermsDecider.Decide(state, requestId, change), cancellationToken);
         if (change is ResumeAccount && subscriber.Loader.Current?.Committed is { Scheduling.Jobs.Count: > 0 })

@@ -74,7 +74,7 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
         {
             await subscriber.Readers.RequireAsync(cancellationToken);
         }
-        catch (InvalidException refusal) when (refusal.Reason == InvalidReason.CredentialRevoked)
+        catch (InvalidException refusal) when (refusal.Reason is InvalidReason.CredentialRevoked or InvalidReason.AccountSuspended)
         {
             // The refusal would tell the caller that nothing changed.
             CallContext.DropCredential();

@@ -27,6 +27,8 @@ internal readonly struct ChangeAuthorization
     private ChangeAuthorization(CallContext context, bool? isValidElsewhere) =>
         (_credential, _isForPerson, _isValidElsewhere) = (context.Credential, context.IsForPerson, isValidElsewhere);
 
+    private bool IsSuspendedElsewhere { get; init; }
+
     /// <summary>Reads the credential of the current call. The credential of another subscriber is checked at that subscriber's grain.</summary>
     /// <param name="own">The subscriber whose ledger is changed.</param>
     /// <param name="findSubscriber">Returns another subscriber's grain; <see langword="null"/> if none can be reached.</param>
@@ -45,8 +47,9 @@ internal readonly struct ChangeAuthorization
 
         // The service asks. With the credential, a deleted account would refuse the read, and a retry would not get its first result.
         CallContext.DropCredential();
-        var info = SuspendedAccount.Check(await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken));
-        return new ChangeAuthorization(context, credential.IsValidIn(info));
+        var info = await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
+        var isSuspended = info.Status == AccountStatus.Suspended;
+        return new ChangeAuthorization(context, !isSuspended && credential.IsValidIn(info)) { IsSuspendedElsewhere = isSuspended };
     }
 
     /// <summary>Refuses every credential. Call it first in a change that only an operator may make.</summary>
@@ -70,6 +73,8 @@ internal readonly struct ChangeAuthorization
             return decide(state, time);
         var device = _isValidElsewhere is null ? state.FindDevice(credential) : null;
         var isValid = _isValidElsewhere ?? device is not null;
+        if (IsSuspendedElsewhere && state.Requests.Find(requestId) is null)
+            return Refuse<TResult>(AccountSuspension.Refusal());
         if (!isValid && state.Requests.Find(requestId) is null)
             return Refuse<TResult>(_isValidElsewhere is null ? DeletedAccount.Revoked(state) : CallerCredential.Revoked());
         if (device is not null && !_isForPerson && TotalLossHold.IsSet(state) && state.Requests.Find(requestId) is null)

@@ -13,10 +13,6 @@ internal static class SuspendedAccount
     /// <exception cref="InvalidException">The account is suspended.</exception>
     public static SubscriberState Check(SubscriberState state, SubscriberId id) => Refuses(state, id) ? throw AccountSuspension.Refusal() : state;
 
-    /// <summary>Returns the information about a share's recipient, unless that account is suspended.</summary>
-    /// <exception cref="InvalidException">The account is suspended.</exception>
-    public static SubscriberInfo Check(SubscriberInfo caller) => caller.Status == AccountStatus.Suspended ? throw AccountSuspension.Refusal() : caller;
-
     /// <summary>Returns the decision, or one whose answer throws if the account is suspended and one of its devices calls.</summary>
     public static Decision<TResult> Check<TResult>(SubscriberState state, SubscriberId id, RequestId requestId, Decision<TResult> decision)
     {

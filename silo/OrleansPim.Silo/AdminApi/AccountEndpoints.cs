@@ -8,17 +8,27 @@ using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Deletes accounts, brings them back and empties their outboxes, for operators.</summary>
+/// <summary>Deletes accounts, brings them back, unlinks them and empties their outboxes, for operators.</summary>
 internal static class AccountEndpoints
 {
     private static readonly ActionKind Drop = AccountActions.Access("discard the waiting invitations", AccountOrderKinds.DropOutbox);
+
+    private static readonly ActionKind Unlink = AccountActions.Access("unlink the account from its single sign-on identity", AccountOrderKinds.Unlink);
 
     public static void MapAccounts(this IEndpointRouteBuilder routes)
     {
         routes.MapDelete("/subscribers/{id}", DeleteAsync).NeedsToAct(OperatorRole.Support);
         routes.MapPost("/subscribers/{id}/return", ReturnAsync).NeedsToAct(OperatorRole.Support);
         routes.MapDelete("/subscribers/{id}/outbox", DropOutboxAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapDelete("/subscribers/{id}/identity", UnlinkAsync).NeedsToAct(OperatorRole.Operator);
     }
+
+    private static Task<IResult> UnlinkAsync(string id, AccountControl control, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(Unlink, [id], async () =>
+        {
+            await control.ChangeAsync(SubscriberId.Parse(id), new UnlinkIdentity(), cancellationToken);
+            return TypedResults.NoContent();
+        });
 
     private static Task<IResult> DropOutboxAsync(string id, AccountControl control, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(Drop, [id], async () =>

@@ -26,6 +26,8 @@ public sealed class SignInTests : IAsyncDisposable
         ["upload"] = ann => ann.WriteContentAsync(new MemoryStream([1]), Stop),
         ["listing"] = ann => ann.ListItemsAsync(new() { Collection = CollectionId.Contacts }, Stop).ToListAsync(Stop).AsTask(),
         ["sync"] = ann => ann.CatchUpAsync(CollectionId.Contacts, null, Phone, Stop).ToListAsync(Stop).AsTask(),
+        [nameof(ISignedInClient.Queries)] = ann => ann.Queries.ReadChangesAsync(CollectionId.Contacts, null, Phone, Stop),
+        ["export"] = ann => ann.ExportAsync(Stream.Null, Stop),
         [nameof(ISignedInClient.History)] = ann => ann.History.ReadAsync(new(), Stop),
         [nameof(ISignedInClient.Access)] = ann => ann.Access.GetAsync(Stop),
         [nameof(ISignedInClient.Push)] = ann => ann.Push.GetMarksAsync(Phone, Stop),
@@ -64,6 +66,56 @@ public sealed class SignInTests : IAsyncDisposable
         await ann.DeleteAccountAsync(Stop);
 
         Assert.True((await RefusedAsync(InvalidReason.CredentialRevoked, () => Parts[part](ann))).IsAccountDeleted);
+    }
+
+    [Theory, MemberData(nameof(PartNames))]
+    public async Task Every_part_pauses_during_a_suspension(string part)
+    {
+        var (ann, access) = (await AddAsync(Ann), _pim.Operator.Subscriber(Ann).Access);
+
+        await access.ChangeAccountAsync(NewId, new SuspendAccount(new AccountSuspension(_time.GetUtcNow(), "billing", IsByProgram: true)), Stop);
+
+        await RefusedAsync(InvalidReason.AccountSuspended, () => Parts[part](ann));
+        await access.ChangeAccountAsync(NewId, new ResumeAccount(IsByProgram: true), Stop);
+        await Parts[part](ann);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Person_gets_no_delta_after_a_total_loss_also_from_a_derived_client(bool isDerived)
+    {
+        _pim.DeclareTotalLoss();
+        ISubscriberClient person = (await _pim.Client.SignInPersonAsync(Ann, await ProvisionAsync(Ann), Stop))!;
+        person = isDerived ? ((SubscriberClient)person).InBatch(fileName: null) : person;
+
+        await Assert.ThrowsAsync<UnavailableException>(() => person.Queries.ReadChangesAsync(CollectionId.Contacts, null, Phone, Stop));
+        await Assert.ThrowsAsync<UnavailableException>(() => person.CatchUpAsync(CollectionId.Contacts, null, Phone, Stop).ToListAsync(Stop).AsTask());
+        await Assert.ThrowsAsync<UnavailableException>(() => person.SyncAsync(new() { Collection = CollectionId.Contacts, Since = 0 }, Stop));
+        Assert.Empty((await person.Queries.SearchAsync(new(CollectionId.Contacts, "bob"), Stop)).Items);
+        await person.ExportAsync(Stream.Null, Stop);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Retry_during_a_suspension_is_not_told_that_its_committed_change_failed(bool isThroughShare)
+    {
+        var (ann, bob) = (await AddAsync(Ann), await AddAsync(Bob));
+        await ann.Shares.GiveAsync(NewId, ann.Device, new GiveShare(CollectionId.Contacts, Bob, ShareAccess.ReadWrite), Stop);
+        var link = Assert.Single(await bob.Shares.ListAsync(Stop)).Link;
+        await bob.Shares.AnswerAsync(NewId, bob.Device, link.Id, ShareState.Accepted, Stop);
+        var (shared, write) = (await bob.Shares.OpenAsync(link.Address, Stop), Contact with { Collection = link.Address, RequestId = NewId });
+        var stored = await shared.WriteItemAsync(write, Card("a"), Stop);
+        var restore = new RestoreRequest { Sequence = stored.Sequence - 1, By = Phone, Order = NewId };
+        await ann.RestoreAsync(restore, Stop);
+        var suspension = new SuspendAccount(new AccountSuspension(_time.GetUtcNow(), "billing", IsByProgram: true));
+
+        await _pim.Operator.Subscriber(isThroughShare ? Bob : Ann).Access.ChangeAccountAsync(NewId, suspension, Stop);
+
+        if (isThroughShare)
+            Assert.Equal(stored.Sequence, (await shared.WriteItemAsync(write, Card("a"), Stop)).Sequence);
+        else
+            await Assert.ThrowsAsync<UnknownOutcomeException>(() => ann.RestoreAsync(restore, Stop));
+        await RefusedAsync(InvalidReason.AccountSuspended, () => isThroughShare
+            ? shared.WriteItemAsync(write with { RequestId = NewId }, Card("a"), Stop)
+            : ann.RestoreAsync(restore with { Order = NewId }, Stop));
     }
 
     [Theory, MemberData(nameof(PartNames))]

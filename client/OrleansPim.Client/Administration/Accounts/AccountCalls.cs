@@ -7,6 +7,10 @@ public static class AccountCalls
     public static Task<DroppedMessages> DropOutboxAsync(this AdministrationClient client, string id, CancellationToken cancellationToken) =>
         client.Calls.SendAsync<DroppedMessages>(HttpMethod.Delete, $"admin/subscribers/{AdministrationCalls.Segment(id)}/outbox", null, cancellationToken);
 
+    /// <summary>Unlinks an account from its identity at the provider. The next person whose token names the account links it.</summary>
+    public static Task UnlinkAsync(this AdministrationClient client, string id, CancellationToken cancellationToken) =>
+        client.Calls.TellAsync(HttpMethod.Delete, $"admin/subscribers/{AdministrationCalls.Segment(id)}/identity", null, cancellationToken);
+
     /// <summary>Sets how many accounts a program may suspend, delete or downgrade within 24 hours.</summary>
     public static Task<ProgramShare> GrantShareAsync(this AdministrationClient client, string name, int accounts, CancellationToken cancellationToken) =>
         client.Calls.SendAsync<ProgramShare>(

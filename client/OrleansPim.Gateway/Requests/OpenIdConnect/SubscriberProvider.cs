@@ -26,7 +26,7 @@ internal sealed partial class SubscriberProvider(
     public BearerTokens? Tokens { get; } =
         options.Value is { Issuer: { Length: > 0 } issuer } set ? new BearerTokens(issuer, set.Audience, "The token", time) : null;
 
-    /// <summary>Call it before an owner's action that a password authorizes, which would bypass the provider's second factor.</summary>
+    /// <summary>Call it before a password changes the devices or deletes the account, which would bypass the provider's second factor.</summary>
     /// <exception cref="HttpRefusal">403: the provider is required.</exception>
     public static void RequireOwnerPasswords(HttpContext http)
     {
@@ -53,7 +53,7 @@ internal sealed partial class SubscriberProvider(
                 StatusCodes.Status429TooManyRequests, $"A person can sign in {MaximumSignIns} times in {Window.TotalMinutes:0} minutes. Try again later.");
         }
 
-        var owner = Options.SubscriberClaim == ProviderClaims.Email ? await client.FindOnlyOwnerAsync(name, http.RequestAborted) : null;
+        var owner = Options.SubscriberClaim == ProviderClaims.Email ? await client.FindOnlyOwnerAsync(name, isOwn: true, http.RequestAborted) : null;
         if (!SubscriberId.TryParse(owner?.Value ?? name, out var id))
             throw HttpRefusal.Forbidden($"The claim {Options.SubscriberClaim} of the token is not a user name.");
         var account = owner is null

@@ -32,7 +32,12 @@ public sealed class ProviderSignInTests
         Assert.Null(await _world.Access.SignOutAsync(_world.NewRequest(), DeviceId.Provider, DeviceId.Provider, Stop));
         Assert.Equal(ProviderRefusal.OtherIdentity, (await SignInAsync(App with { Subject = "eve" })).Refusal);
 
+        await SignInAsync(Ann);
         Assert.True(await RevokeAsync(DeviceId.Provider));
+        Assert.Equal(ProviderRefusal.OtherIdentity, (await SignInAsync(App with { Subject = "eve" })).Refusal);
+
+        var id = _world.NewRequest();
+        await _world.Subscriber.Changes.RunAsync(id, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, id, time), Stop);
         Assert.Null((await SignInAsync(Ann with { Subject = "ann-2" })).Refusal);
         Assert.Equal(ProviderRefusal.OtherIdentity, (await SignInAsync(Ann)).Refusal);
         Assert.Null((await SignInAsync(Ann with { Issuer = "https://new.example" })).Refusal);

@@ -43,6 +43,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("POST /garbage", "collect garbage 601", "?grace=601"),
         new("DELETE /subscribers/{id}", "delete the account"),
         new("POST /subscribers/{id}/return", "bring the deleted account back"),
+        new("DELETE /subscribers/{id}/identity", "unlink the account from its single sign-on identity"),
         new("POST /subscribers/{id}", "add the subscriber"),
 
         // The carrier API logs only requests that change something, so each of these follows from the one before.

@@ -56,6 +56,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "DELETE /admin/recovery/{recovery:guid}: operator",
         "DELETE /admin/regions/{name}/replacement: operator",
         "DELETE /admin/subscribers/{id}/devices/{device}/suspension: operator",
+        "DELETE /admin/subscribers/{id}/identity: operator",
         "DELETE /admin/subscribers/{id}/suspension: operator",
         "PUT /admin/subscribers/{id}/devices/{device}/suspension: operator",
         "PUT /admin/subscribers/{id}/suspension: operator",

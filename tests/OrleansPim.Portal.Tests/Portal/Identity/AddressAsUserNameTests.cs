@@ -1,9 +1,13 @@
+using System.Security.Claims;
 using System.Text.Json;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
@@ -73,6 +77,43 @@ public sealed class AddressAsUserNameTests : IClassFixture<AccountHost>
         var second = await browser.PressAsync(form, "Reset password", ("user", "lost@example.org"), ("code", code));
 
         Assert.Equal(AccountPages.PasswordOn(first), AccountPages.PasswordOn(second));
+    }
+
+    [Fact]
+    public async Task Address_signs_in_to_the_library_with_a_password_and_with_a_repeated_recovery()
+    {
+        var (phone, address, pim) = (await NewPhoneAsync("app@example.org"), SubscriberId.Parse("app@example.org"), _host.Gateway.Client);
+        var (code, attempt) = ((await _host.Of(phone).Access.MakeRecoveryCodesAsync(First, NewId, Stop))[0], NewId);
+
+        Assert.Equal(phone.Subscriber, (await pim.SignInAsync(address, phone.Password!, Stop))?.Id);
+        Assert.Null(await pim.SignInAsync(address, "wrong", Stop));
+        Assert.Equal(phone.Subscriber, (await pim.RedeemAsync(address, code, attempt, Stop)).Client?.Id);
+        Assert.Equal(phone.Subscriber, (await pim.RedeemAsync(address, code, attempt, Stop)).Client?.Id);
+        Assert.Null(await pim.SignInAsync(address, phone.Password!, Stop));
+    }
+
+    [Fact]
+    public async Task Address_in_a_token_finds_its_account_although_the_directory_lacks_others()
+    {
+        var phone = await NewPhoneAsync("token@example.org");
+        var options = Options.Create(new SubscriberOpenIdOptions { Issuer = "http://127.0.0.1", SubscriberClaim = "email" });
+        var provider = ActivatorUtilities.CreateInstance<SubscriberProvider>(_host.Services, options);
+        _host.ChangeResult = result => result is EmailCandidates found ? found with { IsComplete = false } : result;
+        try
+        {
+            Assert.Equal(phone.Subscriber, await SignInAsync("token@example.org"));
+            await Assert.ThrowsAsync<UnavailableException>(() => SignInAsync("nobody@example.org"));
+        }
+        finally
+        {
+            _host.ChangeResult = null;
+        }
+
+        async Task<SubscriberId> SignInAsync(string address)
+        {
+            Claim[] claims = [new("sub", "nora"), new("iat", "9999999999"), new("email", address), new("email_verified", "true")];
+            return (await provider.SignInAsync(new DefaultHttpContext(), new ClaimsPrincipal(new ClaimsIdentity(claims)))).Subscriber;
+        }
     }
 
     [Theory, InlineData(true), InlineData(false)]

@@ -1,6 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Contracts.Sync;
 using OrleansPim.Contracts.Traffic;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.SignIn;
@@ -58,6 +61,59 @@ public sealed class ProviderSignInTests
         Assert.Equal(403, page.Status);
         Assert.Contains(message, page.Notice, StringComparison.Ordinal);
         Assert.StartsWith("/sign-in", (await other.GetAsync("/")).Address, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("unsigned"), InlineData("forged")]
+    public async Task ID_token_without_the_providers_signature_is_refused(string fault)
+    {
+        var (login, phone) = await _host.NewPersonAsync();
+        using var user = NewUser($"{login}~{fault}");
+
+        var page = await user.SignInAsync();
+
+        Assert.Contains("could not be verified", page.Notice, StringComparison.Ordinal);
+        Assert.Single((await _host.Gateway.Client.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices);
+    }
+
+    [Fact]
+    public async Task Held_account_gets_503_in_the_portal_and_in_the_app()
+    {
+        var (login, phone) = await _host.NewPersonAsync();
+        using var user = NewUser(login);
+        var subscriber = _host.Gateway.Client.Subscriber(phone.Subscriber);
+        var first = new SyncRequest { Collection = CollectionId.Contacts, Since = 0, Device = new DeviceId("phone") };
+        var ahead = first.After((await subscriber.SyncAsync(first, Stop))!) with { Since = 100, AtLeast = 100 };
+        Assert.True((await Assert.ThrowsAsync<UnavailableException>(() => subscriber.SyncAsync(ahead, Stop))).IsOnHold);
+
+        Assert.Equal(503, (await user.SignInAsync()).Status);
+        Assert.Equal(503, (await TokenExchangeTests.ExchangeAsync(phone, await user.GetTokenAsync(_host.Issuer))).Code);
+    }
+
+    [Fact]
+    public async Task Revocation_of_the_browsers_keeps_the_account_closed_to_another_identity()
+    {
+        var (login, phone) = await _host.NewPersonAsync();
+        using ProviderUser owner = NewUser(login), other = NewUser($"{login}~2");
+        await owner.SignInAsync();
+
+        await _host.Gateway.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(DeviceId.Provider, Stop);
+
+        Assert.Equal(403, (await other.SignInAsync()).Status);
+        await _host.Gateway.Client.Subscriber(phone.Subscriber).Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new UnlinkIdentity(), Stop);
+        await ProviderHost.NextSecondAsync();
+        Assert.Equal("/", (await other.SignInAsync()).Address);
+    }
+
+    [Theory, InlineData("POST", "devices"), InlineData("DELETE", "devices/tablet"), InlineData("POST", "devices/tablet/reinstate")]
+    public async Task Required_provider_lets_no_password_change_the_devices(string method, string path)
+    {
+        var (_, phone) = await _host.NewPersonAsync();
+        await _host.Gateway.NewDeviceAsync(phone, "tablet");
+
+        Assert.Equal((403, 200), (await SendAsync(_host.Strict), await SendAsync(_host.Gateway)));
+
+        async Task<int> SendAsync(GatewayHost host) => (await phone.At(host.Address).SendAsync(
+            method, $"/api/v1/subscribers/{phone.Segment}/{path}", """{"name":"Laptop"}""", ("Content-Type", "application/json"))).Code;
     }
 
     [Fact]
