@@ -6,7 +6,8 @@ namespace OrleansPim.Gateway.ImportExport;
 internal static class ImportFailure
 {
     /// <summary>Whether only one item or collection was refused, which the import reports and skips.</summary>
-    /// <remarks>A revoked credential, a deleted account or a lack of memory ends the whole import.</remarks>
+    /// <remarks>A revoked credential, a deleted or suspended account, or a lack of memory ends the whole import.</remarks>
     public static bool IsOfItem(Exception failure) => !ImportMemory.IsRefusal(failure)
-        && failure is HttpRefusal or InvalidException { Reason: not (InvalidReason.CredentialRevoked or InvalidReason.AccountDeleted) };
+        && failure is HttpRefusal
+            or InvalidException { Reason: not (InvalidReason.CredentialRevoked or InvalidReason.AccountDeleted or InvalidReason.AccountSuspended) };
 }

@@ -98,7 +98,7 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
         catch (InvalidException invalid)
             when (request.Changes.Count == 1
                 && invalid.Reason is not (InvalidReason.RequestId or InvalidReason.ContentMissing or InvalidReason.CredentialRevoked
-                or InvalidReason.AccountDeleted))
+                or InvalidReason.AccountDeleted or InvalidReason.AccountSuspended))
         {
             throw RefusedException.At(0, FailureAnswer.Translate(invalid));
         }

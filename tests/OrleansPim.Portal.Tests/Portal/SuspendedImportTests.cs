@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Portal;
 
