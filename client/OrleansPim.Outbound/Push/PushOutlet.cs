@@ -106,13 +106,13 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
             return answer.IsFinal ? null : answer.RetryAfter ?? RetryInterval;
         _failingSince.TryRemove(key, out _);
         if (answer.Outcome != PushOutcome.Sent)
-            await _client.Subscriber(subscriber).Push.UnregisterAsync(registration.Id, DeviceId.Administration, cancellationToken);
+            await _client.Operator.Subscriber(subscriber).Push.UnregisterAsync(registration.Id, DeviceId.Administration, cancellationToken);
         return null;
     }
 
     private async Task<TimeSpan?> ForwardAsync(SubscriberId holder, LinkHint hint, CancellationToken cancellationToken)
     {
-        await _client.Subscriber(holder).Push.HintAsync(hint, cancellationToken);
+        await _client.Operator.Subscriber(holder).Push.HintAsync(hint, cancellationToken);
         return null;
     }
 

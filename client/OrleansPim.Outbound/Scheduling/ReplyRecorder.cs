@@ -43,7 +43,7 @@ internal sealed class ReplyRecorder(PimClient client, TimeProvider time)
                 return ReplyResult.Forged;
             if (mail.Response is not { } response)
                 return ReplyResult.Kept;
-            return await client.Scheduling(found.Organizer).RespondAsync(mail.RequestIdFor(token), token, response, either.Token) switch
+            return await client.Operator.Scheduling(found.Organizer).RespondAsync(mail.RequestIdFor(token), token, response, either.Token) switch
             {
                 GuestResponseOutcome.Recorded => response.IsBounce ? ReplyResult.Bounced : ReplyResult.Recorded,
 

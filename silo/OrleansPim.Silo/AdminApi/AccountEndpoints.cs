@@ -37,14 +37,14 @@ internal static class AccountEndpoints
     private static Task<IResult> DeleteAsync(string id, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(AccountActions.Delete, [id], async () =>
         {
-            var deletion = await client.Subscriber(SubscriberId.Parse(id)).DeleteAccountAsync(cancellationToken);
+            var deletion = await client.Operator.Subscriber(SubscriberId.Parse(id)).DeleteAccountAsync(cancellationToken);
             return TypedResults.Ok(new AccountDeleted(id, deletion.At, deletion.GoneAt));
         });
 
     private static Task<IResult> ReturnAsync(string id, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(AccountActions.Return, [id], async () =>
         {
-            await client.Subscriber(SubscriberId.Parse(id)).ReturnAccountAsync(cancellationToken);
+            await client.Operator.Subscriber(SubscriberId.Parse(id)).ReturnAccountAsync(cancellationToken);
             return TypedResults.NoContent();
         });
 }

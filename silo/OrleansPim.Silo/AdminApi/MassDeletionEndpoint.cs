@@ -46,7 +46,7 @@ internal static class MassDeletionEndpoint
 
     private static async Task<Finding> ReadAsync(PimClient client, string id, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        var info = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
 
         // The list is the input of a restore, which refuses a deleted account.
         var deletions = info.DeletedAt is null ? MassDeletion.ToUndo(info.MassDeletions, since) : [];
@@ -58,7 +58,7 @@ internal static class MassDeletionEndpoint
         var open = new List<MassDeletion>();
         foreach (var deletion in finding.Deletions)
         {
-            if (!await IsRepairedAsync(client.Subscriber(SubscriberId.Parse(finding.Id)).History, deletion, cancellationToken))
+            if (!await IsRepairedAsync(client.Operator.Subscriber(SubscriberId.Parse(finding.Id)).History, deletion, cancellationToken))
                 open.Add(deletion);
         }
 

@@ -35,7 +35,7 @@ internal static class NewSubscribersEndpoint
             return await SubscriberListEndpoints.TreatAsync(ids, round, ReissueOneAsync, SubscriberListEndpoints.MaximumParallel, cancellationToken);
 
             async Task<FirstSecret?> ReissueOneAsync(string id, CancellationToken stop) =>
-                (await client.Subscriber(SubscriberId.Parse(id)).Access.ReissueLinkAsync(TimeSpan.FromDays(days), stop)).Link is { } link
+                (await client.Operator.Subscriber(SubscriberId.Parse(id)).Access.ReissueLinkAsync(TimeSpan.FromDays(days), stop)).Link is { } link
                     ? new FirstSecret(Password: null, link.Path, link.Until)
                     : null;
         });
@@ -87,7 +87,7 @@ internal static class NewSubscribersEndpoint
 
     private static async Task<SubscriberOutcome<FirstSecret>> AddOneAsync(PimClient client, string id, ProvisionRequest request, CancellationToken cancellationToken)
     {
-        var subscriber = client.Subscriber(SubscriberId.Parse(id));
+        var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
         var result = await subscriber.ProvisionAsync(request, cancellationToken);
         if (!result.Created)
             return new SubscriberOutcome<FirstSecret>(id, Report: null, Failure: null);

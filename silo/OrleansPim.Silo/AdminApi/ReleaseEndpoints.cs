@@ -42,7 +42,7 @@ internal static class ReleaseEndpoints
 
     private static async Task<SubscriberReleases> AskAsync(PimClient client, string id, DateTimeOffset? since, CancellationToken cancellationToken)
     {
-        var releases = await client.Subscriber(SubscriberId.Parse(id)).GetReleasesAsync(since, cancellationToken);
+        var releases = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetReleasesAsync(since, cancellationToken);
         return new SubscriberReleases(
             id,
             [.. releases.Select(one => new ReleaseFigures(one.Release, one.Entries, one.FirstSequence, one.FirstAt, one.LastSequence, one.LastAt))],
@@ -83,7 +83,7 @@ internal static class ReleaseEndpoints
 
     private static async Task<RevertReport> RevertOneAsync(PimClient client, string id, RevertRequest request, CancellationToken cancellationToken)
     {
-        var result = await client.Subscriber(SubscriberId.Parse(id)).RevertReleaseAsync(request, cancellationToken);
+        var result = await client.Operator.Subscriber(SubscriberId.Parse(id)).RevertReleaseAsync(request, cancellationToken);
         return new RevertReport(id, request.Release, result.Before, result.Sequence, result.Restored);
     }
 }

@@ -20,7 +20,7 @@ internal static class RestoreEndpoints
         string id, [AsParameters] RestoreQuery query, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(query.ToKind() with { Category = AccountOrderKinds.Restore }, [id], async () =>
         {
-            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
             var request = await query.ReadAsync(subscriber, cancellationToken);
             return TypedResults.Ok(ToReport(subscriber.Id.Value, request.Sequence, await subscriber.RestoreAsync(request, cancellationToken)));
         });
@@ -29,7 +29,7 @@ internal static class RestoreEndpoints
     public static async Task<Ok<RestoreReport>> PreviewAsync(
         string id, [AsParameters] RestoreQuery query, PimClient client, CancellationToken cancellationToken)
     {
-        var subscriber = client.Subscriber(SubscriberId.Parse(id));
+        var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
         var request = await query.ReadAsync(subscriber, cancellationToken);
         return TypedResults.Ok(ToReport(id, request.Sequence, await subscriber.PreviewRestoreAsync(request, cancellationToken)));
     }
@@ -38,7 +38,7 @@ internal static class RestoreEndpoints
         string id, string? since, TimeProvider time, IIdSource ids, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(Undelete, [id], async () =>
         {
-            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
             var earliest = since is null ? (DateTimeOffset?)null : OrderedMoment.ReadTime(since, time);
             var info = await subscriber.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
             var deletions = MassDeletion.ToUndo(info.MassDeletions, earliest);

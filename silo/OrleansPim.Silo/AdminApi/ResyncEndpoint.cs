@@ -59,7 +59,7 @@ internal static class ResyncEndpoint
     {
         try
         {
-            return new ResyncReport(id, await client.Subscriber(SubscriberId.Parse(id)).Access.ResyncDevicesAsync(tags, cancellationToken));
+            return new ResyncReport(id, await client.Operator.Subscriber(SubscriberId.Parse(id)).Access.ResyncDevicesAsync(tags, cancellationToken));
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.AccountDeleted)
         {

@@ -41,7 +41,7 @@ internal static class SubscriberEndpoints
 
     private static async Task<Ok<SubscriberFigures>> GetAsync(string id, PimClient client, CancellationToken cancellationToken)
     {
-        var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        var info = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         return TypedResults.Ok(Figures(info));
     }
 
@@ -51,7 +51,7 @@ internal static class SubscriberEndpoints
         {
             var subscriber = SubscriberId.Parse(id);
             var request = new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = Device(device ?? DefaultDevice), IsNew = isNew is true };
-            var result = await client.Subscriber(subscriber).ProvisionAsync(request, cancellationToken);
+            var result = await client.Operator.Subscriber(subscriber).ProvisionAsync(request, cancellationToken);
             return result is { Created: true, Credential: { } credential }
                 ? Added(subscriber, credential, result.IsOnHold)
                 : TypedResults.Problem($"Subscriber {subscriber} already exists and was not changed.", statusCode: StatusCodes.Status409Conflict);
@@ -61,14 +61,14 @@ internal static class SubscriberEndpoints
         string id, SubscriberProfile profile, PimClient client, StaffProfileChange change, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(AccountActions.Profile, [id], async () =>
         {
-            await change.RunAsync(client.Subscriber(SubscriberId.Parse(id)), profile, cancellationToken);
+            await change.RunAsync(client.Operator.Subscriber(SubscriberId.Parse(id)), profile, cancellationToken);
             return TypedResults.NoContent();
         });
 
     private static Task<IResult> AcceptLossAsync(string id, string? history, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(AccountActions.AcceptLoss, [id], async () =>
         {
-            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
             var hold = history is null ? await subscriber.AcceptLossAsync(cancellationToken) : await subscriber.AcceptLossAsync(history, cancellationToken);
             return TypedResults.Ok(ToReport(id, hold));
         });
@@ -82,7 +82,7 @@ internal static class SubscriberEndpoints
             var subscriber = SubscriberId.Parse(id);
             var label = Device(device);
             DeviceOrigin.SetStaff();
-            var result = await client.Subscriber(subscriber).AddDeviceAsync(label, cancellationToken);
+            var result = await client.Operator.Subscriber(subscriber).AddDeviceAsync(label, cancellationToken);
             return result.Credential is { } credential
                 ? Added(subscriber, credential)
                 : TypedResults.Problem(Refusal(subscriber, label, result.Refusal), statusCode: StatusCodes.Status409Conflict);
@@ -95,7 +95,7 @@ internal static class SubscriberEndpoints
             var subscriber = SubscriberId.Parse(id);
             var label = Device(device);
             CallPurposes.Announce(CallPurpose.Revocation);
-            var grain = client.Subscriber(subscriber);
+            var grain = client.Operator.Subscriber(subscriber);
             var info = await TryAsync(grain.GetInfoAsync(ReadConsistency.Bounded, cancellationToken));
             var isKnown = await grain.RevokeDeviceAsync(label, cancellationToken);
             var isWaiting = info is null && await TryAsync(grain.GetStandingAsync(cancellationToken)) is { Hold: not null };
@@ -129,9 +129,9 @@ internal static class SubscriberEndpoints
         {
             var subscriber = SubscriberId.Parse(id);
             var label = Device(device);
-            var refusal = await client.Subscriber(subscriber).ReturnDeviceAsync(label, cancellationToken);
+            var refusal = await client.Operator.Subscriber(subscriber).ReturnDeviceAsync(label, cancellationToken);
             var isReplaced = refusal == Contracts.Changes.RefusalReason.NotAllowed
-                && await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken) is { DeletedAt: null };
+                && await client.Operator.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken) is { DeletedAt: null };
             return refusal switch
             {
                 null => TypedResults.NoContent(),

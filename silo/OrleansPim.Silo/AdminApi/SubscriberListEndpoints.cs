@@ -33,7 +33,7 @@ internal static class SubscriberListEndpoints
         admin.RunAsync(AccountActions.AcceptLoss, ids, isDryRun: dryRun == true, async () =>
             await TreatAsync(ids, round, async (id, stop) =>
             {
-                var subscriber = client.Subscriber(SubscriberId.Parse(id));
+                var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
                 if (await subscriber.GetStandingAsync(stop) is { Exists: true, Hold: null, TotalLossHold: null })
                     return null;
                 var hold = dryRun == true ? await subscriber.PreviewLossAsync(stop) : await subscriber.AcceptLossAsync(stop);
@@ -46,7 +46,7 @@ internal static class SubscriberListEndpoints
         admin.RunAsync(query.ToKind(), ids, isDryRun: dryRun == true, async () =>
             await TreatAsync(ids, round, async (id, stop) =>
             {
-                var subscriber = client.Subscriber(SubscriberId.Parse(id));
+                var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
                 var request = await query.ReadAsync(subscriber, stop) with { OnlyOnce = true };
                 var result = dryRun == true ? await subscriber.PreviewRestoreAsync(request, stop) : await subscriber.RestoreAsync(request, stop);
                 return result.Sequence == result.Before ? null : RestoreEndpoints.ToReport(id, request.Sequence, result);

@@ -119,7 +119,7 @@ internal static class RegionServiceCollectionExtensions
         return new LiveBlobSearch(node.GetRequiredService<LedgerSettings>(), async (id, cancellationToken) =>
         {
             await started.Task.WaitAsync(cancellationToken);
-            return await node.GetRequiredService<PimClient>().Subscriber(id).GetStandingAsync(cancellationToken);
+            return await node.GetRequiredService<PimClient>().Operator.Subscriber(id).GetStandingAsync(cancellationToken);
         });
     }
 

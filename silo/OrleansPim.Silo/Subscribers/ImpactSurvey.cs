@@ -47,7 +47,7 @@ internal sealed class ImpactSurvey(
 
     private async Task<AffectedSubscriber?> ExamineAsync(string id, IReadOnlyList<string> missingIn, CancellationToken cancellationToken)
     {
-        var standing = await client.Subscriber(SubscriberId.Parse(id)).GetStandingAsync(cancellationToken);
+        var standing = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetStandingAsync(cancellationToken);
         if ((standing.Hold ?? standing.TotalLossHold) is { } hold)
             return Of(id, hold, missingIn);
 

@@ -83,7 +83,7 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
 
     private async Task<Finding> InspectAsync(string id, bool releases, CancellationToken cancellationToken)
     {
-        var subscriber = client.Subscriber(SubscriberId.Parse(id));
+        var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
         if (releases)
         {
             try

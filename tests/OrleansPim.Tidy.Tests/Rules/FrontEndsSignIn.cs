@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace OrleansPim.Tests.Tidy.Rules;
 
 /// <summary>The gateway, the portal and the sample call with the client of a sign-in. Each use of an operator's rights is listed with its reason.</summary>
-/// <remarks>And only <c>CallContext</c> uses Orleans' request context.</remarks>
+/// <remarks>The silo and Outbound name the operator's client. Only <c>CallContext</c> uses Orleans' request context.</remarks>
 internal sealed class FrontEndsSignIn : ISourceRule
 {
     private const string Path = "client/OrleansPim.Portal/One.cs";
@@ -11,7 +11,6 @@ internal sealed class FrontEndsSignIn : ISourceRule
 
     private static readonly Dictionary<string, string> ServiceCalls = new()
     {
-        ["FreeBusySearch"] = "reduces other people's events to the busy time that they share",
         ["SchedulingSupport"] = "tells a share's recipient whether the owner's account offers scheduling",
         ["LinkEndpoint"] = "serves a secret calendar URL",
         ["LinkEndpoints"] = "serves a one-time link",
@@ -37,6 +36,9 @@ internal sealed class FrontEndsSignIn : ISourceRule
         new(Path, "class One { object Go() => client.Create(id, client.Policy); }"),
         new(Path, "class One { void Go() => session.ToCredential().Announce(); }"),
         new(Path, "class One { void Go() => CallContext.DropCredential(); }"),
+        new(Path, "class One { object Go() => visit.Subscriber.AsService(id); }"),
+        new("client/OrleansPim.Outbound/One.cs", "class One { object Go() => client.Scheduling(id); }"),
+        new("silo/OrleansPim.Silo/One.cs", "class One { object Go() => client.Subscriber(id); }"),
         new("silo/OrleansPim.Silo/One.cs", "class One { void Go() => RequestContext.Set(key, value); }"),
     ];
 
@@ -44,11 +46,14 @@ internal sealed class FrontEndsSignIn : ISourceRule
 
     public IEnumerable<Finding> Check(SourceFile file) =>
         from name in file.Nodes<IdentifierNameSyntax>()
-        let advice = name.Identifier.Text == "RequestContext" ? "Add a member to CallContext." : IsFrontEnd(file) ? AdviceFor(name, file) : null
+        let advice = name.Identifier.Text == "RequestContext" ? "Add a member to CallContext."
+            : IsFrontEnd(file) || IsService(file) ? AdviceFor(name, file) : null
         where advice is not null
         select file.At(name, advice);
 
     private static bool IsFrontEnd(SourceFile file) => file.Path.Split('/')[1] is "OrleansPim.Gateway" or "OrleansPim.Portal" or "OrleansPim.Sample";
+
+    private static bool IsService(SourceFile file) => file.Path.Split('/')[1] is "OrleansPim.Silo" or "OrleansPim.Outbound";
 
     private static string? AdviceFor(IdentifierNameSyntax name, SourceFile file)
     {
@@ -57,10 +62,11 @@ internal sealed class FrontEndsSignIn : ISourceRule
         return (name.Identifier.Text, arguments) switch
         {
             ("Subscriber" or "Shares" or "Scheduling", 1) or ("GetOrdersAsync", 2) when target != "Operator" =>
-                "This has an operator's rights. Use the request's client, with SharesOf, SchedulingOf or OrdersOfAsync.",
+                "This has an operator's rights. Use the request's client, with SharesOf, SchedulingOf or OrdersOfAsync, or PimClient.Operator.",
+            _ when IsService(file) => null,
             ("Announce", 0) or ("Withdraw" or "DropCredential", 0) => "The credential belongs to the client. Use PimClient.Bind.",
             ("Operator" or "Policy", null) when target is "client" or "_client" && !ServiceCalls.ContainsKey(file.BaseName) => OperatorAdvice,
-            ("PimOperatorClient", _) when !ServiceCalls.ContainsKey(file.BaseName) => OperatorAdvice,
+            ("PimOperatorClient" or "AsService", _) when !ServiceCalls.ContainsKey(file.BaseName) => OperatorAdvice,
             _ => null,
         };
     }

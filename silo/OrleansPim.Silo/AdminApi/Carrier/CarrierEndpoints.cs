@@ -54,7 +54,7 @@ internal static class CarrierEndpoints
         var lifetime = AccountNumbers.LifetimeOf((await StrictRequest.ReadAsync<SetupLinkRequest>(call.Http)).Days);
         var account = await call.ReadAsync();
         return RefuseDeleted(account) ?? await call.Admin.RunAsync(AccountActions.ReissueLink, [call.Id], async () =>
-            (await client.Subscriber(account.Id).Access.ReissueLinkAsync(lifetime, call.Stop)).Link is { } link
+            (await client.Operator.Subscriber(account.Id).Access.ReissueLinkAsync(lifetime, call.Stop)).Link is { } link
                 ? TypedResults.Ok(new SetupLink(link.Path, link.Until))
                 : Refuse("inUse", "The account has had a device, so only the subscriber or the support desk can create a link."));
     }
@@ -112,7 +112,7 @@ internal static class CarrierEndpoints
         await AccountRemoval.CompleteAsync(DeleteAccountAsync);
         return Answer(await call.ReadAsync());
 
-        Task DeleteAccountAsync() => client.Subscriber(account.Id).DeleteAccountAsync(call.Stop);
+        Task DeleteAccountAsync() => client.Operator.Subscriber(account.Id).DeleteAccountAsync(call.Stop);
     }
 
     public static async Task<IResult> ReturnAsync([AsParameters] AccountCall call, PimClient client)
@@ -120,7 +120,7 @@ internal static class CarrierEndpoints
         var account = await call.ReadAsync();
         return account.DeletedAt is null
             ? Answer(account)
-            : await RunAsync(call, AccountActions.Return, account, () => client.Subscriber(account.Id).ReturnAccountAsync(call.Stop));
+            : await RunAsync(call, AccountActions.Return, account, () => client.Operator.Subscriber(account.Id).ReturnAccountAsync(call.Stop));
     }
 
     public static async Task<IResult> RecycleAsync([AsParameters] AccountCall call, AccountNumbers numbers)

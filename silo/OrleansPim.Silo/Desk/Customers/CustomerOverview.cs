@@ -19,7 +19,7 @@ internal static class CustomerOverview
     public static async Task<PageResult> ShowAsync(DeskVisit visit, PimClient client, TimeProvider time)
     {
         var customer = await visit.ReadCustomerAsync();
-        var orders = await client.GetOrdersAsync(customer.Info.Id, visit.Stop);
+        var orders = await client.Operator.GetOrdersAsync(customer.Info.Id, visit.Stop);
         if (customer.Info.DeletedAt is not null)
             return visit.Show<CustomerPage>(customer, new Overview(null, [], orders));
         var before = long.TryParse(visit.Query("before"), NumberStyles.None, CultureInfo.InvariantCulture, out var entry) ? entry : (long?)null;

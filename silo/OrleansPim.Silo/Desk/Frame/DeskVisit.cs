@@ -29,7 +29,7 @@ internal sealed class DeskVisit(HttpContext http)
     public SubscriberId? Id => SubscriberId.TryParse(http.Request.RouteValues["id"] as string, out var id) ? id : null;
 
     /// <exception cref="InvalidException">The address names nobody.</exception>
-    public SubscriberClient Subscriber => Get<PimClient>().Subscriber(Id ?? throw new InvalidException(InvalidReason.UnknownSubscriber,
+    public SubscriberClient Subscriber => Get<PimClient>().Operator.Subscriber(Id ?? throw new InvalidException(InvalidReason.UnknownSubscriber,
         "The subscriber id is not valid."));
 
     /// <summary>How a handler gets one.</summary>

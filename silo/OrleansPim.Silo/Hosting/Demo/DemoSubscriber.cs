@@ -23,7 +23,7 @@ internal sealed partial class DemoSubscriber(
         try
         {
             var device = new DeviceId(SubscriberEndpoints.DefaultDevice);
-            var result = await client.Subscriber(SubscriberId.Parse(name)).ProvisionAsync(device, cancellationToken);
+            var result = await client.Operator.Subscriber(SubscriberId.Parse(name)).ProvisionAsync(device, cancellationToken);
             return result.Credential;
         }
         catch (PimException exception)

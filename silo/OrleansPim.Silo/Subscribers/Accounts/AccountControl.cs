@@ -41,7 +41,7 @@ internal sealed class AccountControl(
     {
         // The list first: a suspension leaves it only after the ledger has it.
         var waiting = await FindWaitingAsync(id, cancellationToken);
-        var info = await client.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
+        var info = await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
         return waiting is null || info.Suspension is { IsByProgram: false } ? info : info with { Suspension = SuspensionOf(waiting) };
     }
 
@@ -57,7 +57,7 @@ internal sealed class AccountControl(
     public Task<int> ChangeAsync(SubscriberId id, AccountChange change, CancellationToken cancellationToken)
     {
         RequireUpgrade();
-        return client.Subscriber(id).Access.ChangeAccountAsync(_requestIds.Next(), change, cancellationToken);
+        return client.Operator.Subscriber(id).Access.ChangeAccountAsync(_requestIds.Next(), change, cancellationToken);
     }
 
     /// <summary>Whether a new plan lowers a limit. Any lower limit may stop the account's uploads, now or soon.</summary>

@@ -43,7 +43,7 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control)
             Run = 1,
             IsNew = account.IsNew,
         };
-        var result = await client.Subscriber(id).ProvisionAsync(request, cancellationToken);
+        var result = await client.Operator.Subscriber(id).ProvisionAsync(request, cancellationToken);
         return new Provisioned(await control.ReadAsync(id, cancellationToken), result.Created, account.LinkDays is null ? null : result.Link);
     }
 

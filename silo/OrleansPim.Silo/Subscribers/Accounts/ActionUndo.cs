@@ -71,7 +71,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
                 : new Step("restore the plan", () => control.ChangeAsync(id, new SetPlan(before.Plan ?? AccountPlan.Default), stop)),
             AccountOrderKinds.DeleteAccount when before.IsDeleted => account.DeletedAt is null ? Step.Leave("an undo deletes no account") : null,
             AccountOrderKinds.DeleteAccount => account.DeletedAt >= first.At - Tolerance
-                ? new Step("return the account", () => client.Subscriber(id).ReturnAccountAsync(stop))
+                ? new Step("return the account", () => client.Operator.Subscriber(id).ReturnAccountAsync(stop))
                 : null,
             AccountOrderKinds.Number when account.IsRecycled == before.IsRecycled => null,
             AccountOrderKinds.Number when account.IsRecycled => await PlanReclaimAsync(account, stop),
@@ -107,7 +107,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
         return new Step(owner is null ? "take the number back" : $"take the number back from the unused account {owner.Id}", async () =>
         {
             if (owner is { DeletedAt: null })
-                await client.Subscriber(owner.Id).DeleteAccountAsync(stop);
+                await client.Operator.Subscriber(owner.Id).DeleteAccountAsync(stop);
             await numbers.ReclaimAsync(former, stop);
         });
     }
@@ -117,7 +117,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
     {
         if (account.Devices.Any(one => one.Id == device))
             return null;
-        var subscriber = client.Subscriber(account.Id);
+        var subscriber = client.Operator.Subscriber(account.Id);
         var signOut = (await subscriber.Access.GetAsync(stop)).SignedOut.FirstOrDefault(one => one.Device.Id == device);
         if (signOut is null || signOut.By != DeviceId.Administration || (signOut.At - revokedAt).Duration() > Tolerance)
             return Step.Leave("the account has no matching sign-out; see pim device return");

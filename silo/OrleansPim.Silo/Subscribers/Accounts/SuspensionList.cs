@@ -27,7 +27,7 @@ internal sealed class SuspensionList(
             var found = await round.AskAsync(
                 some,
                 async (id, stop) => waiting.GetValueOrDefault(id)
-                    ?? ToEntry(await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, stop)),
+                    ?? ToEntry(await client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, stop)),
                 static (id, _) => new SuspensionEntry(id, null, default, "(the account cannot be read now)"),
                 cancellationToken);
             accounts.AddRange(found.OfType<SuspensionEntry>());

@@ -138,7 +138,7 @@ internal sealed partial class GarbageSweep(
     private async Task<CollectedGarbage> CollectOneAsync(SubscriberId id, GarbageWork work, TimeSpan grace, CancellationToken cancellationToken)
     {
         // Blobs that only lost changes reference look like garbage, but may be needed to recover those changes.
-        var standing = await client.Subscriber(id).GetStandingAsync(cancellationToken);
+        var standing = await client.Operator.Subscriber(id).GetStandingAsync(cancellationToken);
         if (standing.Hold is { } hold)
         {
             throw new UnavailableException(
@@ -146,7 +146,7 @@ internal sealed partial class GarbageSweep(
         }
 
         if (standing.IsLeaving && await garbage.ConfirmDeletionAsync(id, standing.Sequence ?? 0, cancellationToken))
-            await AccountRemoval.CompleteAsync(() => client.Subscriber(id).DeleteAccountAsync(cancellationToken));
+            await AccountRemoval.CompleteAsync(() => client.Operator.Subscriber(id).DeleteAccountAsync(cancellationToken));
         RegionTraffic.AttributeTo(TrafficCause.Gc);
         return work == GarbageWork.Collect
             ? await garbage.CollectFoundAsync(id, standing.Sequence ?? 0, grace, cancellationToken)

@@ -22,7 +22,7 @@ internal sealed class ProfileSource(LedgerSettings settings, PimClient client)
             return exists ? copy : null;
 
         // The copy has more than the profile.
-        var profile = await client.Subscriber(SubscriberId.Parse(id)).PublishProfileAsync(cancellationToken);
+        var profile = await client.Operator.Subscriber(SubscriberId.Parse(id)).PublishProfileAsync(cancellationToken);
         return (await ReadCopyAsync(id, cancellationToken)).Copy ?? new ProfileCopy(profile);
     }
 

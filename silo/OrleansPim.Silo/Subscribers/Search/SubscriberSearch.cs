@@ -78,7 +78,8 @@ internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource prof
             return null;
         try
         {
-            var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken).WaitAsync(Patience, time, cancellationToken);
+            var info = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken)
+                .WaitAsync(Patience, time, cancellationToken);
             return new FoundSubscriber(id, info.Profile ?? copy?.Profile ?? SubscriberProfile.Empty, info.DeletedAt is not null, IsHeld: false);
         }
         catch (Exception exception) when (exception is PimException or TimeoutException)

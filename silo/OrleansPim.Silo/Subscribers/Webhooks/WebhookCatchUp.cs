@@ -66,7 +66,7 @@ internal sealed partial class WebhookCatchUp : IPeriodicJob
     {
         if (!SubscriberId.TryParse(id, out var subscriber) || await ReadLastChangeAsync(id, cancellationToken) < since - ClockMargin)
             return [];
-        var grants = await ReadGrantsAsync(_client.Subscriber(subscriber), cancellationToken);
+        var grants = await ReadGrantsAsync(_client.Operator.Subscriber(subscriber), cancellationToken);
         return
         [
             new ChangeNotice(subscriber, ChangeKinds.All, since),
