@@ -33,6 +33,8 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
                 requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, requestId, time), cancellationToken);
         }
 
+        if (change is RevertAccess revert)
+            return await new AccessReversal(subscriber, changes).RunAsync(revert, cancellationToken);
         var dropped = await changes.RunAsync(
             requestId, DeviceId.Administration, (state, _) => TermsDecider.Decide(state, requestId, change), cancellationToken);
         if (change is ResumeAccount && subscriber.Loader.Current?.Committed is { Scheduling.Jobs.Count: > 0 })
