@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Scheduling;
@@ -26,6 +27,12 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
         ChangeRules.Check(requestId, DeviceId.Administration);
         TermsDecider.Check(change);
         RequireUpgrade(subscriber.Settings.Regions);
+        if (change is UnlinkIdentity)
+        {
+            return await changes.RunAsync(
+                requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, requestId, time), cancellationToken);
+        }
+
         if (change is RevertAccess revert)
             return await new AccessReversal(subscriber, changes).RunAsync(revert, cancellationToken);
         var dropped = await changes.RunAsync(

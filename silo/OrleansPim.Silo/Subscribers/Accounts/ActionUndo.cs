@@ -71,7 +71,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
                 : new Step("restore the plan", () => control.ChangeAsync(id, new SetPlan(before.Plan ?? AccountPlan.Default), stop)),
             AccountOrderKinds.DeleteAccount when before.IsDeleted => account.DeletedAt is null ? Step.Leave("an undo deletes no account") : null,
             AccountOrderKinds.DeleteAccount => account.DeletedAt >= first.At - Tolerance
-                ? new Step("return the account", () => client.Subscriber(id).ReturnAccountAsync(stop))
+                ? new Step("return the account", () => client.Operator.Subscriber(id).ReturnAccountAsync(stop))
                 : null,
             AccountOrderKinds.Number => account.IsRecycled && !before.IsRecycled ? await PlanReclaimAsync(account, stop) : null,
             _ when first is { Kind: AccountOrderKinds.SuspendDevice, Device: { } label } =>
@@ -108,7 +108,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
         return new Step(owner is null ? "take the number back" : $"take the number back from the unused account {owner.Id}", async () =>
         {
             if (owner is { DeletedAt: null })
-                await client.Subscriber(owner.Id).DeleteAccountAsync(stop);
+                await client.Operator.Subscriber(owner.Id).DeleteAccountAsync(stop);
             await numbers.ReclaimAsync(former, stop);
         });
     }

@@ -85,7 +85,7 @@ internal sealed partial class WebhookCatchUp : IPeriodicJob
         {
             if (await ReadLastChangeAsync(id, cancellationToken) < since - ClockMargin)
                 return [];
-            var grants = await ReadGrantsAsync(_client.Subscriber(subscriber), cancellationToken);
+            var grants = await ReadGrantsAsync(_client.Operator.Subscriber(subscriber), cancellationToken);
             return
             [
                 own,
