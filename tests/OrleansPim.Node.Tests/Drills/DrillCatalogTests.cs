@@ -74,6 +74,6 @@ public sealed class DrillCatalogTests
     private static IEnumerable<string> Causes(string severity) =>
         from rule in Repository.Read("k8s/monitoring/alerts.yaml").Split("- alert: ").Skip(1)
         where rule.Contains($"  severity: {severity}\n", StringComparison.Ordinal)
-        from cause in Regex.Matches(rule, "(?:  cause: |labels.cause \")([a-z-]+)")
+        from cause in Regex.Matches(rule, "(?:  cause: |labels.cause \"|\"cause\", \")([a-z-]+)")
         select AlertNames.Of(rule.Split('\n')[0], cause.Groups[1].Value);
 }
