@@ -225,7 +225,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         await Readers.RequireAsync(cancellationToken);
         try
         {
-            var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Background, cancellationToken);
+            var ledger = await TryOpenForExaminationAsync(cancellationToken);
             if (ledger is not null && Revocations is not null)
                 await Revocations.CheckMarksAsync(ledger.Committed, cancellationToken);
             return new SubscriberStanding(ledger is not null, ledger?.Committed.Sequence, null)
@@ -264,6 +264,23 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     {
         Serve(ledger?.Committed);
         return ledger!;
+    }
+
+    // Reads do not notice a lost head while the silo keeps it. A failed confirmation drops the ledger, and the next opening places the hold.
+    private async ValueTask<Ledger<SubscriberState>?> TryOpenForExaminationAsync(CancellationToken cancellationToken)
+    {
+        var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Background, cancellationToken);
+        if (ledger is null || ledger.Age < MaximumStaleness || Settings.Keeper?.Peek(Blobs.Keys.Id) is null)
+            return ledger;
+        try
+        {
+            await ledger.ConfirmAsync(cancellationToken);
+            return ledger;
+        }
+        catch (ReplicationException) when (ledger.IsDropped)
+        {
+            return await Loader.TryGetCompleteAsync(OpenPriority.Background, cancellationToken);
+        }
     }
 
     private async ValueTask<SummaryRead?> TryReadWithoutItemsAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)

@@ -37,6 +37,6 @@ internal sealed record LedgerOpening<TState>
     /// <summary>The value of a kept head, which takes the place of the opening's read if its blobs can be loaded. The ledger is then unconfirmed.</summary>
     public RegisterValue? Kept { get; init; }
 
-    /// <summary>Awaited once before any blob is read, with the head that tells how much there is to load. Its failure ends the opening.</summary>
+    /// <summary>Awaited before any blob is read, and again if a kept head is given up, with the head to load. Its failure ends the opening.</summary>
     public Func<LedgerHead, Task>? BeforeLoad { get; init; }
 }

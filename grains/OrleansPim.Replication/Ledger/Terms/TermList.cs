@@ -41,23 +41,23 @@ internal sealed class TermList
     /// <summary>The number of a keeper's term that is in force for a slice; <see langword="null"/> if the keeper is not listed.</summary>
     public ulong? NumberOf(ulong keeper, int slice) => Find(keeper) is { } found ? NumberOf(found, slice) : null;
 
-    /// <summary>Lists a new keeper with term 0 of every slice, in place of earlier ones with its name.</summary>
-    public bool Enter(ulong keeper, string name)
+    /// <summary>Lists a new keeper with term 0 of every slice, in place of earlier ones with its name and of those that are gone.</summary>
+    public bool Enter(ulong keeper, string name, Func<string, bool> isGone)
     {
         if (Lists(keeper))
             return false;
-        var kept = _record.Keepers.Where(other => other.Name != name).TakeLast(MaximumKeepers - 1).ToList();
+        var kept = _record.Keepers.Where(other => other.Name != name && !isGone(other.Name)).TakeLast(MaximumKeepers - 1).ToList();
         _record.Keepers.Clear();
         _record.Keepers.AddRange(kept.Append(new KeeperRecord { Id = keeper, Name = name }));
         return true;
     }
 
-    /// <summary>Ends a term. If its keeper is gone, it ends all of that keeper's terms, which saves a write for each other slice.</summary>
-    public bool End(Term term, int slice, Func<string, bool> isGone)
+    /// <summary>Ends a term. If its keeper's name is given up, it ends all of that keeper's terms, which saves a write for each other slice.</summary>
+    public bool End(Term term, int slice, Func<string, bool> isGivenUp)
     {
         if (Find(term.Keeper) is not { } keeper || NumberOf(keeper, slice) > term.Number)
             return false;
-        if (isGone(keeper.Name))
+        if (isGivenUp(keeper.Name))
             return _record.Keepers.Remove(keeper);
         while (keeper.Ended.Count <= slice)
             keeper.Ended.Add(0);

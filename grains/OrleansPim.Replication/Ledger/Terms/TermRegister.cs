@@ -10,7 +10,8 @@ namespace OrleansPim.Replication.Ledger.Terms;
 /// <summary>A process's access to the register that lists the terms in force. Every process that writes heads has one, whether it keeps heads or not.</summary>
 /// <remarks>
 /// Any process may end any term at any time, which only costs reads. So a register that cannot be decided is overwritten with the empty list. It must never
-/// continue from what remains of it, because that may list an ended term. Concurrent changes share one write. Thread-safe.
+/// continue from what remains of it, because that may list an ended term. Concurrent changes of one process share a write. A writer that has lost a race
+/// removes the keepers of its terms altogether, so that neither it nor its rivals have anything left to write. Thread-safe.
 /// </remarks>
 internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger logger)
 {
@@ -18,16 +19,23 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
 
     public static readonly RegisterName Name = new(new BlobKey(Key));
 
-    private const int MaximumAttempts = 6;
+    private const int MaximumAttempts = 16;
+    private const int FirstContendedAttempt = 2;
     private const int MaximumRemovedKeepers = 1024;
 
     private readonly Lock _gate = new();
     private readonly AsyncLock _turn = new();
     private readonly RestingBallots _ballots = new(capacity: 2);
     private readonly HashSet<ulong> _removed = [];
+
+    // A further acquisition would fence the winner of the race, whose write may make this one needless.
+    private readonly RegisterOptions _yielding = options.LimitAcquireAttempts(1);
     private TermList? _known;
     private Batch? _next;
     private Guid? _clearedIn;
+
+    /// <summary>Changes a list, and returns whether anything changed.</summary>
+    private delegate bool Change(TermList list, bool isContended);
 
     public RegionSet Regions => regions;
 
@@ -38,13 +46,13 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
     /// <exception cref="ReplicationException">It cannot be read now, or is damaged.</exception>
     public async Task<TermList> ReadAsync(CancellationToken cancellationToken)
     {
-        await using var register = NewRegister();
+        await using var register = NewRegister(options);
         return TermList.Read(await register.ReadAsync(cancellationToken));
     }
 
     /// <summary>Lists a new keeper.</summary>
     /// <exception cref="QuorumUnavailableException">It may or may not be listed, so its id must not be used.</exception>
-    public Task EnterAsync(ulong keeper, string name) => ChangeAsync(list => list.Enter(keeper, name));
+    public Task EnterAsync(ulong keeper, string name) => ChangeAsync((list, _) => list.Enter(keeper, name, IsGone));
 
     /// <summary>Ends a term that a stored head names. A term that is known to have ended costs no request.</summary>
     /// <exception cref="QuorumUnavailableException">The term may still be in force.</exception>
@@ -57,7 +65,7 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
         }
 
         // A keeper is listed before a head names it. So its absence proves its removal, but only in a list that was read after that head.
-        if ((await ChangeAsync(list => list.End(term, slice, IsGone))).Lists(term.Keeper))
+        if ((await ChangeAsync((list, isContended) => list.End(term, slice, name => isContended || IsGone(name)))).Lists(term.Keeper))
             return;
         lock (_gate)
         {
@@ -78,17 +86,18 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
                 return;
         }
 
-        await ChangeAsync(static list => list.Clear());
+        await ChangeAsync(static (list, _) => list.Clear());
         lock (_gate)
             _clearedIn = recovery;
     }
 
-    private static bool Apply(List<Func<TermList, bool>> changes, TermList list) => changes.Aggregate(false, (isChanged, change) => change(list) | isChanged);
+    private static bool Apply(List<Change> changes, TermList list, int attempt) =>
+        changes.Aggregate(false, (isChanged, change) => change(list, attempt >= FirstContendedAttempt) | isChanged);
 
-    private QuorumRegister NewRegister() => new(Name, regions, ids, time, options, logger) { Ballots = _ballots };
+    private QuorumRegister NewRegister(RegisterOptions limits) => new(Name, regions, ids, time, limits, logger) { Ballots = _ballots };
 
     // The first caller of a batch to get the turn runs it for all, so nobody waits for more than two batches. A batch's reads begin after its last call.
-    private async Task<TermList> ChangeAsync(Func<TermList, bool> change)
+    private async Task<TermList> ChangeAsync(Change change)
     {
         Batch batch;
         lock (_gate)
@@ -133,15 +142,15 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
         }
     }
 
-    private async Task<TermList> WriteAsync(List<Func<TermList, bool>> changes)
+    private async Task<TermList> WriteAsync(List<Change> changes)
     {
         for (var attempt = 1; ; attempt++)
         {
-            await using var register = NewRegister();
+            await using var register = NewRegister(_yielding);
             try
             {
                 var list = TermList.Read(await register.ReadAsync(CancellationToken.None));
-                if (Apply(changes, list) && Apply(changes, list = TermList.Read(await register.AcquireAsync(CancellationToken.None))))
+                if (Apply(changes, list, attempt) && Apply(changes, list = TermList.Read(await register.AcquireAsync(CancellationToken.None)), attempt))
                     await register.WriteAsync(list.Write(), ids.NextId(), CancellationToken.None);
                 return list;
             }
@@ -160,7 +169,7 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
 
     private sealed class Batch
     {
-        public List<Func<TermList, bool>> Changes { get; } = [];
+        public List<Change> Changes { get; } = [];
 
         /// <summary>A chosen list that includes the changes; <see langword="null"/> if there is none.</summary>
         public TermList? Changed { get; set; }

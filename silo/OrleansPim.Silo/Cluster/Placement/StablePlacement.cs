@@ -36,13 +36,8 @@ internal sealed class StablePlacement(RolloutWatch rollouts, SiloAnswers answers
     }
 
     /// <inheritdoc/>
-    /// <remarks>
-    /// After a silo has joined, callers with a cached address would activate a subscriber at its former home for days. Each move leads to a silo with a higher
-    /// hash, so silos with different views cannot pass a subscriber back and forth.
-    /// </remarks>
-    public bool Refuses(string subscriber) =>
-        rollouts.Plan is { IsConfining: false, Silos.Count: > 1 } plan && plan.Silos.ContainsKey(local.SiloAddress)
-        && Homes.Of(subscriber, plan.Silos.Keys) is var home && !home.Equals(local.SiloAddress) && answers.HasJustAnswered(home);
+    /// <remarks>After a silo has joined, callers with a cached address would activate a subscriber at its former home for days.</remarks>
+    public bool Refuses(string subscriber) => Homes.FindMove(subscriber, local.SiloAddress, rollouts.Plan) is { } home && answers.HasJustAnswered(home);
 
     // If no silo of the right version can host the grain, any silo does: a rollout never leaves a subscriber unserved.
     private SiloAddress[] Confine(SiloAddress[] compatible, string? subscriber)

@@ -323,6 +323,19 @@ public sealed class KeptHeadTests : IDisposable
     });
 
     [Fact]
+    public Task Examination_finds_a_lost_head_although_the_kept_one_serves_reads() => GrainScheduler.RunAsync(async () =>
+    {
+        var silo = await StartAsync();
+        await silo.ProvisionAsync();
+        new SubscriberWorld(_cluster).DeleteEverywhere(LedgerKeys.HeadPrefix);
+        await using var grain = silo.NewGrain();
+        await grain.GetCollectionsAsync(Stop);
+        Assert.Single((await grain.ListAsync(new ListRequest { Collection = CollectionId.Contacts }, Stop))!.Items);
+
+        Assert.Equal(HeldReason.Lost, (await grain.GetStandingAsync(Stop)).Hold?.Reason);
+    });
+
+    [Fact]
     public void Slices_never_change_because_stored_terms_count_by_them() =>
         Assert.Equal([712, 809], ((string[])["ann", "+4915112345678"]).Select(id => new LedgerId(id).Slice));
 

@@ -1,7 +1,9 @@
 using System.Net;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Silo.Cluster.Placement;
+using OrleansPim.Silo.Rollouts;
 using OrleansPim.TestKit;
+using OrleansPim.Tests.Silo.Rollouts;
 
 namespace OrleansPim.Tests.Silo.Cluster.Placement;
 
@@ -33,6 +35,19 @@ public sealed class HomesTests
     [Fact]
     public void Subscribers_of_one_slice_have_one_home() => Assert.All(
         Subscribers.GroupBy(id => new LedgerId(id).Slice), slice => Assert.Single(slice.Select(id => Homes.Of(id, Silos(3))).Distinct()));
+
+    [Fact]
+    public void Activation_moves_to_its_home_but_never_to_a_silo_that_a_rollout_makes_refuse_it()
+    {
+        var silos = Silos(3);
+        var versions = silos.ToDictionary(silo => silo, silo => silo.Equals(silos[2]) ? RolloutPlanTests.New : RolloutPlanTests.Old);
+        var unaware = new RolloutPlan(Rollout.None, versions, isSettling: false);
+        var aware = new RolloutPlan(RolloutPlanTests.Running, versions, isSettling: false);
+
+        Assert.Equal(
+            HomesAmong(silos).Select(home => home.Equals(silos[1]) ? home : null), Subscribers.Select(id => Homes.FindMove(id, silos[0], unaware)));
+        Assert.All(Subscribers, id => Assert.Null(Homes.FindMove(id, silos[0], aware)));
+    }
 
     [Fact]
     public void Silo_gets_no_subscribers_from_its_second_missed_probe_until_it_answers()
