@@ -25,12 +25,20 @@ public sealed class PimOperatorClient(PimClient client)
 
     /// <summary>Signs a device in without its password, for a front end that has authenticated it in another way, such as by its SIM card.</summary>
     /// <returns>The device's client, or <see langword="null"/> if the account has no such device.</returns>
-    /// <exception cref="PimException">The subscriber is unknown or cannot be read now.</exception>
+    /// <exception cref="PimException">The subscriber is unknown, is suspended or cannot be read now.</exception>
     public async Task<ISignedInClient?> SignInAsAsync(SubscriberId id, DeviceId device, CancellationToken cancellationToken)
     {
         var info = await Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
-        return info.DeletedAt is null && info.Devices.FirstOrDefault(one => one.Id == device) is { } found
-            ? client.Bind(new CallerCredential(id, device, found.Stamp), isForPerson: false)
-            : null;
+        if (info.DeletedAt is not null || info.Devices.FirstOrDefault(one => one.Id == device) is not { } found)
+            return null;
+        return info.Suspension is null ? client.Bind(new CallerCredential(id, device, found.Stamp), isForPerson: false) : throw AccountSuspension.Refusal();
     }
+
+    /// <summary>Finds the latest owner of a phone number. Use it wherever a number from outside, such as a token's claim, selects an account.</summary>
+    /// <param name="number">The id of the number's first owner.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The account, which may be suspended or deleted; <see langword="null"/> if the number has none.</returns>
+    /// <exception cref="PimException">An account cannot be read now.</exception>
+    public Task<SubscriberInfo?> FindByNumberAsync(SubscriberId number, CancellationToken cancellationToken) =>
+        client.FindByNumberAsync(number, cancellationToken);
 }

@@ -7,31 +7,32 @@ namespace OrleansPim.Client;
 /// An id is never reused. The first owner of a number has the number as id, the second one <c>NUMBER.2</c>, and so on. Each has a ledger of its own, so
 /// nothing of one owner can reach the next.
 /// </remarks>
-public static class RecycledNumbers
+internal static class RecycledNumbers
 {
     // A full restore does not bring back erased accounts, so the search goes on behind a few unknown ids.
     private const int LongestGap = 4;
 
-    /// <summary>Finds the latest owner of a number. Use it wherever a number from outside, such as a token's claim, selects an account.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="number">The id of the number's first owner.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The account, which may be suspended or deleted; <see langword="null"/> if the number has none.</returns>
-    /// <exception cref="PimException">An account cannot be read now.</exception>
+    /// <inheritdoc cref="PimOperatorClient.FindByNumberAsync"/>
     public static async Task<SubscriberInfo?> FindByNumberAsync(this PimClient client, SubscriberId number, CancellationToken cancellationToken) =>
         (await SearchAsync(client, number, cancellationToken).ConfigureAwait(false)).Owner;
 
+    /// <summary>Whether an id is a phone number, which is written in digits alone.</summary>
+    public static bool IsNumber(string id) => id.Length > 0 && id.All(char.IsAsciiDigit);
+
+    /// <summary>Whether an id has the form that recycling gives to a later owner of a phone number.</summary>
+    public static bool IsOfLaterOwner(SubscriberId id) => id.Value.Split('.') is [var number, var suffix] && IsNumber(number) && IsNumber(suffix);
+
     /// <summary>Returns the number of an account.</summary>
-    internal static SubscriberId NumberOf(SubscriberInfo account) =>
+    public static SubscriberId NumberOf(SubscriberInfo account) =>
         account.Id.Value.EndsWith(Suffix(account.Generation), StringComparison.Ordinal) && account.Generation > 1
             ? SubscriberId.Parse(account.Id.Value[..^Suffix(account.Generation).Length])
             : account.Id;
 
     /// <summary>Returns the id of one of a number's owners, which may be too long to be valid.</summary>
-    internal static string IdOf(SubscriberId number, int generation) => generation == 1 ? number.Value : number.Value + Suffix(generation);
+    public static string IdOf(SubscriberId number, int generation) => generation == 1 ? number.Value : number.Value + Suffix(generation);
 
     /// <summary>Returns the number's owner, and the generation that a new owner gets if there is none.</summary>
-    internal static async Task<(SubscriberInfo? Owner, int Next)> SearchAsync(PimClient client, SubscriberId number, CancellationToken cancellationToken)
+    public static async Task<(SubscriberInfo? Owner, int Next)> SearchAsync(PimClient client, SubscriberId number, CancellationToken cancellationToken)
     {
         var next = 1;
         for (var generation = 1; generation <= next + LongestGap && SubscriberId.TryParse(IdOf(number, generation), out var id); generation++)
@@ -48,8 +49,8 @@ public static class RecycledNumbers
         return (null, next);
     }
 
-    /// <summary>Whether an earlier owner of an account's number, whose account is not erased yet, is linked to an identity.</summary>
-    internal static async Task<bool> IsFormerOwnerAsync(this PimClient client, SubscriberInfo account, Guid identity, CancellationToken cancellationToken)
+    /// <summary>Whether an earlier owner of an account's number is linked to an identity.</summary>
+    public static async Task<bool> IsFormerOwnerAsync(this PimClient client, SubscriberInfo account, Guid identity, CancellationToken cancellationToken)
     {
         for (var generation = 1; generation < account.Generation; generation++)
         {

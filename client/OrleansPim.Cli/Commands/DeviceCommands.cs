@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Identity;
 
 namespace OrleansPim.Cli.Commands;
 
@@ -16,6 +17,11 @@ internal static class DeviceCommands
         command.Subcommands.Add(Return(context));
         return command;
     }
+
+    /// <summary>Says how a revoked device gets access again.</summary>
+    public static string DescribeUndo(string id, string device) => device == DeviceId.Provider.Value
+        ? "Its browsers get access again when they sign in through the identity provider."
+        : $"To undo it: pim device return {id} {device}";
 
     private static Command Add(CommandContext context)
     {
@@ -67,7 +73,7 @@ internal static class DeviceCommands
             printer.Line($"Revoked device {revoked.Device} of subscriber {revoked.Id}.");
             printer.Line(
                 "Also revoked: its recovery codes and one-time links and, if an operator created its password, the devices and secret links that it added.");
-            printer.Hint($"To undo it: pim device return {revoked.Id} {revoked.Device}");
+            printer.Hint(DescribeUndo(revoked.Id, revoked.Device));
         }
     }
 

@@ -7,7 +7,7 @@ namespace OrleansPim.Cli.Commands;
 /// <param name="Device">Its label.</param>
 /// <param name="CreatedAt">When the password was made.</param>
 /// <param name="LastUsedAt">When it was used last, if that is known.</param>
-/// <param name="IsFirst">Whether it came with the account, so that the subscriber may have no other.</param>
+/// <param name="IsFirst">Whether it came with the account or through its setup link, so that the subscriber may have no other.</param>
 internal sealed record KnownPassword(string Id, string Device, DateTimeOffset CreatedAt, DateTimeOffset? LastUsedAt, bool IsFirst);
 
 /// <summary>The passwords that one operator made and that still work, from the trail of orders.</summary>
@@ -23,6 +23,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     private const string AddsList = "add the subscribers of the list ";
     private const string ShowsLink = "show a link for ";
     private const string MailsLink = "mail a link for ";
+    private const string ReissuesLink = "make a new link for the account";
     private const string ChangesProfile = "change the profile";
     private const string AddsDevice = "make a password for the device ";
     private const string AddsSubscriber = "add the subscriber";
@@ -36,6 +37,9 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     /// <summary>Lists of new subscribers that this person added: the trail does not name who is on them.</summary>
     public IReadOnlyList<string> Lists { get; init; } = [];
 
+    /// <summary>When this person was first shown a one-time link; <see langword="null"/> if never.</summary>
+    public DateTimeOffset? LinksSince { get; init; }
+
     /// <summary>Reads all orders, and looks at each subscriber for whom this person made a password.</summary>
     /// <exception cref="AdministrationException">The orders cannot be read.</exception>
     public static async Task<KnownPasswords> FindAsync(AdministrationClient client, string name, CancellationToken cancellationToken)
@@ -48,11 +52,14 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
             try
             {
                 var subscriber = await client.GetSubscriberAsync(about.Key, cancellationToken).ConfigureAwait(false);
+                var isSetUp = MayHaveSetUp(about, subscriber.Devices, subscriber.CreatedAt, name);
                 found.AddRange(
                     from device in subscriber.Devices
                     let isFirst = device.CreatedAt == subscriber.CreatedAt
-                    where FindMaker(about, device, isFirst) == name || MayHaveRedirected(about, device, name)
-                    select new KnownPassword(about.Key, device.Device, device.CreatedAt, device.LastUsedAt, isFirst));
+                    let isOfLink = isSetUp && !device.ByStaff
+                    where isOfLink || FindMaker(about, device, isFirst) == name || MayHaveRedirected(about, device, name)
+                    orderby isOfLink && IsAccountPassword(device)
+                    select new KnownPassword(about.Key, device.Device, device.CreatedAt, device.LastUsedAt, isFirst || isOfLink));
             }
             catch (AdministrationException exception) when (exception.Error != AdministrationError.Unreachable)
             {
@@ -63,7 +70,9 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
         }
 
         var lists = orders.Where(order => order.By == name && order.What.StartsWith(AddsList, StringComparison.Ordinal)).Select(order => order.What[AddsList.Length..]);
-        return new KnownPasswords(name, found, unknown) { Lists = [.. lists.Distinct()] };
+        var links = orders.Where(order => order.By == name
+            && (order.What.StartsWith(ReissuesLink, StringComparison.Ordinal) || order.What.StartsWith(ShowsLink, StringComparison.Ordinal)));
+        return new KnownPasswords(name, found, unknown) { Lists = [.. lists.Distinct()], LinksSince = links.Min(order => (DateTimeOffset?)order.At) };
     }
 
     // The device that comes of a link gets its label from whoever opens it.
@@ -84,6 +93,14 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
             : what.StartsWith(AddsDevice, StringComparison.Ordinal);
     }
 
+    // A setup link exists only before the first device, and gives the account password, from which all further devices may derive.
+    // That password is the evidence, so it is listed and revoked last.
+    private static bool MayHaveSetUp(IEnumerable<Making> orders, IReadOnlyList<DeviceFigures> devices, DateTimeOffset accountCreatedAt, string name) =>
+        devices.Any(IsAccountPassword) && orders.Any(order => order.By == name && order.What.StartsWith(ReissuesLink, StringComparison.Ordinal)
+            && devices.All(device => device.CreatedAt != accountCreatedAt && device.CreatedAt > order.At - Nearness));
+
+    private static bool IsAccountPassword(DeviceFigures device) => !device.ByStaff && device.Device.StartsWith("account", StringComparison.Ordinal);
+
     // A mailed link gives a password of staff only where staff typed the address, and the trail does not say which change of the profile that was.
     private static bool MayHaveRedirected(IEnumerable<Making> orders, DeviceFigures device, string name) => device.ByStaff
         && (device.StaffOriginAt ?? device.CreatedAt) is var made
@@ -93,7 +110,8 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     private static ValueTask<List<OrderFigures>> ReadOrdersAsync(AdministrationClient client, CancellationToken cancellationToken) => client.Trust
         .ListAllOrdersAsync(cancellationToken)
         .Where(order => Array.Exists(
-            [AddsSubscriber, AddsDevice, ShowsLink, MailsLink, ChangesProfile], words => order.What.StartsWith(words, StringComparison.Ordinal)))
+            [AddsSubscriber, AddsDevice, ShowsLink, MailsLink, ReissuesLink, ChangesProfile],
+            words => order.What.StartsWith(words, StringComparison.Ordinal)))
         .ToListAsync(cancellationToken);
 
     /// <summary>An order that makes a password for one subscriber, or leads to one.</summary>

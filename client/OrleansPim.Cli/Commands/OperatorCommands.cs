@@ -118,7 +118,7 @@ internal static class OperatorCommands
                 foreach (var one in ending)
                 {
                     await RevokeDeviceAsync(client, one, cancellationToken).ConfigureAwait(false);
-                    context.NewPrinter().Hint($"Revoked. To undo it: pim device return {one.Id} {one.Device}");
+                    context.NewPrinter().Hint($"Revoked. {DeviceCommands.DescribeUndo(one.Id, one.Device)}");
                 }
 
                 return known with { Devices = [.. known.Devices.Except(ending)] };

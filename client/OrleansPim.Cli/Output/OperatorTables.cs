@@ -46,6 +46,8 @@ internal static class OperatorTables
         foreach (var list in known.Lists)
             printer.Line(
                 $"{known.Name} added the subscribers of the list {list}, and may know their passwords or links. Only that list identifies these subscribers.");
+        if (known.LinksSince is { } since)
+            printer.Line($"{known.Name} created one-time links. To end the unused ones: pim operator undo {known.Name} --since {since.UtcDateTime:s}Z");
         if (known.Devices.Count == 0)
         {
             printer.Line($"No {(known.Unknown.Count + known.Lists.Count > 0 ? "other " : "")}device has a password that {known.Name} created.");

@@ -79,28 +79,31 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
 
     private static async Task<AdministrationException> FailureAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
-        var detail = await DetailAsync(response, cancellationToken).ConfigureAwait(false);
+        var problem = await ReadProblemAsync(response, cancellationToken).ConfigureAwait(false);
         var error = response.StatusCode switch
         {
             HttpStatusCode.BadRequest => AdministrationError.Invalid,
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => AdministrationError.Denied,
             HttpStatusCode.NotFound => AdministrationError.NotFound,
+
+            // A job that repeats its requests takes Exists for a success.
+            HttpStatusCode.Conflict when problem?.Reason == "deleted" => AdministrationError.Refused,
             HttpStatusCode.Conflict => AdministrationError.Exists,
             HttpStatusCode.PreconditionFailed or HttpStatusCode.TooManyRequests => AdministrationError.Refused,
             HttpStatusCode.ServiceUnavailable => AdministrationError.Unavailable,
             _ => AdministrationError.Unexpected,
         };
-        return new AdministrationException(error, detail ?? $"The node returned {(int)response.StatusCode} {response.ReasonPhrase}.");
+        var message = problem?.Detail ?? problem?.Title ?? $"The node returned {(int)response.StatusCode} {response.ReasonPhrase}.";
+        return new AdministrationException(error, message) { Reason = problem?.Reason };
     }
 
-    private static async Task<string?> DetailAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private static async Task<ProblemAnswer?> ReadProblemAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         if (response.Content.Headers.ContentType?.MediaType != "application/problem+json")
             return null;
         try
         {
-            var problem = await response.Content.ReadFromJsonAsync<ProblemAnswer>(Json, cancellationToken).ConfigureAwait(false);
-            return problem?.Detail ?? problem?.Title;
+            return await response.Content.ReadFromJsonAsync<ProblemAnswer>(Json, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is JsonException or HttpRequestException)
         {
@@ -111,5 +114,5 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
     private static AdministrationException NotUnderstood(Exception? cause) =>
         new(AdministrationError.Unexpected, "The node's response could not be parsed. Check that pim and the node run the same version.", cause);
 
-    private sealed record ProblemAnswer(string? Title, string? Detail);
+    private sealed record ProblemAnswer(string? Title, string? Detail, string? Reason);
 }

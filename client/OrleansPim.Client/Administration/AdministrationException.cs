@@ -9,4 +9,10 @@ public sealed class AdministrationException(AdministrationError error, string me
 {
     /// <summary>Gets the kind of failure, which determines the next step.</summary>
     public AdministrationError Error { get; } = error;
+
+    /// <summary>
+    /// Gets the cause that the carrier API names: <c>deleted</c>, <c>notDeleted</c>, <c>inUse</c>, <c>suspendedByPerson</c> or <c>shareExceeded</c>.
+    /// It is <see langword="null"/> if the response names none.
+    /// </summary>
+    public string? Reason { get; init; }
 }

@@ -29,7 +29,7 @@ public sealed class SubscriberShares
 
     /// <summary>
     /// Grants a recipient access to a collection and invites them, or changes their access. The result does not reveal whether the recipient exists.
-    /// <see cref="GiveShare.With"/> is a user name, or an e-mail address that exactly one subscriber has confirmed.
+    /// <see cref="GiveShare.With"/> is a user name, or an e-mail address that exactly one subscriber has confirmed. A recycled number means its new owner.
     /// </summary>
     /// <returns>
     /// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.LimitReached"/> or
@@ -39,7 +39,7 @@ public sealed class SubscriberShares
     /// <exception cref="UnknownOutcomeException">Also thrown if the grant was committed but the invitation may not have arrived.</exception>
     public async Task<RefusalReason?> GiveAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {
-        share = share with { Recipient = await _client.FindOnlyOwnerAsync(share.With.Value, isOwn: false, cancellationToken).ConfigureAwait(false) };
+        share = share with { Recipient = await FindRecipientAsync(share, cancellationToken).ConfigureAwait(false) };
         var result = await GrantAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         if (result.Offer is not { } offer)
             return result.Refusal;
@@ -155,6 +155,20 @@ public sealed class SubscriberShares
 
     /// <summary>Returns the subscriber's own changes in a received share.</summary>
     internal IUndoableHistory HistoryOf(ShareLink link) => new SharedHistory(AtOwner(link), link, _own.Id, _client.ReaderFilter);
+
+    // Returns null if the name itself is the recipient.
+    private async Task<SubscriberId?> FindRecipientAsync(GiveShare share, CancellationToken cancellationToken)
+    {
+        if (!RecycledNumbers.IsNumber(share.With.Value))
+            return await _client.FindOnlyOwnerAsync(share.With.Value, isOwn: false, cancellationToken).ConfigureAwait(false);
+
+        // Changing the access of a former owner who has accepted the share must not pass it on to a stranger.
+        var own = await _own.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        if (Of(own).Grants.Any(grant => grant.With == share.With && grant.Collection == share.Collection && grant.State == ShareState.Accepted))
+            return null;
+        var owner = await _client.FindByNumberAsync(share.With, cancellationToken).ConfigureAwait(false);
+        return owner is not null && owner.Id != share.With ? owner.Id : null;
+    }
 
     private async Task<ShareResult> GrantAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {

@@ -93,7 +93,7 @@ internal sealed class KindParameterAttribute : ParameterAttribute
 
 /// <summary>The name of a collection of any kind.</summary>
 internal sealed class CollectionParameterAttribute()
-    : ParameterAttribute("The name of the collection. For photos, a folder path; omit it for the root folder.")
+    : ParameterAttribute("The name of the collection, which is required for address books and calendars. For photos, a folder path; omit it for the root.")
 {
     public override OpenApiSchema NewSchema() => NewText([]);
 }

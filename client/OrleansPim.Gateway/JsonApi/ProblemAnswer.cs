@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing.Template;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -28,6 +29,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
         return exception switch
         {
             RefusedException refused => Refused(refused),
+            HttpRefusal { Limit: GatewayLimits.SuspensionName } refusal => Of(refusal.Status, refusal.Message, ProblemReasons.AccountSuspended),
             HttpRefusal refusal => Of(RefusedException.StatusOf(refusal), refusal.Message),
             InvalidException { Reason: InvalidReason.ContentMissing } => Unavailable(http, exception),
             InvalidException { Reason: InvalidReason.CollectionMissing } => Of(StatusCodes.Status404NotFound, exception.Message),
@@ -46,6 +48,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
     private static string? ReasonOf(InvalidException invalid) => invalid.Reason switch
     {
         InvalidReason.RequestId => ProblemReasons.RequestIdReused,
+        InvalidReason.AccountSuspended => ProblemReasons.AccountSuspended,
         InvalidReason.HistoryLost => ProblemReasons.HistoryLost,
         _ => null,
     };

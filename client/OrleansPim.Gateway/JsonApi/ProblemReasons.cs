@@ -5,6 +5,7 @@ internal static class ProblemReasons
 {
     public const string RequestIdReused = nameof(RequestIdReused);
     public const string HistoryLost = nameof(HistoryLost);
+    public const string AccountSuspended = nameof(AccountSuspended);
     public const string UploadInterrupted = nameof(UploadInterrupted);
 
     private const string InvalidRequest = nameof(InvalidRequest);
@@ -28,7 +29,7 @@ internal static class ProblemReasons
     };
 
     public static IEnumerable<string> All =>
-        Enum.GetNames<RefusalReason>().Union([InvalidRequest, RequestIdReused, HistoryLost, UploadInterrupted]).Union(ByStatus.Values);
+        Enum.GetNames<RefusalReason>().Union([InvalidRequest, RequestIdReused, HistoryLost, AccountSuspended, UploadInterrupted]).Union(ByStatus.Values);
 
     /// <summary>The reason of a problem whose status code names the cause.</summary>
     public static string Of(int status) => ByStatus.GetValueOrDefault(status, InvalidRequest);

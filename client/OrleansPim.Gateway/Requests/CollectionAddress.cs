@@ -11,6 +11,8 @@ internal static class CollectionAddress
     public static CollectionId Read(string? kind, string? name)
     {
         var id = new CollectionId(KindOf(kind), name ?? string.Empty);
+        if (string.IsNullOrEmpty(name) && id.Kind != CollectionKind.Photos)
+            throw HttpRefusal.BadRequest("The name of the collection is missing. Only the root folder of the photos has none.");
         return NameRefusal.Of(id) is { } refusal ? throw HttpRefusal.BadRequest(refusal) : id;
     }
 

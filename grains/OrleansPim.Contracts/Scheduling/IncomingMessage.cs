@@ -27,4 +27,8 @@ public sealed record IncomingMessage
     /// <summary>Gets a value indicating whether the message only updates the replies of other guests. It then does not appear in the inbox.</summary>
     [Id(5)]
     public bool IsQuiet { get; init; }
+
+    /// <summary>Gets a value indicating whether the address was invited to the event before.</summary>
+    [Id(6)]
+    public bool IsUpdate { get; init; }
 }

@@ -8,7 +8,7 @@ namespace OrleansPim.Contracts.Sharing;
 public sealed record GiveShare(
     [property: Id(0)] CollectionId Collection, [property: Id(1)] SubscriberId With, [property: Id(2)] ShareAccess Access) : ShareChange
 {
-    /// <summary>Gets the subscriber who has confirmed <see cref="With"/> as an e-mail address, or <see langword="null"/>. The client library sets it.</summary>
+    /// <summary>Gets the subscriber whose confirmed address or recycled number <see cref="With"/> is, if any. The client library sets it.</summary>
     /// <remarks>The owner sees only the address until the recipient accepts, and so does not learn whether the address has an account.</remarks>
     [Id(3)]
     public SubscriberId? Recipient { get; init; }

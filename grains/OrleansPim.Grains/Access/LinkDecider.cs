@@ -68,7 +68,7 @@ internal static class LinkDecider
         SubscriberState state, ProvisionRequest request, OneTimeLink link, Guid epoch, ClusterRecovery? recovery, bool isOnHold = false)
     {
         var isRetry = state.Requests.Find(request.RequestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Provision) is not null;
-        if (state.Sequence > 0 && (!isRetry || state.Access().HasOwnPassword))
+        if (state.Sequence > 0 && (!isRetry || state.Access() is { HasOwnPassword: true } or { Provider: not null }))
             return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false });
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Provision, Run = request.Run ?? 0 } };
         content.Mutations.AddRange(
@@ -120,6 +120,9 @@ internal static class LinkDecider
 
     /// <summary>Whether it gives the account's own password.</summary>
     public static bool OwnsAccount(this StoredLink link) => link is { Purpose: (int)LinkPurpose.Account, IsSeenByStaff: false };
+
+    /// <summary>Whether it gives the account's own password, and the service has handed it to an operator or a program instead of mailing it.</summary>
+    public static bool IsForSetup(StoredLink link) => link.OwnsAccount() && IsOfService(link) && link.MailStamp == 0;
 
     private static StoredLink Store(LinkRequest request, OneTimeLink link, ByteString epoch) => new()
     {

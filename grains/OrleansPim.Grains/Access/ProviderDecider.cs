@@ -60,7 +60,7 @@ internal static class ProviderDecider
         if (state.IsSuspended())
             return new Decision<ProviderSignInResult>(null, _ => throw AccountSuspension.Refusal());
         (link.Issuer, link.Subject, link.Salt) = (issuer, subject, link.Salt.IsEmpty ? Hash(unseen.Text) : link.Salt);
-        List<Mutation> mutations = link.Equals(stored) ? [] : [AccessEntry.Change(state, access => access.Provider = link)];
+        List<Mutation> mutations = link.Equals(stored) ? [] : [AccessEntry.Change(state, access => Link(access, link))];
 
         // The time is part of the secret, so a repeated request never issues a revoked password again.
         var result = request.DeviceName is { } name
@@ -81,6 +81,14 @@ internal static class ProviderDecider
     {
         if (access.Provider is { } link)
             link.Subject = ByteString.Empty;
+    }
+
+    // The account has its owner now, so a setup link that was sent to the subscriber must not give it to whoever finds the link later.
+    private static void Link(StoredAccess access, StoredProviderLink link)
+    {
+        access.Provider = link;
+        foreach (var setup in access.Links.Where(LinkDecider.IsForSetup).ToList())
+            access.Links.Remove(setup);
     }
 
     // The device is added also beyond the limit, which any phone can reach: the owner must be able to sign that phone out.

@@ -31,6 +31,19 @@ internal sealed class Revocation
         }
     }
 
+    private Revocation(SubscriberState state, List<StoredDevice> devices, DateTimeOffset time) =>
+        (_state, _by, _time, _devices) = (state, DeviceId.Administration, time, devices);
+
+    /// <summary>Ends what a person got through the identity provider: the browsers, the apps, and the phones that those have added.</summary>
+    public static Revocation OfIdentity(SubscriberState state, DateTimeOffset time)
+    {
+        var known = state.Devices.Values.Concat(state.Access().SignedOut.Select(former => former.Device)).ToList();
+        List<string> labels = [DeviceId.Provider.Value];
+        for (var index = 0; index < labels.Count; index++)
+            labels.AddRange([.. known.Where(device => device.AddedBy == labels[index]).Select(device => device.Id).Except(labels)]);
+        return new Revocation(state, [.. labels.Where(state.Devices.ContainsKey).Select(label => state.Devices[label])], time);
+    }
+
     /// <summary>Signs the device out; it can be let in again.</summary>
     /// <param name="change">A further change for that entry.</param>
     public IEnumerable<Mutation> SignOut(Action<StoredAccess>? change = null) => Apply(_devices, change ?? (_ => { }));

@@ -58,15 +58,7 @@ internal static class SignOutDecider
     {
         if (IsDone(state, requestId) || state.Access().Provider is null)
             return Decision<int>.Nothing(0);
-        return state.Devices.GetValueOrDefault(DeviceId.Provider.Value) is { } browsers
-            ? AccessEntry.Commit(0, new Revocation(state, browsers, DeviceId.Administration, time).SignOut(ProviderDecider.Unlink))
-            : AccessEntry.Commit(state, 0, Unlink);
-
-        void Unlink(StoredAccess access)
-        {
-            ProviderDecider.Unlink(access);
-            ProviderDecider.EndAuthentications(access, time);
-        }
+        return AccessEntry.Commit(0, Revocation.OfIdentity(state, time).SignOut(ProviderDecider.Unlink));
     }
 
     /// <summary>Those that are remembered and have not come back, newest first.</summary>

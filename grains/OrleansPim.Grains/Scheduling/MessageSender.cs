@@ -81,6 +81,7 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
             Recipient = message.Recipient,
             Body = ItipWriter.Render(message.Planned, message.Recipient, own, message.Time, organizerAddress: null),
             IsQuiet = isQuiet,
+            IsUpdate = ItipWriter.IsUpdateFor(message.Planned, message.Recipient),
         };
         var status = await lookup.GrainOf(recipient).ReceiveAsync(incoming, CancellationToken.None);
         results.Messages += isQuiet || status == DeliveryStatus.Waiting ? 0 : 1;

@@ -30,7 +30,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
     /// The cases, by the token:
     /// (1) it cannot be verified, or its epoch is <see cref="FormerEpochs.IsFurtherUnrelated">a further unrelated one</see>: see <see cref="UnprovenToken"/>;
     /// (2) it is ahead of the state, or of an unknown epoch: either the state is stale or data is lost, and a linearizable read decides;
-    /// (3) it is of an abandoned epoch: the page starts no later than the last common entry;
+    /// (3) it is of an abandoned epoch: the page starts no later than the last common entry, and the token never expires;
     /// (4) otherwise the page starts at the token, or at the beginning if there is none.
     /// </remarks>
     public async Task<SyncPage?> AnswerAsync(SyncRequest request, CancellationToken cancellationToken)
@@ -51,7 +51,12 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
             subscriber.Marks.RecordDeviceAhead(request.Device, request.Since, common);
         }
 
-        return Check(state, request, StateReads.Sync(state, FormerEpochs.Translate(state, request)));
+        var page = Check(state, request, StateReads.Sync(state, FormerEpochs.Translate(state, request)));
+
+        // A refusal would make the device delete the items that are not listed, and it may have the last copy of a lost one.
+        return page is { Token: SyncTokenState.TooOld } && request.Epoch is { } abandoned && FormerEpochs.LastCommon(state, abandoned) is { } last
+            ? SendAll(state, request, removalsAfter: Math.Min(request.Since, last))
+            : page;
     }
 
     /// <summary>Answers a token with a wrong signature that claims nothing which the ledger lacks.</summary>

@@ -25,7 +25,7 @@ internal static class AccountActions
     public static ActionKind Resume { get; } = new("end the suspension of the account", AuditRule.LogAndNotify) { Category = AccountOrderKinds.Resume };
 
     public static ActionKind ReissueLink { get; } =
-        new("make a new link for the account, if it has never had a device", AuditRule.LogAndNotify, ApprovalRule.OverLimit);
+        Access("make a new link for the account, if it has never had a device", AccountOrderKinds.SendLink);
 
     public static ActionKind AddDevice(string device) =>
         Access($"make a password for the device {device}", AccountOrderKinds.AddDevice) with { Device = device };

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Reflection;
 using System.Text;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
@@ -7,6 +8,7 @@ using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway.JsonApi;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -29,6 +31,7 @@ public sealed class RouteCredentialTests
         ["GET /news.js"] = NoData,
         ["GET /scripts/{name}"] = NoData,
         ["GET /brand/{name}"] = NoData,
+        ["GET /sign-out/provider"] = NoData,
         ["POST /api/v1/token-exchange"] = SignIn,
         ["GET /sign-in/provider"] = SignIn,
         ["GET /sign-in/provider/callback"] = SignIn,
@@ -94,7 +97,7 @@ public sealed class RouteCredentialTests
         "/dav/{**path}" => $"{phone.Contacts}a.vcf",
         "/dav/push/{id}" => $"/dav/push/{Guid.AllBitsSet:N}",
         "/principals/{**path}" => "/principals/",
-        var text => "/" + string.Join('/', pattern.PathSegments.Select(segment => segment.Parts[0] switch
+        _ => "/" + string.Join('/', pattern.PathSegments.Select(segment => segment.Parts[0] switch
         {
             RoutePatternLiteralPart literal => literal.Content,
             RoutePatternParameterPart { Name: "id" } => phone.Subscriber.Value,
@@ -102,8 +105,24 @@ public sealed class RouteCredentialTests
             RoutePatternParameterPart { Name: "collection" or "name" } => "contacts",
             RoutePatternParameterPart { Name: "span" or "entry" } => "2",
             _ => "a.vcf",
-        })) + (text!.StartsWith("/api/", StringComparison.Ordinal) ? "?kind=addressBook&collection=contacts&name=a.vcf" : null),
+        })),
     };
+
+    // A route of the JSON API refuses a parameter that it does not declare before it does its work.
+    private static string QueryOf(RouteEndpoint route) => route.Metadata.GetMetadata<MethodInfo>() is not { } handler ? string.Empty : string.Concat(
+        ParameterAttribute.AllOf(handler)
+            .Where(one => (one.Attribute.IsRequired || one.Attribute is CollectionParameterAttribute) && route.RoutePattern.GetParameter(one.Name) is null)
+            .Select((one, index) => $"{(index == 0 ? '?' : '&')}{one.Name}=" + one.Name switch
+            {
+                "kind" => "addressBook",
+                "collection" => one.Attribute is CollectionParameterAttribute ? "contacts" : "calendar",
+                "start" => "2026-03-01T00:00:00Z",
+                "end" => "2026-03-02T00:00:00Z",
+                "first" or "last" => "2",
+                "address" or "sender" or "with" => "bob@example.org",
+                "requestId" => $"{Guid.NewGuid()}",
+                _ => "a.vcf",
+            }));
 
     private static async Task<Phone> SignInAsync(GatewayHost host, HttpClient browser)
     {
@@ -117,7 +136,7 @@ public sealed class RouteCredentialTests
     private async Task<IEnumerable<string>> FindFaultsAsync(Phone phone, HttpClient browser, string method, RouteEndpoint route)
     {
         var (pattern, accepted) = (route.RoutePattern, route.Metadata.GetMetadata<IAcceptsMetadata>()?.ContentTypes);
-        using var request = new HttpRequestMessage(new HttpMethod(method), PathOf(pattern, phone));
+        using var request = new HttpRequestMessage(new HttpMethod(method), PathOf(pattern, phone) + QueryOf(route));
         request.Headers.Authorization = Phone.Credential(phone.Subscriber.Value, phone.Password);
         request.Headers.Add("Cache-Control", "no-cache");
         request.Headers.Add("Destination", $"{phone.Contacts}b.vcf");
@@ -131,6 +150,12 @@ public sealed class RouteCredentialTests
 
         _calls.Clear();
         using var response = await browser.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Stop);
+
+        if (response.StatusCode == HttpStatusCode.BadRequest
+            && await response.Content.ReadAsStringAsync(Stop) is var problem && problem.Contains("parameter", StringComparison.Ordinal))
+        {
+            return [$"refused its parameters: {problem}"];
+        }
 
         var calls = _calls.Where(call => call.Subscriber == phone.Subscriber.Value).ToList();
         return calls.Count == 0

@@ -14,7 +14,7 @@ public sealed class CarrierClient
     /// <summary>Creates a client with the address and the token of another.</summary>
     public CarrierClient(AdministrationClient client) => _calls = client.Calls;
 
-    /// <summary>Creates an account, unless it exists. A deleted account gives <see cref="AdministrationError.Exists"/>.</summary>
+    /// <summary>Creates an account, unless it exists. A deleted account gives <see cref="AdministrationError.Refused"/>.</summary>
     public Task<ProvisionedAccount> ProvisionAsync(string id, NewAccount account, CancellationToken cancellationToken) =>
         _calls.SendAsync<ProvisionedAccount>(HttpMethod.Put, PathOf(id), account, cancellationToken);
 

@@ -49,6 +49,9 @@ internal sealed class BearerTokens
         new JwtBearerPostConfigureOptions().PostConfigure(Scheme.Name, _options);
     }
 
+    /// <summary>For how long an expired token is still accepted, because the clocks may differ.</summary>
+    public TimeSpan ExpiryTolerance { get; init; } = ClockTolerance;
+
     /// <summary>The cache of the provider's metadata and keys.</summary>
     public IConfigurationManager<OpenIdConnectConfiguration> Metadata => _options.ConfigurationManager!;
 
@@ -93,7 +96,7 @@ internal sealed class BearerTokens
         if (begin > now + ClockTolerance)
             throw new SecurityTokenNotYetValidException(
                 $"{_noun} is not valid before {Text(begin.Value)}, and this node's time is {Text(now)}. One of the clocks is wrong.");
-        return until > now - ClockTolerance
+        return until > now - ExpiryTolerance
             ? true
             : throw new SecurityTokenExpiredException(
                 $"{_noun} expired at {Text(until.Value)}, and this node's time is {Text(now)}. Sign in again; if you just did, one of the clocks is wrong.");

@@ -23,8 +23,10 @@ internal sealed partial class SubscriberProvider(
     public SubscriberOpenIdOptions Options { get; } = options.Value;
 
     /// <summary>The provider's metadata and tokens; <see langword="null"/> if there is no provider.</summary>
-    public BearerTokens? Tokens { get; } =
-        options.Value is { Issuer: { Length: > 0 } issuer } set ? new BearerTokens(issuer, set.Audience, "The token", time) : null;
+    /// <remarks>A token is exchanged for a permanent password, so it is refused soon after its expiry.</remarks>
+    public BearerTokens? Tokens { get; } = options.Value is { Issuer: { Length: > 0 } issuer } set
+        ? new BearerTokens(issuer, set.Audience, "The token", time) { ExpiryTolerance = TimeSpan.FromSeconds(10) }
+        : null;
 
     /// <summary>Call it before a password changes the devices or deletes the account, which would bypass the provider's second factor.</summary>
     /// <exception cref="HttpRefusal">403: the provider is required.</exception>

@@ -39,6 +39,7 @@ internal static class CarrierEndpoints
         var (id, account) = (call.Subscriber, await StrictRequest.ReadAsync<NewAccount>(call.Http));
         AccountNumbers.Check(account);
         call.Control.RequireUpgrade();
+        await numbers.CheckIdAsync(id, call.Stop);
         return await call.Admin.RunAsync(Provision, async () =>
         {
             var result = await numbers.ProvisionAsync(id, account, generation: 0, call.Stop);

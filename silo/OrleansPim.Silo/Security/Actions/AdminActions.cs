@@ -85,11 +85,9 @@ internal sealed class AdminActions(
         meter.AddBeyondLimit();
         var refused = record with { Id = ids.NextId(), What = $"was refused: its share of {share} accounts is used up", For = [], IsTold = false, Kind = null };
         await (isClaimed ? audit.AddAsync(refused with { Undone = record.Id }, cancellationToken) : audit.AddRoutineAsync(refused, cancellationToken));
-        return TypedResults.Problem(
+        return new ShareRefusal(
             $"The program {record.By} may suspend, delete or downgrade {share} accounts within 24 hours, and this would be one more. Nothing was changed. "
-            + $"Try again later, or ask an owner to run: pim operator grant {record.By} --accounts N",
-            statusCode: StatusCodes.Status429TooManyRequests,
-            extensions: [new(ReasonMember, "shareExceeded")]);
+            + $"Try again later, or ask an owner to run: pim operator grant {record.By} --accounts N");
     }
 
     // Actions can arrive at the same moment, here or at other silos: the one that is logged later counts the earlier ones.

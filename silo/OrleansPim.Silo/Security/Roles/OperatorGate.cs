@@ -50,8 +50,10 @@ internal sealed partial class OperatorGate(
             var trouble = finding.Trouble.Length > 0 ? finding.Trouble : "Your token is missing, unknown, revoked or expired.";
             await RefuseAsync(
                 context, StatusCodes.Status401Unauthorized,
-                $"This request needs a bearer token with the role {role}. {trouble} An owner can create one with: pim operator add NAME --role {role}. "
-                + $"The node's own token is in {NodeTokenPlace}.");
+                needed.AdmitsPrograms
+                    ? $"This request needs a bearer token with the role program. {trouble} An owner can create one with: pim operator add NAME --role program"
+                    : $"This request needs a bearer token with the role {role}. {trouble} An owner can create one with: pim operator add NAME --role {role}. "
+                        + $"The node's own token is in {NodeTokenPlace}.");
             return;
         }
 

@@ -28,6 +28,22 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control)
         ? TimeSpan.FromDays(days)
         : throw new InvalidException(InvalidReason.Limit, $"A link must be valid for 1 to {LinkRequest.MaximumLifetime.Days} days.");
 
+    /// <summary>Refuses to create an account with an id that recycling gives out.</summary>
+    /// <exception cref="InvalidException">The id has that form, and no account has it.</exception>
+    public async Task CheckIdAsync(SubscriberId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (RecycledNumbers.IsOfLaterOwner(id))
+                await control.ReadAsync(id, cancellationToken);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        {
+            throw new InvalidException(
+                InvalidReason.Argument, $"The id {id} is reserved for a later owner of the number. To create it, PUT the /successor of the former account.");
+        }
+    }
+
     /// <summary>Creates an account, unless it exists. A repeated request gets no link, so it never replaces one that was sent to the subscriber.</summary>
     public async Task<Provisioned> ProvisionAsync(SubscriberId id, NewAccount account, int generation, CancellationToken cancellationToken)
     {

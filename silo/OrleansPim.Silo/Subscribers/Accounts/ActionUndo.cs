@@ -8,7 +8,7 @@ using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.Subscribers.Accounts;
 
-/// <summary>Returns an account to the status, the plan, the number, the devices and the profile that it had before a credential's actions.</summary>
+/// <summary>Returns an account to the status, the plan, the number, the access and the profile that it had before a credential's actions.</summary>
 /// <remarks>
 /// The audit log records that an action began, not how it ended. So each step compares the account with the earlier state, and an undo can be repeated.
 /// It deletes no account that was ever used. Thread-safe.
@@ -27,7 +27,8 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             // The number comes before the return, which then keeps the profile. A deleted account takes no other change.
             foreach (var action in actions.OrderBy(one => (one.Subject != AccountOrderKinds.Number, one.Subject != AccountOrderKinds.DeleteAccount)))
             {
-                var step = action.IsOverruled
+                // A later link does not end an earlier one.
+                var step = action is { IsOverruled: true, Subject: not AccountOrderKinds.SendLink }
                     ? Step.Leave("a later action has changed it again")
                     : await PlanAsync(await control.ReadAsync(id, cancellationToken), action, cancellationToken);
                 if (step is { Run: null })
@@ -81,6 +82,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             _ when first is { Kind: AccountOrderKinds.RevokeDevice, Device: { } label } =>
                 await PlanAccessAsync(id, new RevertAccess(first.At, new DeviceId(label)), $"reinstate the device {label}", stop),
             AccountOrderKinds.Profile => await PlanAccessAsync(id, new RevertAccess(first.At, Device: null), "restore the profile", stop),
+            AccountOrderKinds.SendLink => account.DeletedAt is null ? await PlanLinksAsync(account, first, stop) : null,
             _ => Step.Leave("this command cannot undo it"),
         };
     }
@@ -98,6 +100,18 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
                     await control.ResumeAsync(account.Id, isByProgram: false, stop);
                 await control.SuspendAsync(account.Id, before, stop);
             });
+    }
+
+    // The ledger does not record which operator asked for a link, so all open links end.
+    private async Task<Step?> PlanLinksAsync(SubscriberInfo account, AuditRecord first, CancellationToken stop)
+    {
+        var access = client.Operator.Subscriber(account.Id).Access;
+        var now = await access.GetAsync(stop);
+        if (now.Links.Any(link => link.By == DeviceId.Administration))
+            return new Step("end all open links", () => access.WithdrawAsync(withRecoveryCodes: false, stop));
+        return now.Devices.Any(device => device.CreatedAt > first.At - Tolerance)
+            ? Step.Leave($"the link may have been used. See: pim operator devices {first.By}")
+            : null;
     }
 
     private async Task<Step> PlanReclaimAsync(SubscriberInfo former, CancellationToken stop)

@@ -44,6 +44,29 @@ public sealed class ProviderSignInTests
     });
 
     [Fact]
+    public Task Unlinking_signs_out_the_apps_of_that_identity_and_the_phones_that_they_added() => RunAsync(async () =>
+    {
+        var app = (await SignInAsync(App)).Credential!;
+        await _world.AddAsync(new LinkRequest(LinkPurpose.Phone, app.Device));
+        var own = await _world.AddAsync();
+
+        var id = _world.NewRequest();
+        await _world.Subscriber.Changes.RunAsync(id, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, id, time), Stop);
+
+        Assert.Equal(own.Device, Assert.Single((await _world.InfoAsync()).Devices, device => device.Id != AccessWorld.First).Id);
+    });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public Task First_sign_in_ends_the_setup_link(bool isApp) => RunAsync(async () =>
+    {
+        var secret = await _world.LinkAsync(new LinkRequest(LinkPurpose.Account, DeviceId.Administration));
+
+        await SignInAsync(isApp ? App : Ann);
+
+        Assert.Null(await _world.RedeemAsync(secret));
+    });
+
+    [Fact]
     public Task Token_from_before_the_account_is_refused_and_links_nothing() => RunAsync(async () =>
     {
         Assert.Equal(ProviderRefusal.Outdated, (await SignInAsync(Ann with { Subject = "former", IssuedAt = Ann.IssuedAt - Second })).Refusal);

@@ -75,6 +75,15 @@ public sealed class TokenExchangeTests
     }
 
     [Fact]
+    public async Task Token_that_expired_half_a_minute_ago_gets_no_password()
+    {
+        var (phone, token) = await NewTokenAsync();
+        _host.Ahead = TimeSpan.FromSeconds(600 + 30);
+
+        Assert.Contains("expired at", Read(await ExchangeAsync(phone, token), "detail"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Malformed_request_gets_400()
     {
         var (phone, token) = await NewTokenAsync();
@@ -132,6 +141,7 @@ public sealed class TokenExchangeTests
         await old.Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SetRecycled(true), Stop);
         var request = new ProvisionRequest { RequestId = new RequestId(Guid.NewGuid()), Device = new DeviceId("phone"), Generation = 2 };
         await _host.Gateway.Client.Subscriber(successor).ProvisionAsync(request, Stop);
+        Assert.Equal(403, (await ExchangeAsync(phone, await former.GetTokenAsync(_host.Issuer, isFresh: true))).Code);
         await old.ReturnAccountAsync(Stop);
 
         Assert.Equal(403, (await ExchangeAsync(phone, await former.GetTokenAsync(_host.Issuer, isFresh: true))).Code);

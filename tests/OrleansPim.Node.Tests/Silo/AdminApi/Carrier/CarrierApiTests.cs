@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
@@ -54,6 +55,8 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
         Answer[] answers = [await PollAsync(phone), await phone.PutCardAsync("b.vcf", Card), await phone.GetAsync("/api/v1/subscribers/unpaid/account")];
         foreach (var refused in answers)
             Assert.Equal((429, "suspension", "300"), (refused.Code, refused.Headers["Pim-Limit"], refused.Headers["Retry-After"]));
+        Assert.Contains("AccountSuspended", answers[^1].Text, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<InvalidException>(() => Client.Operator.SignInAsAsync(phone.Subscriber, new DeviceId("phone"), Stop));
         Assert.Equal(401, (await PollAsync(phone.With("wrong"))).Code);
         Assert.Matches("unpaid .*dunning", (await CommandLine.RunAsync(node, "suspension", "list")).Output);
         await billing.Api.ResumeAsync("unpaid", Stop);
@@ -149,11 +152,68 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
     }
 
     [Fact]
+    public async Task Share_for_a_recycled_number_reaches_its_new_owner_unless_the_former_one_has_accepted_it()
+    {
+        using var billing = await Billing.AddAsync(node, "recycles", share: 1);
+        var (former, friend) = (await CommandLine.AddPhoneAsync(node, "4918"), await CommandLine.AddPhoneAsync(node, "sharer"));
+        var (ids, device) = (new RequestIdSource(), new DeviceId("phone"));
+        await GiveAsync(CollectionId.Contacts, ShareAccess.ReadWrite);
+        Assert.True(await Client.Shares(former.Subscriber).AnswerAsync(ids.Next(), device, (await LinksAsync("4918"))[0].Id, ShareState.Accepted, Stop));
+        await billing.Api.DeleteAsync("4918", Stop);
+        await billing.Api.RecycleAsync("4918", new NewAccount(), Stop);
+
+        await GiveAsync(CollectionId.Calendar, ShareAccess.ReadWrite);
+        await GiveAsync(CollectionId.Calendar, ShareAccess.Read);
+        await GiveAsync(CollectionId.Contacts, ShareAccess.Read);
+
+        Assert.Equal(CollectionId.Calendar, Assert.Single(await LinksAsync("4918.2")).Collection);
+
+        async Task GiveAsync(CollectionId collection, ShareAccess access) =>
+            Assert.Null(await Client.Shares(friend.Subscriber).GiveAsync(ids.Next(), device, new GiveShare(collection, former.Subscriber, access), Stop));
+
+        async Task<IReadOnlyList<ShareLink>> LinksAsync(string id) =>
+            (await Client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Shares!.Links;
+    }
+
+    [Fact]
+    public async Task Client_tells_the_refusals_apart_and_takes_no_deleted_account_for_an_existing_one()
+    {
+        using var billing = await Billing.AddAsync(node, "reasons", share: 1);
+        await billing.Api.ProvisionAsync("600", new NewAccount(), Stop);
+        await billing.Api.ProvisionAsync("601", new NewAccount(), Stop);
+        await billing.Api.DeleteAsync("600", Stop);
+
+        await AssertRefusedAsync("deleted", billing.Api.ProvisionAsync("600", new NewAccount(), Stop));
+        await AssertRefusedAsync("notDeleted", billing.Api.RecycleAsync("601", new NewAccount(), Stop));
+        await AssertRefusedAsync("shareExceeded", billing.Api.SuspendAsync("601", Stop));
+
+        static async Task AssertRefusedAsync(string reason, Task call)
+        {
+            var failure = await Assert.ThrowsAsync<AdministrationException>(() => call);
+            Assert.Equal((AdministrationError.Refused, reason), (failure.Error, failure.Reason));
+        }
+    }
+
+    [Fact]
+    public async Task Wrong_token_is_told_to_get_the_role_of_a_program()
+    {
+        using var stranger = new Billing(node.NewAdministrationClient(withToken: false), "wrong");
+
+        var (status, text) = await stranger.SendAsync("PUT", "v1/accounts/602", "{}");
+
+        Assert.Equal(401, status);
+        Assert.Contains("--role program", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("own token", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Recycling_passes_over_an_unrelated_account_with_the_next_id()
     {
         using var billing = await Billing.AddAsync(node, "numbers", share: 5);
         await billing.Api.ProvisionAsync("555", new NewAccount(), Stop);
-        await billing.Api.ProvisionAsync("555.2", new NewAccount(), Stop);
+        Assert.Equal(400, (await billing.SendAsync("PUT", "v1/accounts/555.2", "{}")).Status);
+        await CommandLine.AddPhoneAsync(node, "555.2");
+        Assert.Equal(200, (await billing.SendAsync("PUT", "v1/accounts/555.2", "{}")).Status);
         await billing.Api.DeleteAsync("555", Stop);
 
         Assert.Equal("555.3", (await billing.Api.RecycleAsync("555", new NewAccount(), Stop)).Account.Id);

@@ -110,6 +110,34 @@ public sealed class CredentialUndoTests(RunningNode node) : IClassFixture<Runnin
         Assert.Equal(profile, await AccountOf("777.2").GetProfileAsync(Stop));
     }
 
+    [Fact]
+    public async Task Setup_links_of_a_stolen_token_end_and_a_password_from_a_used_one_is_revoked()
+    {
+        using var shop = await Billing.AddAsync(node, "shop", share: 1);
+        using var thief = await Billing.AddAsync(node, "thief", share: 2);
+        await shop.Api.ProvisionAsync("801", new NewAccount(), Stop);
+        await shop.Api.ProvisionAsync("802", new NewAccount(), Stop);
+        var unused = await thief.Api.CreateLinkAsync("801", 7, Stop);
+        await shop.Api.CreateLinkAsync("801", 7, Stop);
+        var stolen = new Phone(node.Gateway, SubscriberId.Parse("802"), await RedeemAsync(await thief.Api.CreateLinkAsync("802", 7, Stop)));
+
+        var revoked = await CommandLine.RunAsync(node, "operator", "revoke", "thief");
+        var undone = await UndoAsync("thief");
+
+        Assert.Matches("(?s)pim operator undo thief.*802", revoked.Output);
+        Assert.Matches("(?s)801: end all open links.*802: not undone.*pim operator devices thief", undone);
+        Assert.Null(await RedeemAsync(unused));
+        Assert.Equal(207, await PollAsync(stolen));
+        (await CommandLine.RunAsync(node, "operator", "devices", "thief", "--revoke", "--first-too")).Succeeded();
+        Assert.Equal(401, await PollAsync(stolen));
+
+        async Task<string?> RedeemAsync(SetupLink link)
+        {
+            Assert.True(OneTimeLink.TryParse(link.Path["/add/".Length..], out var id, out var secret));
+            return (await AccountOf(id.Value).Access.RedeemAsync(secret, new RequestIdSource().Next(), Stop)).Credential?.Password;
+        }
+    }
+
     private static async Task<int> PollAsync(Phone phone) => (await phone.SyncAsync(phone.Contacts, string.Empty)).Code;
 
     private SubscriberClient AccountOf(string id) => node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(id));
