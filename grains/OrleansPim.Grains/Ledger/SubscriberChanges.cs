@@ -163,8 +163,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         var now = time.GetUtcNow();
         var before = ledger.Decided;
         var decision = authorization.Decide(before, now, requestId, device, decide);
-        decision = DeletedAccount.Check(before, subscriber.Id, requestId, decision);
-        decision = SuspendedAccount.Check(before, subscriber.Id, requestId, decision);
+        decision = SuspendedAccount.Check(before, subscriber.Id, requestId, DeletedAccount.Check(before, subscriber.Id, requestId, decision));
         if (decision.Content is not { } content)
         {
             if (ledger.Committed.Requests.Find(requestId) is null)
@@ -187,13 +186,10 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         var start = time.GetTimestamp();
         try
         {
-            var draft = new EntryDraft(now, device.Value, requestId.Value, content)
-            {
-                CondemnationsSeen = condemnationsSeen,
-                SenderRelease = decision.SenderRelease,
-            };
             var entry = await ledger.AppendAsync(
-                draft, after => subscriber.Checks.ThrowIf("An entry", TransitionCheck.FindFault(before, decision.Mutations, after)), cancellationToken);
+                new EntryDraft(now, device.Value, requestId.Value, content) { CondemnationsSeen = condemnationsSeen, SenderRelease = decision.SenderRelease },
+                after => subscriber.Checks.ThrowIf("An entry", TransitionCheck.FindFault(before, decision.Mutations, after)),
+                cancellationToken);
             subscriber.Instruments.Committed(CommitOutcome.Committed, time.GetElapsedTime(start));
             subscriber.Marks.Record(ledger.Committed, entry.Sequence);
             subscriber.Instruments.Changed(ItemEffects.Of(before, decision.Mutations));

@@ -45,7 +45,7 @@ internal sealed class BillNode(string dataPath) : IAsyncDisposable
         await work();
         await SettleAsync(cancellationToken);
         foreach (var subscriber in subscribers)
-            await grains.GetGrain<ISubscriberGrain>(subscriber).AsReference<IGrainManagementExtension>().DeactivateOnIdle();
+            await grains.GetGrain<ISubscriberGrain>(subscriber).AsReference<IGrainManagementExtension>().DeactivateOnIdle(cancellationToken);
         await SettleAsync(cancellationToken);
 
         // The idle node lists subscribers too, which a phone never does.
