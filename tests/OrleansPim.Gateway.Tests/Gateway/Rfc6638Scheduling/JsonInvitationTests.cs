@@ -67,7 +67,11 @@ public sealed class JsonInvitationTests(SchedulingHost world)
         var second = (await ben.Phone.ReadJsonAsync(Range)).All("occurrences")[1];
         var reply = new
         {
-            requestId = Guid.NewGuid(), collection = "calendar", name = $"{second["name"]}", answer = "declined", instance = $"{second["instance"]}",
+            requestId = Guid.NewGuid(),
+            collection = "calendar",
+            name = $"{second["name"]}",
+            answer = "declined",
+            instance = $"{second["instance"]}",
             ifMatch = $"{second["eTag"]}",
         };
 
