@@ -48,12 +48,10 @@ internal sealed partial class OperatorGate(
             await NoteStrangerAsync(finding, context);
             context.Response.Headers[HeaderNames.WWWAuthenticate] = "Bearer";
             var trouble = finding.Trouble.Length > 0 ? finding.Trouble : "Your token is missing, unknown, revoked or expired.";
-            await RefuseAsync(
-                context, StatusCodes.Status401Unauthorized,
-                needed.AdmitsPrograms
-                    ? $"This request needs a bearer token with the role program. {trouble} An owner can create one with: pim operator add NAME --role program"
-                    : $"This request needs a bearer token with the role {role}. {trouble} An owner can create one with: pim operator add NAME --role {role}. "
-                        + $"The node's own token is in {NodeTokenPlace}.");
+            var (advised, ending) = needed.AdmitsPrograms ? ("program", string.Empty) : (role, $". The node's own token is in {NodeTokenPlace}.");
+            await RefuseAsync(context, StatusCodes.Status401Unauthorized,
+                $"This request needs a bearer token with the role {advised}. {trouble} "
+                + $"An owner can create one with: pim operator add NAME --role {advised}{ending}");
             return;
         }
 
