@@ -73,7 +73,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         {
             if (then.Items.Find(name) is { } item)
                 Restore(then, item);
-            else if (now.Items.Find(name) is { } strange && !scope.IsOfOthers(strange.Sequence))
+            else if (now.Items.Find(name) is not null && !scope.IsNewer(now, name))
                 Remove(then.Id, name);
         }
     }

@@ -12,6 +12,9 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>Items that were changed or deleted after this entry stay as they are now.</summary>
     public long LastSeen { get; init; } = long.MaxValue;
 
+    /// <summary>The state at <see cref="LastSeen"/>, if the caller has it.</summary>
+    public SubscriberState? Seen { get; init; }
+
     /// <summary>The entries of this restore so far: what they put there is not somebody else's.</summary>
     public IReadOnlySet<long> Own { get; init; } = System.Collections.Immutable.ImmutableHashSet<long>.Empty;
 
@@ -19,7 +22,10 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     public bool IsOfOthers(long sequence) => sequence > LastSeen && !Own.Contains(sequence);
 
     /// <summary>Whether somebody else changed or deleted an item after what was looked at.</summary>
-    public bool IsNewer(CollectionState now, string name) => IsOfOthers(now.Items.Find(name)?.Sequence ?? now.Items.Tombstones.GetValueOrDefault(name));
+    /// <remarks>A delivery status or a reply since <see cref="Seen"/> is no such change, unless the replies to that event are being undone.</remarks>
+    public bool IsNewer(CollectionState now, string name) => now.Items.Find(name) is { } item
+        ? IsOfOthers(item.Sequence) && (Answered.Contains(item.Uid) || !RestoreComparison.DifferInAnswers(item, Seen?.FindCollection(now.Id)?.Items.Find(name)))
+        : IsOfOthers(now.Items.Tombstones.GetValueOrDefault(name));
 
     /// <summary>Whether a collection is to be looked at.</summary>
     public bool Includes(CollectionId id) => Collection is not { } only || FolderTree.Contains(only, id);

@@ -23,6 +23,7 @@ internal sealed class UndoPlan
         Scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true)
         {
             LastSeen = now.Sequence,
+            Seen = now,
             Places = PlacesOf(steps),
             Origins = origins,
             Answered = answered.Select(change => change.After!.Item!.Uid).ToHashSet(StringComparer.Ordinal),

@@ -73,6 +73,24 @@ public sealed class RestoreDeciderTests
         Assert.Equal("a", resumed.FindCollection(CollectionId.Contacts)!.Items.FindByUid("1"));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void Undo_removes_an_item_that_got_a_delivery_status_after_its_plan_but_not_an_edited_one(bool isStatus)
+    {
+        var world = new StateWorld(seed: 3);
+        world.Change(StateWorld.NewContact("a", "1"));
+        var plan = new UndoPlan(world.State, new Dictionary<RestoreDifference, StoredVersion?> { [new(CollectionId.Contacts, "a")] = null });
+        var planned = ItemTag.Of(world.State.FindCollection(CollectionId.Contacts)!.Items.Find("a")!);
+        var later = world.Copy();
+        later.Change(StateWorld.NewContact("a", "1", "with a status"));
+        var put = EntryContent.Parser.ParseFrom(later.Entries[^1].Content).Mutations.Single();
+        (put.ItemPut.Item.HasOrganizer, put.ItemPut.Item.Version) = (true, isStatus ? planned.ToStored() : null);
+        Take(world, [put]);
+
+        var removed = world.Restore(plan.Past, plan.Scope).Take(1).Sum(entry => entry.Step.Removed);
+
+        Assert.Equal(isStatus ? 1 : 0, removed);
+    }
+
     /// <summary>What is missing comes back once, so it has to come back whole.</summary>
     [Fact]
     public void Missing_item_with_many_properties_comes_back_whole_beside_others()
