@@ -6,6 +6,7 @@ using OrleansPim.Benchmarks.Dav;
 using OrleansPim.Benchmarks.Disaster;
 using OrleansPim.Benchmarks.GrainStorages;
 using OrleansPim.Benchmarks.Growth;
+using OrleansPim.Benchmarks.Homes;
 using OrleansPim.Benchmarks.Invitations;
 using OrleansPim.Benchmarks.Layers;
 using OrleansPim.Benchmarks.Memory;
@@ -37,6 +38,8 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["memory"] = MemoryBenchmark.RunAsync,
     ["dav"] = DavBenchmark.RunAsync,
     ["phones"] = stop => PhonesBenchmark.RunAsync(new PhonesOptions(), stop),
+    ["homes"] = HomesBenchmark.RunAsync,
+    ["kept-heads"] = KeptHeadsBenchmark.RunAsync,
     ["invitations"] = stop => InvitationsBenchmark.RunAsync([], stop),
     ["bill"] = stop => BillBenchmark.RunAsync(BillInputs.DefaultPath, stop),
     ["push"] = stop => PushBenchmark.RunAsync(PushBenchmark.Seconds, stop),

@@ -23,6 +23,8 @@ internal sealed class TermService : BackgroundService
         settings.Terms.IsGone = IsGone;
         var (meter, keeper) = (meters.Create("OrleansPim.Grains"), settings.Keeper);
         meter.CreateObservableGauge("pim.kept_heads.size", () => keeper?.Size ?? 0, "By", "The memory of the heads that this silo keeps for polls.");
+        meter.CreateObservableGauge("pim.kept_heads.limit", () => keeper?.Budget ?? 0, "By", "The memory that the kept heads may take.");
+        meter.CreateObservableCounter("pim.kept_heads.refused", () => keeper?.Refusals ?? 0, description: "Committed heads that did not fit.");
         meter.CreateObservableCounter("pim.kept_heads.answers", () => keeper?.Answers ?? 0, description: "Times that a kept head replaced a region read.");
         meter.CreateObservableGauge(
             "pim.kept_heads.check_failed", () => keeper is { HasFoundStaleHead: true } ? 1 : 0, description: "1 if a kept head was outdated during its term.");

@@ -8,15 +8,12 @@ using OrleansPim.TestKit.Phones;
 namespace OrleansPim.Benchmarks.Bill;
 
 /// <summary>Lets each subscriber share a calendar with the next one, and invite that one to events.</summary>
-/// <remarks>They take turns, because simultaneous requests would share activations and the writes of the outbox index.</remarks>
-internal sealed class SampleCircle(BillNode node, SubscriberAdded[] accounts, CancellationToken cancellationToken)
+internal sealed class SampleCircle(Uri gateway, SubscriberAdded[] accounts, CancellationToken cancellationToken)
 {
-    private const int Rounds = 10;
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private readonly Phone[] _phones =
-        Array.ConvertAll(accounts, account => new Phone(node.Node.GatewayAddress, SubscriberId.Parse(account.Id), account.Password));
+        Array.ConvertAll(accounts, account => new Phone(gateway, SubscriberId.Parse(account.Id), account.Password));
 
     /// <summary>Gives the subscribers their addresses and shares.</summary>
     /// <param name="operators">Has the admin API as its base address, and an operator's token.</param>
@@ -33,22 +30,21 @@ internal sealed class SampleCircle(BillNode node, SubscriberAdded[] accounts, Ca
         }
     }
 
-    /// <summary>The usage of one poll, including that of the share's owner.</summary>
-    public Task<Usage> MeasurePollAsync(PollingPhone[] phones) => MeasureAsync(index => phones[index].PollAsync(cancellationToken));
-
-    /// <summary>The usage of one invitation, from the organizer's request to the status in the organizer's event.</summary>
-    public Task<Usage> MeasureInvitationAsync() => MeasureAsync(async index =>
+    /// <summary>Lets a subscriber invite the next one, and waits until the organizer's event has the status.</summary>
+    /// <param name="index">The organizer.</param>
+    /// <param name="countDelivered">Counts the invitations that have been delivered so far.</param>
+    public async Task InviteAsync(int index, Func<Task<double>> countDelivered)
     {
-        var (organizer, uid, delivered) = (_phones[index], SampleItems.NewUid(), node.Meter.Delivered);
+        var (organizer, uid, delivered) = (_phones[index], SampleItems.NewUid(), await countDelivered());
         var text = Colleague.Meeting(uid, "2099", AddressOf(organizer), [AddressOf(NextOf(index))], "NEEDS-ACTION;RSVP=TRUE");
         (await organizer.PutEventAsync($"{organizer.Calendar}{uid}.ics", text)).EnsureSuccess();
-        for (var start = TimeProvider.System.GetTimestamp(); node.Meter.Delivered == delivered;)
+        for (var start = TimeProvider.System.GetTimestamp(); await countDelivered() <= delivered;)
         {
             if (TimeProvider.System.GetElapsedTime(start) > Patience)
                 throw new TimeoutException("An invitation was not delivered.");
             await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, cancellationToken);
         }
-    });
+    }
 
     private static string AddressOf(Phone phone) => $"{phone.Subscriber}@pim.example";
 
@@ -56,18 +52,4 @@ internal sealed class SampleCircle(BillNode node, SubscriberAdded[] accounts, Ca
         method, $"/api/v1/subscribers/{phone.Segment}/{route}", json, json is null ? [] : [("Content-Type", "application/json")])).EnsureSuccess().Text;
 
     private Phone NextOf(int index) => _phones[(index + 1) % _phones.Length];
-
-    // The first round is not counted: it has what happens once, such as the creation of the silo's shard of the outbox index.
-    private async Task<Usage> MeasureAsync(Func<int, Task> work)
-    {
-        var total = default(Usage);
-        for (var turn = -_phones.Length; turn < Rounds * _phones.Length; turn++)
-        {
-            var index = (turn + _phones.Length) % _phones.Length;
-            var usage = await node.ColdAsync(accounts.Select(account => account.Id), () => work(index), cancellationToken);
-            total += turn < 0 ? default : usage;
-        }
-
-        return total / (Rounds * _phones.Length);
-    }
 }

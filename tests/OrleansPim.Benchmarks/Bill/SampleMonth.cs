@@ -108,10 +108,26 @@ internal sealed class SampleMonth
         await MeasureComparisonOfChangeAsync();
 
         // These come last, so that the other figures are those of subscribers without shares and guests.
-        var circle = new SampleCircle(_node, accounts, _stop);
+        var circle = new SampleCircle(_node.Node.GatewayAddress, accounts, _stop);
         await circle.ConnectAsync(operators);
-        _result.SharedPoll = await circle.MeasurePollAsync(_phones);
-        _result.Invitation = await circle.MeasureInvitationAsync();
+        _result.SharedPoll = await MeasureInTurnsAsync(accounts, index => _phones[index].PollAsync(_stop));
+        _result.Invitation = await MeasureInTurnsAsync(accounts, index => circle.InviteAsync(index, () => Task.FromResult<double>(_meter.Delivered)));
+    }
+
+    // Simultaneous requests would share activations and the writes of the outbox index. The first round is not counted: it has what happens once, such as the
+    // creation of the silo's shard of that index.
+    private async Task<Usage> MeasureInTurnsAsync(SubscriberAdded[] accounts, Func<int, Task> work)
+    {
+        const int Rounds = 10;
+        var total = default(Usage);
+        for (var turn = -accounts.Length; turn < Rounds * accounts.Length; turn++)
+        {
+            var index = (turn + accounts.Length) % accounts.Length;
+            var usage = await _node.ColdAsync(accounts.Select(account => account.Id), () => work(index), _stop);
+            total += turn < 0 ? default : usage;
+        }
+
+        return total / (Rounds * accounts.Length);
     }
 
     // Returns what a restart adds. The blobs that an opening reads vary over the month, so each request is compared with one that follows it closely.

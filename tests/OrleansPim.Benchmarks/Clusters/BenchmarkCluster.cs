@@ -5,13 +5,15 @@ using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Benchmarks.Clusters;
 
-/// <summary>Silos and one gateway as processes of their own, on regions that are folders of this disk.</summary>
+/// <summary>Silos and gateways as processes of their own, on regions that are folders of this disk.</summary>
 internal sealed class BenchmarkCluster : IAsyncDisposable
 {
-    private const string Token = "token-of-the-benchmarks";
+    public const string Token = "token-of-the-benchmarks";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("orleanspim-benchmark-");
     private readonly List<MeasuredProcess> _silos = [];
+    private readonly List<MeasuredProcess> _furtherGateways = [];
+    private readonly List<(Uri Administration, int ClientPort)> _siloAddresses = [];
     private readonly HttpClient _administration = new() { Timeout = TimeSpan.FromMinutes(10) };
     private readonly Uri _siloAdministration = NewAddress();
     private (string Name, string Value)[] _settings;
@@ -25,6 +27,9 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
 
     /// <summary>The admin API of the first silo.</summary>
     public AdministrationClient Administration => new(_administration, Token);
+
+    /// <summary>For each silo, its admin API and the port for Orleans clients.</summary>
+    public IReadOnlyList<(Uri Administration, int ClientPort)> Silos => _siloAddresses;
 
     /// <summary>The data folder, which has the regions.</summary>
     public string Folder => _folder.FullName;
@@ -47,7 +52,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     public async Task CreateAsync(int silos, CancellationToken cancellationToken, params (string Name, string Value)[] settings)
     {
         _settings = [.. _settings, .. settings];
-        await using (var init = Launch("init", NewAddress(), NewAddress()))
+        await using (var init = Launch("init", NewAddress(), NewAddress(), FreePort.Take()))
             await init.WaitForExitAsync(cancellationToken);
         await StartMissingAsync(silos, cancellationToken);
     }
@@ -64,8 +69,21 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     public async Task StartMissingAsync(int silos, CancellationToken cancellationToken)
     {
         while (_silos.Count < silos)
-            _silos.Add(await StartAsync("silo", NewAddress(), _silos.Count == 0 ? _siloAdministration : NewAddress(), cancellationToken));
-        _gateway ??= await StartAsync("gateway", Gateway, NewAddress(), cancellationToken);
+        {
+            var (operators, clientPort) = (_silos.Count == 0 ? _siloAdministration : NewAddress(), FreePort.Take());
+            _silos.Add(await StartAsync("silo", NewAddress(), operators, clientPort, cancellationToken));
+            _siloAddresses.Add((operators, clientPort));
+        }
+
+        _gateway ??= await StartAsync("gateway", Gateway, NewAddress(), FreePort.Take(), cancellationToken);
+    }
+
+    /// <summary>Starts one more gateway, and returns where phones connect to it.</summary>
+    public async Task<Uri> AddGatewayAsync(CancellationToken cancellationToken)
+    {
+        var phones = NewAddress();
+        _furtherGateways.Add(await StartAsync("gateway", phones, NewAddress(), FreePort.Take(), cancellationToken));
+        return phones;
     }
 
     /// <summary>Kills the newest silo.</summary>
@@ -74,6 +92,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         var silo = _silos[^1];
         _endedSiloTime += silo.ProcessorTime;
         _silos.Remove(silo);
+        _siloAddresses.RemoveAt(_silos.Count);
         await silo.DisposeAsync();
     }
 
@@ -85,6 +104,9 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         if (_gateway is not null)
             await _gateway.DisposeAsync();
         _gateway = null;
+        foreach (var gateway in _furtherGateways)
+            await gateway.DisposeAsync();
+        _furtherGateways.Clear();
     }
 
     /// <summary>Adds a subscriber.</summary>
@@ -104,14 +126,14 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private async Task<MeasuredProcess> StartAsync(string role, Uri phones, Uri operators, CancellationToken cancellationToken)
+    private async Task<MeasuredProcess> StartAsync(string role, Uri phones, Uri operators, int clientPort, CancellationToken cancellationToken)
     {
-        var process = Launch(role, phones, operators);
+        var process = Launch(role, phones, operators, clientPort);
         await process.WaitUntilReadyAsync(operators, cancellationToken);
         return process;
     }
 
-    private MeasuredProcess Launch(string role, Uri phones, Uri operators) => MeasuredProcess.Start(
+    private MeasuredProcess Launch(string role, Uri phones, Uri operators, int clientPort) => MeasuredProcess.Start(
         _folder.FullName,
         [MeasuredProcess.PathOf("OrleansPim.Silo.dll")],
         [
@@ -121,7 +143,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
             ("Pim__Gateway__Url", phones.GetLeftPart(UriPartial.Authority)),
             ("Pim__Admin__Url", operators.GetLeftPart(UriPartial.Authority)),
             ("Pim__Silo__Port", $"{FreePort.Take()}"),
-            ("Pim__Silo__GatewayPort", $"{FreePort.Take()}"),
+            ("Pim__Silo__GatewayPort", $"{clientPort}"),
             .. _settings,
         ]);
 

@@ -10,9 +10,11 @@ internal static class PeersBenchmark
 {
     private const int Turns = 9;
     private static readonly int[] Concurrencies = [32, 256];
-    private static readonly TimeSpan CompileTime = TimeSpan.FromSeconds(25);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(3);
+
+    /// <summary>On two busy cores, the runtime's compiler takes a tenth of the node's time for about a minute.</summary>
+    private static readonly TimeSpan CompileTime = TimeSpan.FromSeconds(75);
 
     /// <summary>Lets checkpoints and replicas of one store catch up before the turn of the next.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.5);

@@ -7,6 +7,7 @@ internal sealed class Tenure
     private readonly KeptSlice[] _slices;
     private readonly long _budget;
     private long _size;
+    private long _refusals;
     private long _confirmedAt;
     private uint _swept;
 
@@ -24,6 +25,9 @@ internal sealed class Tenure
 
     /// <summary>The memory of the kept heads, in bytes.</summary>
     public long Size => Volatile.Read(ref _size);
+
+    /// <summary>How many heads did not fit.</summary>
+    public long Refusals => Interlocked.Read(ref _refusals);
 
     /// <summary>The timestamp at which the last successful read of the terms began. Read it before a head, because ended terms are dropped first.</summary>
     public long ConfirmedAt => Volatile.Read(ref _confirmedAt);
@@ -66,6 +70,7 @@ internal sealed class Tenure
         if (Interlocked.Add(ref _size, size) <= _budget)
             return true;
         Release(size);
+        Interlocked.Increment(ref _refusals);
         return false;
     }
 

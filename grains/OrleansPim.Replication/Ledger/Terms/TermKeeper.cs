@@ -39,8 +39,14 @@ internal sealed class TermKeeper(LedgerSettings settings, TermOptions options)
     /// <summary>How often a kept head has replaced a read.</summary>
     public long Answers => Interlocked.Read(ref _answers);
 
-    /// <inheritdoc cref="Tenure.Size"/>
-    public long Size => _tenure?.Size ?? 0;
+    /// <summary>The memory of the kept heads that may answer, in bytes.</summary>
+    public long Size => Current?.Size ?? 0;
+
+    /// <summary>The limit of <see cref="Size"/>.</summary>
+    public long Budget => options.Budget;
+
+    /// <summary>How many heads did not fit since this process last entered the register.</summary>
+    public long Refusals => _tenure?.Refusals ?? 0;
 
     private TimeProvider Time => settings.Time;
 

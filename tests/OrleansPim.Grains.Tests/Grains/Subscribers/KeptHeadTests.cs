@@ -125,6 +125,18 @@ public sealed class KeptHeadTests : IDisposable
         Assert.Equal(2, await PollAsync(silo));
     });
 
+    [Fact]
+    public Task Heads_of_an_earlier_configuration_are_not_reported_as_kept() => GrainScheduler.RunAsync(async () =>
+    {
+        var silo = await StartAsync();
+        await silo.ProvisionAsync();
+        Assert.NotEqual(0, silo.Settings.Keeper!.Size);
+
+        silo.Settings.Regions.Learn(version: 2);
+
+        Assert.Equal(0, silo.Settings.Keeper.Size);
+    });
+
     [Theory, InlineData("linearizable"), InlineData("settling"), InlineData("configuration"), InlineData("recovery"), InlineData("expired")]
     public Task Poll_reads_the_head_in_any_doubt(string doubt) => GrainScheduler.RunAsync(async () =>
     {
@@ -297,6 +309,7 @@ public sealed class KeptHeadTests : IDisposable
         Assert.InRange(silo.Settings.Keeper!.Size, 1, 3_000);
         Assert.NotNull(silo.Settings.Keeper.Peek(ids[0]));
         Assert.Null(silo.Settings.Keeper.Peek(ids[^1]));
+        Assert.InRange(silo.Settings.Keeper.Refusals, ids.Count(id => silo.Settings.Keeper.Peek(id) is null), long.MaxValue);
     });
 
     [Fact]
