@@ -59,6 +59,8 @@ internal static class ContentReader
     {
         if (content.Length <= ContentReference.ChunkLength)
             return await ReadChunkAsync(subscriber, content, 0, cancellationToken).ConfigureAwait(false);
+        if (content.Length > Array.MaxLength - ContentReference.ChunkLength)
+            throw new InvalidException(InvalidReason.TooLarge, $"An item of {content.Length} bytes does not fit into an array. Open it as a stream.");
         var whole = new byte[content.Length];
         for (var start = 0; start < whole.Length; start += ContentReference.ChunkLength)
             (await ReadChunkAsync(subscriber, content, start / ContentReference.ChunkLength, cancellationToken).ConfigureAwait(false)).CopyTo(whole, start);

@@ -1,11 +1,28 @@
 using System.Security.Cryptography;
+using OrleansPim.Client.Uploads;
 
 namespace OrleansPim.Client;
 
 /// <summary>Cuts a stream into chunks and uploads them.</summary>
 internal static class ContentWriter
 {
-    public static async Task<ContentReference> WriteAsync(SubscriberClient subscriber, Stream content, CancellationToken cancellationToken)
+    public static async Task<ContentReference> WriteAsync(SubscriberClient subscriber, RequestIdSource ids, Stream content, CancellationToken cancellationToken)
+    {
+        var upload = new TransientUpload(subscriber, ids);
+        ContentReference? written = null;
+        try
+        {
+            return written = await WriteAsync(subscriber, upload, content, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (written is null)
+                await upload.CancelAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<ContentReference> WriteAsync(
+        SubscriberClient subscriber, TransientUpload upload, Stream content, CancellationToken cancellationToken)
     {
         using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var chunks = new List<ChunkId>();
@@ -25,8 +42,10 @@ internal static class ContentWriter
 
             // A grain in the same process receives this very array, so each chunk has one of its own.
             chunks.Add(await subscriber.WriteChunkAsync(buffer.AsSpan(0, read).ToArray(), cancellationToken).ConfigureAwait(false));
+            await upload.AdvanceAsync(chunks, length, isLast: false, cancellationToken).ConfigureAwait(false);
         }
 
+        await upload.AdvanceAsync(chunks, length, isLast: true, cancellationToken).ConfigureAwait(false);
         return length == 0
             ? throw new InvalidException(InvalidReason.Content, "Empty content cannot be uploaded. Send it as an inline body.")
             : new ContentReference { Sha256 = Convert.ToHexStringLower(whole.GetHashAndReset()), Length = length, Chunks = chunks };

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using OrleansPim.Client.Queries;
 using OrleansPim.Client.Sharing;
+using OrleansPim.Client.Uploads;
 
 namespace OrleansPim.Client;
 
@@ -35,6 +36,9 @@ public interface ISubscriberClient
 
     /// <summary>Gets the client for the collections shared by and with the subscriber.</summary>
     SubscriberShares Shares => throw Unsupported();
+
+    /// <summary>Gets the client for resumable uploads of photos and videos.</summary>
+    SubscriberUploads Uploads => throw Unsupported();
 
     /// <summary>Writes all of the subscriber's own items as the ZIP archive that the gateway imports, holding one chunk in memory.</summary>
     /// <param name="destination">Receives the archive by asynchronous writes. It need not be seekable, and is not disposed.</param>

@@ -72,7 +72,8 @@ internal static class ItemUpload
         if (isPhoto)
         {
             var photo = await PhotoBody.ReadAsync(subscriber, body, cancellationToken).ConfigureAwait(false);
-            return put with { Body = photo.Body, Content = photo.Content, TakenAt = photo.TakenAt, ContentType = PhotoType(write, photo.Format) };
+            var photoType = PhotoType(write.ContentType, write.Name, photo.Format);
+            return put with { Body = photo.Body, Content = photo.Content, TakenAt = photo.TakenAt, ContentType = photoType };
         }
 
         using var buffer = new MemoryStream();
@@ -88,12 +89,12 @@ internal static class ItemUpload
             : put with { Content = await subscriber.WriteContentAsync(buffer, cancellationToken).ConfigureAwait(false) };
     }
 
-    // The caller's type counts only if it is well formed and short, because it goes back into a header.
-    private static string PhotoType(ItemWrite write, string? format) =>
-        MediaTypeHeaderValue.TryParse(write.ContentType, out var given) && given.MediaType is { Length: <= MaximumTypeLength and > 0 } type && type[^1] != '*'
+    /// <summary>The media type of a photo. The caller's counts only if it is well formed and short, because it goes back into a header.</summary>
+    public static string PhotoType(string? contentType, ItemName name, string? format) =>
+        MediaTypeHeaderValue.TryParse(contentType, out var given) && given.MediaType is { Length: <= MaximumTypeLength and > 0 } type && type[^1] != '*'
         && (type.StartsWith("image/", StringComparison.OrdinalIgnoreCase) || type.StartsWith("video/", StringComparison.OrdinalIgnoreCase))
             ? type
-            : format ?? CameraTypes.GetValueOrDefault(Path.GetExtension(write.Name.Value ?? ""), UnknownType);
+            : format ?? CameraTypes.GetValueOrDefault(Path.GetExtension(name.Value ?? ""), UnknownType);
 }
 
 /// <summary>Reads a caller's body, and throws instead of ending if the body is too long or incomplete.</summary>
@@ -102,12 +103,18 @@ internal sealed class UploadStream : ForwardStream
     private readonly Stream _source;
     private readonly long? _announced;
     private readonly long _limit;
+    private readonly Func<InvalidException> _tooLong;
     private long _read;
 
-    private UploadStream(Stream source, long? announced, long limit) => (_source, _announced, _limit) = (source, announced, limit);
+    private UploadStream(Stream source, long? announced, long limit, Func<InvalidException> tooLong) =>
+        (_source, _announced, _limit, _tooLong) = (source, announced, limit, tooLong);
 
     /// <exception cref="InvalidException">The announced length is over the limit.</exception>
-    public static UploadStream Open(Stream source, long? announced, long limit) => announced > limit ? throw TooLarge(limit) : new(source, announced, limit);
+    public static UploadStream Open(Stream source, long? announced, long limit) => Open(source, announced, limit, () => TooLarge(limit));
+
+    /// <inheritdoc cref="Open(Stream, long?, long)"/>
+    public static UploadStream Open(Stream source, long? announced, long limit, Func<InvalidException> tooLong) =>
+        announced > limit ? throw tooLong() : new(source, announced, limit, tooLong);
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
@@ -123,7 +130,7 @@ internal sealed class UploadStream : ForwardStream
 
         _read += read;
         if (_read > _limit)
-            throw TooLarge(_limit);
+            throw _tooLong();
         if (_read > _announced)
             throw new InvalidException(InvalidReason.Argument, $"The body is longer than the announced {_announced} bytes, so no item was stored.");
         return read == 0 && !buffer.IsEmpty && _read < _announced

@@ -34,11 +34,17 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
         using (var whole = new PrefixedStream(start.AsMemory(0, length), photo))
         {
             var content = await subscriber.WriteContentAsync(whole, cancellationToken).ConfigureAwait(false);
-            var takenAt = await FindTimeAsync(
-                content.Length, start.AsMemory(0, length), index => subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken))
-                .ConfigureAwait(false);
-            return new PhotoBody(null, content, takenAt, MediaFormat.Of(start));
+            return await OfAsync(subscriber, content, start.AsMemory(0, length), cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Describes a photo that is uploaded already, from its first <see cref="StartLength"/> bytes.</summary>
+    public static async Task<PhotoBody> OfAsync(
+        SubscriberClient subscriber, ContentReference content, ReadOnlyMemory<byte> start, CancellationToken cancellationToken)
+    {
+        var takenAt = await FindTimeAsync(content.Length, start, index => subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken))
+            .ConfigureAwait(false);
+        return new PhotoBody(null, content, takenAt, MediaFormat.Of(start.Span));
     }
 
     /// <summary>Reads chunks back, because a file's table may come last and point to data that the upload has already passed.</summary>

@@ -1,6 +1,7 @@
 using OrleansPim.Client.Archive;
 using OrleansPim.Client.Queries;
 using OrleansPim.Client.Sharing;
+using OrleansPim.Client.Uploads;
 
 namespace OrleansPim.Client;
 
@@ -15,6 +16,9 @@ public partial class SubscriberClient
 
     /// <inheritdoc/>
     public SubscriberShares Shares => Entry!.SharesOf(Own);
+
+    /// <inheritdoc/>
+    public SubscriberUploads Uploads => new(Own, _grain, _quota);
 
     /// <summary>Gets the entry point that made this client.</summary>
     internal PimClient? Entry { get; init; }

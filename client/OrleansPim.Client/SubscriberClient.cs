@@ -251,7 +251,7 @@ public partial class SubscriberClient : ISubscriberClient
     /// <returns>The reference to pass as <see cref="PutItem.Content"/>. Every chunk is stored on a quorum of regions.</returns>
     /// <exception cref="InvalidException">The content is empty or too long.</exception>
     public Task<ContentReference> WriteContentAsync(Stream content, CancellationToken cancellationToken) =>
-        ContentWriter.WriteAsync(this, content, cancellationToken);
+        ContentWriter.WriteAsync(this, _requestIds, content, cancellationToken);
 
     /// <summary>Downloads content chunk by chunk, each verified against its name.</summary>
     /// <exception cref="CorruptException">No intact copy of a referenced chunk is available.</exception>
@@ -259,15 +259,11 @@ public partial class SubscriberClient : ISubscriberClient
         ContentReader.ReadChunksAsync(this, content, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ReadChunkAsync"/>
-    public async Task<byte[]?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken)
-    {
-        if (Source is { } source)
-            return await source.ReadChunkAsync(chunk, cancellationToken).ConfigureAwait(false);
-        var bytes = await Calls().ExecuteAsync(
+    public async Task<byte[]?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken) => Source is { } source
+        ? await source.ReadChunkAsync(chunk, cancellationToken).ConfigureAwait(false)
+        : (await Calls().ExecuteAsync(
             (_grain, chunk), static (call, token) => call._grain.ReadChunkAsync(call.chunk, token), isChange: false, cancellationToken)
-            .ConfigureAwait(false);
-        return bytes?.Value;
-    }
+            .ConfigureAwait(false))?.Value;
 
     /// <inheritdoc cref="ISubscriberGrain.WriteChunkAsync"/>
     public Task<ChunkId> WriteChunkAsync(byte[] chunk, CancellationToken cancellationToken) =>

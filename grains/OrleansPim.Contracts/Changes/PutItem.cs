@@ -58,4 +58,8 @@ public sealed record PutItem : Change
     /// <summary>Gets the mark of a person's change of an event, or <see langword="null"/> if the change sends no invitations or replies.</summary>
     [Id(12)]
     public SchedulingIntent? Scheduling { get; init; }
+
+    /// <summary>Gets the resumable upload that this change finishes, in the same entry.</summary>
+    [Id(210)]
+    public UploadId? Upload { get; init; }
 }

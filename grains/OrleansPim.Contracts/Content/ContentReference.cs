@@ -10,9 +10,12 @@ public sealed record ContentReference
     /// <summary>The length of every chunk but the last, in bytes: 1 MiB.</summary>
     public const int ChunkLength = 1024 * 1024;
 
-    /// <summary>The maximum length of content, in bytes (1 GiB). The hashes of its chunks must fit into one ledger entry.</summary>
+    /// <summary>The maximum length of content, in bytes (4 GiB). The hashes of its chunks must fit into one ledger entry.</summary>
     /// <remarks>Only a photo or video may exceed 128 MiB, and only once the upgrade from version 0.2.0 is finalized.</remarks>
-    public const long MaximumLength = 1024L * ChunkLength;
+    public const long MaximumLength = 4096L * ChunkLength;
+
+    /// <summary>The maximum length until the upgrade to version 0.6.0 is finalized, in bytes (1 GiB). Earlier versions cannot read longer content.</summary>
+    public const long MaximumLengthBeforeFinalizing = 1024L * ChunkLength;
 
     /// <summary>Gets the SHA-256 of the whole content, as 64 lower-case hexadecimal digits.</summary>
     [Id(0)]

@@ -119,4 +119,13 @@ public enum InvalidReason
 
     /// <summary>An older version may still run, and would ignore the change. Run <c>pim upgrade finalize</c> first.</summary>
     UpgradeNotFinalized = 121,
+
+    /// <summary>The resumable upload was never begun, was canceled or replaced, or has expired. Begin it again.</summary>
+    UploadMissing = 210,
+
+    /// <summary>The bytes do not continue the upload, or some are still missing. The upload is kept: read its state, and continue from there.</summary>
+    UploadOffset = 211,
+
+    /// <summary>The bytes, the length or the hash contradict what arrived earlier. The client library reports this, and has discarded the upload.</summary>
+    UploadMismatch = 212,
 }

@@ -32,9 +32,16 @@ public sealed record SubscriberInfo
     [Id(5)]
     public required IReadOnlyList<DeviceInfo> Devices { get; init; }
 
-    /// <summary>Gets the total size of all item bodies, in bytes.</summary>
+    /// <summary>Gets the total size of all item bodies and unfinished uploads, in bytes.</summary>
     [Id(6)]
     public required long Bytes { get; init; }
+
+    /// <summary>
+    /// Gets the part of <see cref="Bytes"/> that unfinished uploads take. It is <see langword="null"/> until the upgrade to version 0.6.0 is finalized:
+    /// uploads cannot resume then, and <see cref="ContentReference.MaximumLengthBeforeFinalizing"/> applies.
+    /// </summary>
+    [Id(210)]
+    public long? UploadBytes { get; init; }
 
     /// <summary>Gets the number of segments that the head refers to.</summary>
     [Id(7)]

@@ -15,4 +15,8 @@ public sealed record SubscriberStanding(
     /// <summary>Gets the hold for <see cref="HeldReason.TotalLoss"/>, if there is one. It refuses devices although the state can be trusted.</summary>
     [Id(4)]
     public SubscriberHold? TotalLossHold { get; init; }
+
+    /// <summary>Gets a value indicating whether expired uploads still keep chunks from garbage collection.</summary>
+    [Id(210)]
+    public bool HasExpiredUploads { get; init; }
 }
