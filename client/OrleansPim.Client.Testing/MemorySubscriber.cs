@@ -184,6 +184,12 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<ChangeMarks> WaitForChangeAsync(DeviceId device, long sequence, long hints, CancellationToken cancellationToken) =>
         RunAsync(grain => grain.WaitForChangeAsync(device, sequence, hints, cancellationToken));
 
+    public Task<UploadResult> ChangeUploadAsync(UploadChange change, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ChangeUploadAsync(change, cancellationToken));
+
+    public Task<IReadOnlyList<UploadInfo>> GetUploadsAsync(DeviceId device, string? key, CancellationToken cancellationToken) =>
+        RunAsync(grain => grain.GetUploadsAsync(device, key, cancellationToken));
+
     public Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken) => RunAsync(grain => grain.WriteChunkAsync(chunk, cancellationToken));
 
     public Task<Immutable<byte[]>?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken) => RunAsync(grain => grain.ReadChunkAsync(chunk, cancellationToken));

@@ -60,6 +60,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<RequestCredentials>();
         services.TryAddSingleton<SyncTokenCodec>();
         services.TryAddSingleton<UploadReader>();
+        services.TryAddSingleton<ResumableUploads>();
         services.TryAddSingleton<ThumbnailStore>();
         services.TryAddSingleton<ThumbnailAnswer>();
         services.TryAddSingleton<ItemAnswer>();
@@ -129,6 +130,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<PushEndpoints>();
         services.TryAddSingleton<BatchEndpoint>();
         services.TryAddSingleton<UploadEndpoint>();
+        services.TryAddSingleton<ResumableUploadEndpoints>();
         services.TryAddSingleton<HistoryEndpoints>();
         services.TryAddSingleton<ShareEndpoints>();
         services.TryAddSingleton<ArchiveExport>();

@@ -18,6 +18,7 @@ using OrleansPim.Benchmarks.Rebuild;
 using OrleansPim.Benchmarks.Recover;
 using OrleansPim.Benchmarks.Scale;
 using OrleansPim.Benchmarks.Subscribers;
+using OrleansPim.Benchmarks.Uploads;
 using OrleansPim.Benchmarks.Vaults;
 using Spectre.Console;
 
@@ -41,6 +42,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["bill"] = stop => BillBenchmark.RunAsync(BillInputs.DefaultPath, stop),
     ["push"] = stop => PushBenchmark.RunAsync(PushBenchmark.Seconds, stop),
     ["subscriber"] = SubscriberBenchmark.RunAsync,
+    ["uploads"] = stop => UploadsBenchmark.RunAsync(UploadsBenchmark.Mebibytes, stop),
     ["pages"] = PagesBenchmark.RunAsync,
     ["going-back"] = GoingBackBenchmark.RunAsync,
     ["rebuild"] = RebuildBenchmark.RunAsync,
@@ -103,6 +105,12 @@ if (args is ["vault-memory", "--subscribers", var backedUp])
 if (args is ["scale", "--subscribers", .. var sizes])
 {
     await ScaleBenchmark.RunAsync([.. sizes.Select(size => int.Parse(size, System.Globalization.CultureInfo.InvariantCulture))], CancellationToken.None);
+    return 0;
+}
+
+if (args is ["uploads", "--mebibytes", var mebibytes])
+{
+    await UploadsBenchmark.RunAsync(int.Parse(mebibytes, System.Globalization.CultureInfo.InvariantCulture), CancellationToken.None);
     return 0;
 }
 

@@ -14,7 +14,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     private static readonly (ulong FirstSeed, int Interval)[] AddedRuns =
     [
         (BackgroundScenario.FirstSeed, 100), (BusyRebuildScenario.FirstSeed, 200), (BusyGarbageScenario.FirstSeed, 200),
-        (CrowdedScenario.FirstSeed, 125), (BackupScenario.FirstSeed, 50),
+        (ResumedUploadScenario.FirstSeed, 250), (CrowdedScenario.FirstSeed, 125), (BackupScenario.FirstSeed, 50),
         (SharedRebuildScenario.FirstSeed, 500), (Resizing.ResizeScenario.FirstSeed, 500), (Encryption.EncryptionScenario.FirstSeed, 125),
         (LateDeleteScenario.FirstSeed, 500), (Encryption.RingLossScenario.FirstSeed, 500), (Invitations.InvitationScenario.FirstSeed, 125),
         (EarlyRetryScenario.FirstSeed, 500), (Subscribers.SubscriberScenario.FirstSeedWithResyncs, 100), (Encryption.RotationScenario.FirstSeed, 250),

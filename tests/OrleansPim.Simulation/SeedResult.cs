@@ -33,6 +33,7 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// the number of regions. From <see cref="EncryptionScenario.FirstSeed"/> on, they convert a deployment and rotate its keys. From
     /// <see cref="RingLossScenario.FirstSeed"/> on, they lose the key ring. From <see cref="LateDeleteScenario.FirstSeed"/> on, a collector's deletes are late.
     /// From <see cref="Invitations.InvitationScenario.FirstSeed"/> on, subscribers send invitations.
+    /// From <see cref="ResumedUploadScenario.FirstSeed"/> on, uploads resume beside the collector.
     /// From <see cref="EarlyRetryScenario.FirstSeed"/> on, a retry meets its failing first attempt.
     /// From <see cref="SubscriberScenario.FirstSeedWithResyncs"/> on, an operator resyncs devices.
     /// From <see cref="Homes.BallotScenario.FirstSeed"/> on, writers continue under resting ballots.
@@ -66,6 +67,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new EarlyRetryScenario(seed, isTraced));
         if (seed >= LateDeleteScenario.FirstSeed)
             return Run(seed, new LateDeleteScenario(seed, isTraced));
+        if (seed >= ResumedUploadScenario.FirstSeed)
+            return Run(seed, new ResumedUploadScenario(seed, isTraced));
         if (seed >= BusyGarbageScenario.FirstSeed)
             return Run(seed, new BusyGarbageScenario(seed, isTraced));
         if (seed >= ResizeScenario.FirstSeed)

@@ -51,7 +51,8 @@ public sealed class SubscriberUploads
         ArgumentNullException.ThrowIfNull(piece);
         ArgumentNullException.ThrowIfNull(body);
         var upload = await RequireAsync(id, cancellationToken).ConfigureAwait(false);
-        return await DiscardIfWrongAsync(id, UploadAppender.RunAsync(_subscriber, upload, piece, body, cancellationToken)).ConfigureAwait(false);
+        var appending = UploadAppender.RunAsync(_subscriber, upload, piece, body, cancellationToken);
+        return await DiscardIfWrongAsync(id, appending).ConfigureAwait(false);
     }
 
     /// <summary>Stores a complete upload as an item. The time that this takes does not depend on the file's size.</summary>
@@ -74,7 +75,7 @@ public sealed class SubscriberUploads
         var upload = await RequireAsync(id, cancellationToken).ConfigureAwait(false);
         if (upload.Stored is not null)
             return FindResult(upload, finish) ?? throw new InvalidException(InvalidReason.UploadMissing, "The upload was already stored as another file.");
-        var photo = await ReadPhotoAsync(upload, finish, cancellationToken).ConfigureAwait(false);
+        var photo = await CompleteAsync(upload, finish, cancellationToken).ConfigureAwait(false);
         var put = new PutItem
         {
             Collection = finish.Folder,
@@ -96,8 +97,10 @@ public sealed class SubscriberUploads
     }
 
     /// <summary>Checks that an upload is complete, and returns its body for a <see cref="PutItem"/> with <see cref="PutItem.Upload"/>.</summary>
-    internal Task<PhotoBody> ReadPhotoAsync(UploadInfo upload, UploadFinish finish, CancellationToken cancellationToken) =>
-        DiscardIfWrongAsync(upload.Id, new UploadContent(_subscriber, upload).CompleteAsync(finish, cancellationToken));
+    internal async Task<PhotoBody> ReadPhotoAsync(UploadId id, UploadFinish finish, CancellationToken cancellationToken) =>
+        await RequireAsync(id, cancellationToken).ConfigureAwait(false) is { Stored: null } upload
+            ? await CompleteAsync(upload, finish, cancellationToken).ConfigureAwait(false)
+            : throw new InvalidException(InvalidReason.UploadOffset, "Another request has finished the upload.");
 
     /// <summary>Awaits the commit of an upload's item, and discards the upload if one of its chunks is lost, so that the sender starts again.</summary>
     internal async Task<T> DiscardIfLostAsync<T>(UploadId id, Task<T> commit)
@@ -124,6 +127,9 @@ public sealed class SubscriberUploads
         && (finish.Length ?? upload.Offset) == upload.Offset && finish.Sha256?.StartsWith(tag.Value, StringComparison.OrdinalIgnoreCase) != false
             ? stored
             : null;
+
+    private Task<PhotoBody> CompleteAsync(UploadInfo upload, UploadFinish finish, CancellationToken cancellationToken) =>
+        DiscardIfWrongAsync(upload.Id, new UploadContent(_subscriber, upload).CompleteAsync(finish, cancellationToken));
 
     private async Task<UploadInfo> RequireAsync(UploadId id, CancellationToken cancellationToken) =>
         await FindAsync(id, cancellationToken).ConfigureAwait(false)

@@ -34,7 +34,7 @@ internal sealed class ArchivePhotos
         IEnumerable<ArchiveFile> files)
     {
         var photos = files.Where(file => UploadReader.IsPhoto(file.Path) && !ArchivePath.IsOfExport(file.Path) && products.MaySupplyPhoto(file.Path)).ToList();
-        var result = new ArchivePhotos(call, items, tally, options.MaximumPhotoLength, sidecars, products, photos);
+        var result = new ArchivePhotos(call, items, tally, options.LargestFile, sidecars, products, photos);
         await result._hidden.ReadAsync(photos, products.IsOfGooglePhotos);
         return result;
     }

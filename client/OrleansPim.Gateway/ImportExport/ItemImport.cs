@@ -98,7 +98,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
     {
         var isPhoto = collection.Kind == CollectionKind.Photos;
         var limit = isPhoto
-            ? await StorageRoom.FindLargestFileAsync(call.Subscriber, options.MaximumPhotoLength, file.Length, call.Cancellation)
+            ? await StorageRoom.FindLargestFileAsync(call.Subscriber, options.LargestFile, file.Length, call.Cancellation)
             : options.MaximumItemLength;
         var room = file.Length <= PutItem.MaximumInlineLength
             ? new StorageRoom(PutItem.MaximumInlineLength, 0, options.SubscriberQuota)

@@ -84,7 +84,7 @@ internal static class ChangeReader
         var (name, body) = (CheckNew(NameOf(model)), BodyOf(model));
 
         // Phones are told this limit, and could not fetch a longer item.
-        var limit = collection.Kind == CollectionKind.Photos ? options.MaximumPhotoLength : options.MaximumItemLength;
+        var limit = collection.Kind == CollectionKind.Photos ? options.LargestFile : options.MaximumItemLength;
         var put = body.Length <= limit ? UploadReader.NewPut(collection, name, body, model.ContentType) : throw HttpRefusal.TooLarge(limit);
         return ReadIntent(model.Schedule, collection) is { } intent
             ? put with { Scheduling = intent with { LacksOrganizer = !SchedulePlanner.MayHaveOrganizer(body) } }

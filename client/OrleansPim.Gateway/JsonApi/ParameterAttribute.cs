@@ -82,6 +82,12 @@ internal sealed class SequenceParameterAttribute(string description) : Parameter
     public override OpenApiSchema NewSchema() => new() { Type = JsonSchemaType.Integer, Format = "int64", Minimum = "1" };
 }
 
+/// <summary>A position in a file, in bytes.</summary>
+internal sealed class OffsetParameterAttribute(string description) : ParameterAttribute(description)
+{
+    public override OpenApiSchema NewSchema() => new() { Type = JsonSchemaType.Integer, Format = "int64", Minimum = "0" };
+}
+
 /// <summary>The kind of a collection.</summary>
 internal sealed class KindParameterAttribute : ParameterAttribute
 {

@@ -50,6 +50,9 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
         InvalidReason.RequestId => ProblemReasons.RequestIdReused,
         InvalidReason.AccountSuspended => ProblemReasons.AccountSuspended,
         InvalidReason.HistoryLost => ProblemReasons.HistoryLost,
+        InvalidReason.UploadInterrupted => ProblemReasons.UploadInterrupted,
+        InvalidReason.UploadOffset => ProblemReasons.UploadOffset,
+        InvalidReason.UploadMismatch => ProblemReasons.UploadMismatch,
         _ => null,
     };
 

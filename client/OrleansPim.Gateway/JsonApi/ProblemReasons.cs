@@ -7,6 +7,8 @@ internal static class ProblemReasons
     public const string HistoryLost = nameof(HistoryLost);
     public const string AccountSuspended = nameof(AccountSuspended);
     public const string UploadInterrupted = nameof(UploadInterrupted);
+    public const string UploadOffset = nameof(UploadOffset);
+    public const string UploadMismatch = nameof(UploadMismatch);
 
     private const string InvalidRequest = nameof(InvalidRequest);
 
@@ -24,12 +26,14 @@ internal static class ProblemReasons
         [StatusCodes.Status422UnprocessableEntity] = "InvalidContent",
         [StatusCodes.Status423Locked] = "Locked",
         [StatusCodes.Status429TooManyRequests] = "RateLimited",
+        [StatusCodes.Status501NotImplemented] = nameof(RefusalReason.UpgradePending),
         [StatusCodes.Status503ServiceUnavailable] = "Unavailable",
         [StatusCodes.Status507InsufficientStorage] = nameof(RefusalReason.QuotaExceeded),
     };
 
     public static IEnumerable<string> All =>
-        Enum.GetNames<RefusalReason>().Union([InvalidRequest, RequestIdReused, HistoryLost, AccountSuspended, UploadInterrupted]).Union(ByStatus.Values);
+        Enum.GetNames<RefusalReason>().Union([InvalidRequest, RequestIdReused, HistoryLost, AccountSuspended, UploadInterrupted])
+            .Union([UploadOffset, UploadMismatch]).Union(ByStatus.Values);
 
     /// <summary>The reason of a problem whose status code names the cause.</summary>
     public static string Of(int status) => ByStatus.GetValueOrDefault(status, InvalidRequest);

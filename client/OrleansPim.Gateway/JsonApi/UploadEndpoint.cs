@@ -37,7 +37,7 @@ internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, Coll
     }
 
     /// <summary>Accepts only the conditions that the grain checks with the commit. Only the grain can tell a conflict from a retry.</summary>
-    private static WriteCondition ReadCondition(IHeaderDictionary headers) => ((string?)headers.IfMatch, (string?)headers.IfNoneMatch) switch
+    public static WriteCondition ReadCondition(IHeaderDictionary headers) => ((string?)headers.IfMatch, (string?)headers.IfNoneMatch) switch
     {
         _ when headers.IfUnmodifiedSince.Count > 0 => throw HttpRefusal.BadRequest("If-Unmodified-Since is not supported here. Use If-Match."),
         (null, null) => default,

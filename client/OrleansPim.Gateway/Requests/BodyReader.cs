@@ -63,15 +63,18 @@ internal static class BodyReader
     }
 
     /// <summary>Reserves the buffers for a body that is processed while it arrives, and returns the body. The caller limits its length.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="isChunked">Whether even a short body needs the buffers for chunks.</param>
     /// <exception cref="HttpRefusal">429 or 503: there is no memory for the buffers.</exception>
     /// <exception cref="InvalidOperationException">The route does not declare <see cref="RouteLimits.StreamsFiles"/>.</exception>
-    public static Stream OpenUpload(HttpContext http)
+    public static Stream OpenUpload(HttpContext http, bool isChunked = false)
     {
         var budget = RequestBudget.Of(http);
         if (!budget.Route.StreamsFiles)
             throw new InvalidOperationException("The limits of this route do not allow files.");
         LiftServerLimit(http);
-        budget.Reserve(http.Request.ContentLength <= PutItem.MaximumInlineLength ? RequestBudget.BodyCopies * PutItem.MaximumInlineLength : UploadBytes);
+        var isShort = !isChunked && http.Request.ContentLength <= PutItem.MaximumInlineLength;
+        budget.Reserve(isShort ? RequestBudget.BodyCopies * PutItem.MaximumInlineLength : UploadBytes);
         return http.Request.Body;
     }
 

@@ -40,6 +40,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
         InvalidReason.NotAuthorized => HttpRefusal.Forbidden(invalid.Message),
         InvalidReason.TooLarge => new HttpRefusal(StatusCodes.Status413PayloadTooLarge, invalid.Message),
         InvalidReason.CollectionId or InvalidReason.ItemName => HttpRefusal.Forbidden(invalid.Message),
+        InvalidReason.UploadMissing => new HttpRefusal(StatusCodes.Status404NotFound, invalid.Message),
+        InvalidReason.UploadOffset or InvalidReason.UploadMismatch => new HttpRefusal(StatusCodes.Status409Conflict, invalid.Message),
         InvalidReason.Property => new HttpRefusal(StatusCodes.Status409Conflict, invalid.Message),
         InvalidReason.RateLimited => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message),
         InvalidReason.UploadLimit => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message)

@@ -30,10 +30,16 @@ public sealed class GatewayOptions
     [Range(16 * 1024, 64 * 1024 * 1024)]
     public int MaximumItemLength { get; set; } = 10 * 1024 * 1024;
 
-    /// <summary>Gets or sets the maximum size of a photo or video unless a plan sets it, in bytes, from 1 MiB to 1 GiB. The default is 100 MiB.</summary>
-    /// <remarks>Silos refuse more than 128 MiB until the upgrade from version 0.2.0 is finalized.</remarks>
-    [Range(1024 * 1024, (int)ContentReference.MaximumLength)]
-    public int MaximumPhotoLength { get; set; } = 100 * 1024 * 1024;
+    /// <summary>
+    /// Gets or sets a lower limit than 4 GiB for a photo or video, in bytes, at least 1 MiB. A plan replaces it. The default, <see cref="int.MaxValue"/>,
+    /// sets none.
+    /// </summary>
+    /// <remarks>Silos refuse more than 1 GiB until the upgrade to version 0.6.0 is finalized.</remarks>
+    [Range(1024 * 1024, int.MaxValue)]
+    public int MaximumPhotoLength { get; set; } = int.MaxValue;
+
+    /// <summary>Gets the maximum size of a photo or video unless a plan sets it, in bytes.</summary>
+    internal long LargestFile => MaximumPhotoLength == int.MaxValue ? ContentReference.MaximumLength : MaximumPhotoLength;
 
     /// <summary>
     /// Gets or sets the storage quota per subscriber, in bytes, from 1 MiB to 1 TiB. The default is 10 GiB. The quota is reported to clients on request

@@ -36,11 +36,15 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
     }
 
     /// <summary>Returns the limit for reading a photo or video: the plan's largest file, or else the deployment's.</summary>
-    /// <remarks>A file that is known to be within the deployment's limit needs no call. <see cref="FindAsync"/> and the grain apply a lower plan.</remarks>
+    /// <remarks>A file that is known to be within the usual limits needs no call. <see cref="FindAsync"/> and the grain apply a lower plan.</remarks>
     public static async ValueTask<long> FindLargestFileAsync(SubscriberClient subscriber, long usual, long? length, CancellationToken cancellationToken) =>
-        length <= usual || subscriber.Source is not null
+        length <= Math.Min(usual, ContentReference.MaximumLengthBeforeFinalizing) || subscriber.Source is not null
             ? usual
-            : (await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken)).Plan?.LargestFile ?? usual;
+            : LargestFileOf(await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken), usual);
+
+    /// <summary>The size of the largest photo or video of an account, given the deployment's limit.</summary>
+    public static long LargestFileOf(SubscriberInfo info, long usual) =>
+        Math.Min(info.Plan?.LargestFile ?? usual, info.UploadBytes is null ? ContentReference.MaximumLengthBeforeFinalizing : long.MaxValue);
 
     /// <summary>Refuses changes after which more would be stored than may be, in whichever order they are done.</summary>
     /// <exception cref="HttpRefusal">507.</exception>

@@ -1,4 +1,8 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.Extensions.Options;
+using OrleansPim.Client.Uploads;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.ImportExport;
@@ -9,63 +13,102 @@ using OrleansPim.Portal.Items;
 namespace OrleansPim.Portal.Photos;
 
 /// <summary>Stores the files of a form as they come, one chunk in memory. None replaces another, and one that is refused costs the others nothing.</summary>
-internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> options)
+/// <remarks>
+/// <c>upload.js</c> sends the same form once for each file or piece, with a field <c>step</c>, and gets a <see cref="FileOutcome"/>: <c>whole</c> has a
+/// file, <c>ask</c> only its name and size, and <c>piece</c> the bytes from an offset. The last step, <c>report</c>, has all outcomes, and gets the notice.
+/// </remarks>
+internal sealed class PhotoUpload(ItemWriter writer, ResumableUploads uploads, IOptions<GatewayOptions> options)
 {
     private const int MaximumNames = 1_000;
-    private const int MaximumNamed = 3;
 
     public async Task<IResult> StoreAsync(Visit visit, CollectionId folder)
     {
-        var form = new FileForm(visit);
-        var (entries, known, refused) = (new List<long>(), 0, new List<(string Name, string Why)>());
+        var (form, outcomes) = (new FileForm(visit), new List<FileOutcome>());
         while (await form.ReadFileAsync() is { } file)
         {
-            try
-            {
-                if (await StoreAsync(visit, form.Request, folder, file) is { } sequence)
-                    entries.Add(sequence);
-                else
-                    known++;
-            }
-            catch (HttpRefusal refusal)
-            {
-                refused.Add((file.Name, refusal.Status switch
-                {
-                    StatusCodes.Status413PayloadTooLarge => visit.Words["photo.too-large", visit.Words.Bytes(LargestFileOf(visit))],
-                    StatusCodes.Status507InsufficientStorage => visit.Words["photo.no-room"],
-                    _ => visit.Words["photo.not-taken"],
-                }));
-            }
+            if (form.Field("step") == "report")
+                return UploadReport.Tell(visit, folder, await UploadReport.ReadAsync(file.Body, visit.Cancellation), LargestFileOf(visit));
+            outcomes.Add(await TryStoreAsync(visit, form, folder, file) with { Name = file.Name });
+            if (form.Field("step").Length > 0)
+                return Results.Json(outcomes[0]);
         }
 
-        var words = visit.Words;
-        string[] remarks =
-        [
-            known == 0 ? string.Empty : words.Count("photo.known", known),
-            .. refused.GroupBy(file => file.Why, file => file.Name)
-                .Select(files => words["photo.left-out", words.List([.. files.Take(MaximumNamed)], Math.Max(0, files.Count() - MaximumNamed)), files.Key]),
-            entries.Count + known + refused.Count == 0 ? words["photo.no-file"] : string.Empty,
-        ];
-        var notice = new Notice(
-            entries.Count > 0 ? words.Count("photo.added", entries.Count) : words["photo.nothing-done"],
-            string.Join(' ', remarks).Trim() is { Length: > 0 } text ? text : null,
-            Undo.Of(visit.Author, entries.Select(entry => (entry, entry))));
-        return visit.Tell(ItemAddress.OfFolder(folder), refused.Count > 0 || entries.Count + known == 0 ? notice with { Kind = "wrong" } : notice);
+        return UploadReport.Tell(visit, folder, outcomes, LargestFileOf(visit));
     }
 
-    private long LargestFileOf(Visit visit) => visit.Info.Plan?.LargestFile ?? options.Value.MaximumPhotoLength;
+    private static long ReadNumber(FileForm form, string name) =>
+        long.TryParse(form.Field(name), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new BadHttpRequestException($"The field {name} must be a number.");
 
-    /// <returns>The sequence of its entry; <see langword="null"/> if the same photo is there already.</returns>
-    /// <exception cref="HttpRefusal">It is not taken.</exception>
-    private async Task<long?> StoreAsync(Visit visit, RequestId form, CollectionId folder, SentFile file)
+    private long LargestFileOf(Visit visit) => StorageRoom.LargestFileOf(visit.Info, options.Value.LargestFile);
+
+    private async Task<FileOutcome> TryStoreAsync(Visit visit, FileForm form, CollectionId folder, SentFile file)
     {
-        var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw HttpRefusal.BadRequest("The file name is not a valid item name.");
-        var limit = LargestFileOf(visit);
-        var room = await StorageRoom.FindAsync(visit.Subscriber, options.Value.SubscriberQuota, folder, name, 0, visit.Cancellation);
-        var limited = room.Length < limit ? new LimitedStream(file.Body, room.Length, room.Refuse) : new LimitedStream(file.Body, limit);
-        PhotoBody photo;
-        await using (limited)
-            photo = await PhotoBody.ReadAsync(visit.Subscriber, limited, visit.Cancellation);
+        try
+        {
+            var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw HttpRefusal.BadRequest("The file name is not a valid item name.");
+            if (form.Field("step") is "ask" or "piece" && visit.Info.UploadBytes is not null)
+                return await ResumeAsync(visit, form, folder, name, file.Body);
+            var limit = LargestFileOf(visit);
+            var room = await StorageRoom.FindAsync(visit.Subscriber, options.Value.SubscriberQuota, folder, name, 0, visit.Cancellation);
+            if (form.Field("step") is "ask" or "piece")
+            {
+                var size = ReadNumber(form, "size");
+                return size > limit ? throw HttpRefusal.TooLarge(limit) : size > room.Length ? throw room.Refuse() : new FileOutcome(FileOutcome.Whole);
+            }
+
+            var limited = room.Length < limit ? new LimitedStream(file.Body, room.Length, room.Refuse) : new LimitedStream(file.Body, limit);
+            PhotoBody photo;
+            await using (limited)
+                photo = await PhotoBody.ReadAsync(visit.Subscriber, limited, visit.Cancellation);
+            return await CommitAsync(visit, form.Request, folder, name, photo, upload: null);
+        }
+        catch (HttpRefusal refusal)
+        {
+            return new FileOutcome(refusal.Status switch
+            {
+                StatusCodes.Status413PayloadTooLarge => FileOutcome.TooLarge,
+                StatusCodes.Status507InsufficientStorage => FileOutcome.NoRoom,
+                _ => FileOutcome.NotTaken,
+            });
+        }
+        catch (InvalidException refusal) when (refusal.Reason is InvalidReason.UploadMissing or InvalidReason.UploadOffset or InvalidReason.UploadMismatch)
+        {
+            return new FileOutcome(FileOutcome.Again);
+        }
+    }
+
+    // The key depends only on the file, so its upload also continues after the page was closed. A changed file has another key, and replaces it.
+    private async Task<FileOutcome> ResumeAsync(Visit visit, FileForm form, CollectionId folder, ItemName name, Stream body)
+    {
+        var (subscriber, size) = (visit.Subscriber, ReadNumber(form, "size"));
+        var key = SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{folder.Name}\n{name}\n{size}\n{form.Field("modified")}")));
+        var id = new UploadId(visit.Author, Convert.ToHexStringLower(key));
+        var upload = await subscriber.Uploads.FindAsync(id, visit.Cancellation);
+        if (upload is { Stored: { } stored, Name: { } taken }
+            && (await subscriber.GetItemAsync(folder, taken, visit.Cancellation))?.Info.ETag == stored.Outcomes[0].ETag)
+        {
+            // Only the response was lost, if this page has sent a piece.
+            return form.Field("sent").Length > 0 ? new FileOutcome(FileOutcome.Added, stored.Sequence) : new FileOutcome(FileOutcome.Known);
+        }
+
+        if (upload is not { Stored: null } || form.Field("step") == "ask")
+            upload = await uploads.BeginAsync(subscriber, new BeginUpload { Upload = id, Length = size, Folder = folder, Name = name }, visit.Cancellation);
+        if (form.Field("step") == "piece")
+            upload = await uploads.AppendAsync(subscriber, id, new UploadPiece { Offset = ReadNumber(form, "offset") }, body);
+        if (upload.Offset < size)
+            return new FileOutcome(FileOutcome.More, upload.Offset);
+        var photo = await subscriber.Uploads.ReadPhotoAsync(id, new UploadFinish(folder, name), visit.Cancellation);
+        var outcome = await subscriber.Uploads.DiscardIfLostAsync(id, CommitAsync(visit, form.Request, folder, name, photo, id));
+        if (outcome.State == FileOutcome.Known)
+            await subscriber.Uploads.CancelAsync(id, visit.Cancellation);
+        return outcome;
+    }
+
+    /// <exception cref="HttpRefusal">It is not taken.</exception>
+    private async Task<FileOutcome> CommitAsync(Visit visit, RequestId form, CollectionId folder, ItemName name, PhotoBody photo, UploadId? upload)
+    {
         var put = new PutItem
         {
             Collection = folder,
@@ -75,17 +118,18 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
             ContentType = UploadReader.PhotoType(null, name, photo.Format),
             TakenAt = photo.TakenAt,
             MustNotExist = true,
+            Upload = upload,
         };
         var tag = ItemImport.TagOf(put);
         for (var number = 2; number < MaximumNames && ItemName.IsValid(put.Name.Value); number++)
         {
             var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(form, $"{put.Name}/{tag}"), [put], form);
             if (result.Refusal is not { } refusal)
-                return result.Sequence;
+                return new FileOutcome(FileOutcome.Added, result.Sequence);
             if (refusal.Reason == RefusalReason.CollectionMissing)
                 break;
             if ((await visit.Subscriber.GetItemAsync(folder, put.Name, visit.Cancellation))?.Info.ETag.Value == tag)
-                return null;
+                return new FileOutcome(FileOutcome.Known);
             put = put with { Name = ForeignPhoto.Rename(name, number) };
         }
 

@@ -11,7 +11,8 @@ namespace OrleansPim.Grains.Accounts;
 /// <summary>Authenticates, adds, revokes and reinstates a subscriber's devices.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class AccountDevices(
-    SubscriberLedger subscriber, SubscriberChanges changes, DeviceLogins logins, SignInFailures failures, InlineOffload offload, HistoryReader history)
+    SubscriberLedger subscriber, SubscriberChanges changes, DeviceLogins logins, SignInFailures failures, InlineOffload offload, HistoryReader history,
+    UploadChanges uploads)
 {
     private readonly LastUse _lastUse = new(subscriber, changes);
 
@@ -37,6 +38,7 @@ internal sealed class AccountDevices(
         logins.Note(id);
         _lastUse.Note(device);
         offload.Begin(state);
+        uploads.Expire(state);
         history.Tidy();
         return new AuthenticationResult(id)
         {

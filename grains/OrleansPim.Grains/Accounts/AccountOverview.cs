@@ -1,6 +1,7 @@
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.History;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.State;
@@ -13,12 +14,13 @@ internal static class AccountOverview
     /// <inheritdoc cref="ISubscriberGrain.GetInfoAsync"/>
     public static async Task<SubscriberInfo> ReadAsync(
         SubscriberLedger subscriber, DeviceLogins logins, RestoreQueue restores, LinkReaders links, SchedulingContext scheduling, ReadConsistency consistency,
-        CancellationToken cancellationToken)
+        UploadChanges uploads, CancellationToken cancellationToken)
     {
         var (state, head) = await subscriber.TryReadEvenIfDeletedAsync(consistency, needsProperties: true, cancellationToken)
             ?? throw SubscriberLedger.Unknown();
         var info = StateReads.Describe(state, subscriber.Id, head?.Segments.Count ?? 0);
         subscriber.Checks.ThrowIf("A response", ReadCheck.FindFault(state, info.Collections));
+        uploads.Expire(state);
         return info with
         {
             Devices = logins.Complete(info.Devices),
@@ -28,6 +30,7 @@ internal static class AccountOverview
             PushDevices = StoredPush.Devices(state, subscriber.Settings.Time.GetUtcNow()),
             Feeds = links.Describe(state),
             Scheduling = scheduling.IsEnabled ? AddressLookup.Describe(scheduling, state) : null,
+            UploadBytes = subscriber.Settings.Regions.RequiresReader6 ? state.UploadSummary?.Bytes ?? 0 : null,
             AwaitsData = state.Stored.AwaitsData,
             Rollback = RollbackNotice.Find(state, subscriber.Settings.Time.GetUtcNow()),
             SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()) with

@@ -157,7 +157,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         }
 
         // Those that no entry has room for follow one by one.
-        var isWhole = length <= ItemReturn.MaximumBytes;
+        var isWhole = ItemReturn.IsWhole(item);
         if (isWhole || existing is null || !RestoreComparison.IsSameVersion(existing, item) || scope.TakesBackAnswers(existing, item))
         {
             _restored++;

@@ -38,6 +38,7 @@ internal static class ChangeDecider
             if (step.Refusal is { } reason)
                 return Refuse(request, new StoredRefusal { Index = index, Reason = (int)reason, Existing = step.Existing ?? string.Empty, Limit = ToStored(step.Limit) });
             content.Mutations.AddRange(step.Mutations);
+            content.Mutations.AddRange(UploadDecider.End(before, request.Changes[index], step.Outcome!, stamp));
             content.Result.Outcomes.Add(step.Outcome);
 
             // The request's next change is decided against the result of this one.
@@ -79,7 +80,7 @@ internal static class ChangeDecider
 
         var quota = state.QuotaOr(request.Quota);
         if (StorageQuota.IsExceeded(state, change, quota))
-            return new ReachedLimit(LimitKind.Bytes, state.Bytes, quota ?? 0);
+            return new ReachedLimit(LimitKind.Bytes, state.Bytes + UploadTable.BytesBeside(state, change), quota ?? 0);
         return MayAddProperties(change) && IsOverfull(state, step, stamp)
             ? new ReachedLimit(LimitKind.PropertyBytes, state.PropertyBytes, SubscriberLimits.PropertyBytes)
             : null;
@@ -107,7 +108,7 @@ internal static class ChangeDecider
     private static bool IsTooLong(SubscriberState state, Change change, Step step, EntryStamp stamp, long maximum)
     {
         // A put adds at most its entry, so far from the limit it need not be applied twice.
-        if (change is DeleteItem or DeleteCollection || (change is PutItem && state.StoredLength + Entry.MaximumContentLength <= maximum))
+        if (change is DeleteItem or DeleteCollection || (change is PutItem && state.StoredLength + Entry.MaximumLongLength <= maximum))
             return false;
 
         // Above a third more than the limit the bodies may not load, so even a put that adds nothing could not be read back.
@@ -206,7 +207,7 @@ internal static class StorageQuota
             TransferCollection { Copy: true, WithoutItems: false } copy => LengthOf(state, copy.Collection) - LengthOf(state, copy.Destination),
             _ => 0,
         };
-        return growth > 0 && state.Bytes + growth > limit;
+        return growth > 0 && state.Bytes + UploadTable.BytesBeside(state, change) + growth > limit;
     }
 
     private static long LengthOf(SubscriberState state, CollectionId collection) =>

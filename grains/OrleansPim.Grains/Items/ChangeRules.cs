@@ -107,7 +107,7 @@ internal static class ChangeRules
     }
 
     /// <summary>What is stored is read, moved and deleted under its name; only nothing new gets one that no listing could show.</summary>
-    private static void CheckNew(ItemName name)
+    public static void CheckNew(ItemName name)
     {
         if (!ItemName.IsValidForNew(name.Value))
             throw new InvalidException(
@@ -159,17 +159,18 @@ internal static class ChangeRules
 
     /// <summary>Refuses content over 128 MiB where it would do harm: versions before 0.3.0 take it for damage, and only photos are read as streams.</summary>
     /// <exception cref="InvalidException">The request names such content.</exception>
-    public static void CheckLongContent(ChangeRequest request, bool isUpgradeFinalized)
+    public static void CheckLongContent(ChangeRequest request, bool isUpgradeFinalized, bool requiresReader6)
     {
         const long Limit = 128L * ContentReference.ChunkLength;
         foreach (var change in request.Changes)
         {
-            if (change is not PutItem { Content.Length: > Limit })
+            if (change is not PutItem { Content.Length: > Limit and var length })
                 continue;
             if (change.Collection.Kind != CollectionKind.Photos)
                 throw new InvalidException(InvalidReason.TooLarge, $"Only a photo or video may exceed {Limit} bytes.");
-            if (!isUpgradeFinalized)
-                throw new InvalidException(InvalidReason.TooLarge, $"A photo or video is limited to {Limit} bytes until the operator finalizes the upgrade.");
+            var limit = requiresReader6 ? ContentReference.MaximumLength : isUpgradeFinalized ? ContentReference.MaximumLengthBeforeFinalizing : Limit;
+            if (length > limit)
+                throw new InvalidException(InvalidReason.TooLarge, $"A photo or video is limited to {limit} bytes until the operator finalizes the upgrade.");
         }
     }
 

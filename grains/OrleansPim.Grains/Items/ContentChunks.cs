@@ -1,3 +1,4 @@
+using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 
@@ -55,15 +56,27 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
     }
 
     /// <summary>Ensures that all chunks of a request are on a quorum. Call it before the request is decided.</summary>
+    /// <remarks>
+    /// The chunks of an upload in the committed state need no check, so the last step takes no request for each chunk. They were on a quorum of the same
+    /// voters when an entry named them, and the head has referenced them ever since (the invariant of <c>GarbageCollector</c>).
+    /// </remarks>
     /// <param name="request">The request.</param>
+    /// <param name="committed">The committed state, read after <paramref name="condemnationsSeen"/>.</param>
     /// <param name="condemnationsSeen">The head's count of condemnations, read before this call.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="InvalidException">A chunk was never stored, or was deleted as garbage.</exception>
-    public Task EnsureAsync(ChangeRequest request, long condemnationsSeen, CancellationToken cancellationToken) => EnsureAsync(
-        request.Changes.OfType<PutItem>().SelectMany(put => put.Content?.Chunks ?? []).Select(Parse), condemnationsSeen, cancellationToken);
+    public Task EnsureAsync(ChangeRequest request, SubscriberState committed, long condemnationsSeen, CancellationToken cancellationToken)
+    {
+        return EnsureAsync(request.Changes.OfType<PutItem>().SelectMany(FindUnchecked), condemnationsSeen, cancellationToken);
+
+        IEnumerable<BlobHash> FindUnchecked(PutItem put) => (put.Content?.Chunks ?? []).Select(Parse) is var named
+            && UploadTable.FindEndedBy(committed, put) is { Voters: not 0 } upload && upload.Voters == blobs.Blobs.VoteDigest
+                ? named.Except(UploadTable.ChunksOf(upload))
+                : named;
+    }
 
     /// <summary>Ensures that chunks are on a quorum.</summary>
-    /// <inheritdoc cref="EnsureAsync(ChangeRequest, long, CancellationToken)"/>
+    /// <exception cref="InvalidException">A chunk was never stored, or was deleted as garbage.</exception>
     public async Task EnsureAsync(IEnumerable<BlobHash> chunks, long condemnationsSeen, CancellationToken cancellationToken)
     {
         var voters = blobs.Blobs.VoteDigest;
@@ -79,7 +92,8 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
         Remember(hash, voters, condemnationsSeen);
     }
 
-    private static BlobHash Parse(ChunkId chunk) => BlobHash.TryParse(chunk.Value, out var hash)
+    /// <exception cref="InvalidException">The id is malformed.</exception>
+    public static BlobHash Parse(ChunkId chunk) => BlobHash.TryParse(chunk.Value, out var hash)
         ? hash
         : throw new InvalidException(InvalidReason.Content, "A chunk hash must be 64 lower-case hexadecimal digits.");
 

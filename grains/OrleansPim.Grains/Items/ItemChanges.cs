@@ -17,6 +17,9 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
     private SiloCapacity? Capacity => subscriber.Residency?.Capacity;
 
+    /// <summary>The resumable uploads, which share the limits of changes.</summary>
+    public UploadChanges Uploads => field ??= new UploadChanges(subscriber, changes, chunks, this);
+
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
     /// <param name="request">The request.</param>
     /// <param name="authorize">Returns why the author may not make the changes. It sees the same state as the decision, so a revocation cannot race.</param>
@@ -43,11 +46,11 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         var condemnationsSeen = amendment?.CondemnationsSeen;
         if (ContentChunks.IsNamedBy(request))
         {
-            ChangeRules.CheckLongContent(request, subscriber.Settings.Regions.IsUpgradeFinalized);
+            ChangeRules.CheckLongContent(request, subscriber.Settings.Regions.IsUpgradeFinalized, subscriber.Settings.Regions.RequiresReader6);
 
             // The count is read before the content is checked. The ledger refuses the entry if the collector condemns any blob after this line.
             condemnationsSeen ??= ledger.Condemnations;
-            await chunks.EnsureAsync(request, condemnationsSeen.Value, cancellationToken);
+            await chunks.EnsureAsync(request, ledger.Committed, condemnationsSeen.Value, cancellationToken);
         }
 
         long stored = 0;
@@ -66,7 +69,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
             // To a share's recipient, the collection of a deleted account is missing.
             decision = denial is null ? decision : decision.EvenIfDeleted();
-            stored = decision.Content is { } entry ? entry.Length + ContentChunks.LengthIn(request) : 0;
+            stored = decision.Content is { } entry ? entry.Length + ContentChunks.LengthIn(request) - UploadTable.CountedBytes(state, request) : 0;
             return request.Release is { Length: > 0 and <= ChangeRequest.MaximumReleaseLength } release ? decision with { SenderRelease = release } : decision;
         }
     }
@@ -75,6 +78,15 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     public Decision<ChangeResult> DecideWithLimits(
         SubscriberState state, ChangeRequest request, DateTimeOffset time, RefusalReason? denial, Amendment? amendment = null) => ChangeDecider.Decide(
         state, request, time, !_allowance.IsSpent(request.Device, AllowanceOf(state, request)), denial, Capacity?.MaximumStateLength, amendment?.Amend);
+
+    /// <summary>Counts a committed change of an upload like a put, so that a device cannot store without a bound by canceling its uploads.</summary>
+    public void SpendOnUpload(SubscriberState state, ChangeRequest trial, int entryLength, RecordUpload? record)
+    {
+        var length = record is { Chunks.Count: > 0 } ? record.Offset - ((long)record.FirstChunk * ContentReference.ChunkLength) : 0;
+        _allowance.Spend(trial.Device, AllowanceOf(state, trial), entryLength + length);
+        if (length > 0 && CallContext.Current.Credential is { } sender)
+            Capacity?.Uploads.Release(sender, [new ContentReference { Sha256 = string.Empty, Length = length, Chunks = record!.Chunks }]);
+    }
 
     // A lower plan must not stop a device for what it stored under a higher one.
     private static long? AllowanceOf(SubscriberState state, ChangeRequest request) =>

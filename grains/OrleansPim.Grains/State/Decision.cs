@@ -34,15 +34,17 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
     public static Decision<TResult> Commit(EntryContent content, Func<long, TResult> answer)
     {
         var bytes = content.ToByteArray();
-        return bytes.Length <= Replication.Ledger.Entry.MaximumContentLength
+        const int Usual = Replication.Ledger.Entry.MaximumContentLength;
+        var extra = bytes.Length <= Usual ? 0 : content.Mutations.Select(mutation => LongContent.LengthIn(mutation.ItemPut?.Item)).Append(0).Max();
+        return bytes.Length <= Usual + extra
             ? new Decision<TResult>(bytes, answer)
             {
                 Mutations = content.Mutations,
-                ReferencesContent = content.Mutations.Any(mutation => SubscriberState.ChunksOf(mutation).Any()),
+                ReferencesContent = content.Mutations.Any(mutation => SubscriberState.ChunksOf(mutation).Any() || mutation.UploadsChanged?.Put?.Chunks.Count > 0),
             }
             : throw new InvalidException(
                 InvalidReason.TooLarge,
-                $"The request needs a ledger entry of {bytes.Length} bytes; the limit is {Replication.Ledger.Entry.MaximumContentLength}.");
+                $"The request needs a ledger entry of {bytes.Length} bytes; the limit is {Usual + extra}.");
     }
 
     /// <summary>Marks the decision as a step of a deletion, a return or a repair, or as the feature's own refusal of a deleted account.</summary>

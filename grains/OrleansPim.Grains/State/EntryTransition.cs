@@ -39,6 +39,7 @@ internal static class EntryTransition
         Mutation.KindOneofCase.TombstonesForgotten => CollectionTransition.ForgetTombstones(state, mutation.TombstonesForgotten),
         Mutation.KindOneofCase.CollectionTransferred => CollectionTransition.Transfer(state, mutation.CollectionTransferred, stamp),
         Mutation.KindOneofCase.SchedulingChanged => state with { Scheduling = SchedulingState.Apply(state.Scheduling, mutation.SchedulingChanged, stamp) },
+        Mutation.KindOneofCase.UploadsChanged => state with { Uploads = UploadTable.Apply(state.Uploads, mutation.UploadsChanged) },
         _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 
@@ -84,7 +85,7 @@ internal static class EntryTransition
     {
         var stored = StoredShape.Check(subscriber).Clone();
         stored.CreatedUnixMs = stamp.UnixMilliseconds;
-        return state with { Stored = stored };
+        return state with { Stored = stored, Uploads = UploadTable.Survive(state.Stored, stored) ? state.Uploads : [] };
     }
 
     private static SubscriberState AddDevice(SubscriberState state, StoredDevice device, EntryStamp stamp)

@@ -12,7 +12,7 @@ internal static class StateReads
         long bytes = 0;
         foreach (var item in collection.Items.After(request.After?.Value))
         {
-            bytes += request.WithBodies ? ShortBody.LengthOf(item) : 0;
+            bytes += (request.WithBodies ? ShortBody.LengthOf(item) : 0) + LongContent.PageBytesOf(item.Content?.Chunks.Count ?? 0);
             if (items.Count == request.Limit || (bytes > ListRequest.MaximumPageBytes && items.Count > 0))
                 return new ItemPage { Items = items, After = items[^1].Info.Name, Collection = InfoOf(state, collection) };
             items.Add(item.ToItem(collection.Id, request.WithBodies, Resyncs.StampOf(state, collection.Id)));
@@ -30,7 +30,7 @@ internal static class StateReads
         foreach (var name in names)
         {
             var item = collection?.Items.Find(name.Value);
-            bytes += item is null ? 0 : ShortBody.LengthOf(item);
+            bytes += item is null ? 0 : ShortBody.LengthOf(item) + LongContent.PageBytesOf(item.Content?.Chunks.Count ?? 0);
             if (bytes > ListRequest.MaximumPageBytes && items.Count > 0)
                 break;
             items.Add(item?.ToItem(id, withBody: true, Resyncs.StampOf(state, id)));
@@ -68,14 +68,15 @@ internal static class StateReads
         if (!isFirst && Judge(state, collection, request) is var token and not SyncTokenState.Valid)
             return NewRefusal(state, token);
 
-        var (items, folders, last) = (new List<ItemChange>(), new List<FolderChange>(), 0L);
+        var (items, folders, last, bytes) = (new List<ItemChange>(), new List<FolderChange>(), 0L, 0L);
         foreach (var change in MemberChanges.Since(state, collection, request.Since))
         {
             if (change.IsRemoval && request.Since == 0 && change.Sequence <= removalsAfter)
                 continue;
-            if (items.Count + folders.Count >= request.Limit && change.Sequence != last && last >= collection.Stored.SyncFloor)
+            var isFull = items.Count + folders.Count >= request.Limit || bytes > ListRequest.MaximumPageBytes;
+            if (isFull && change.Sequence != last && last >= collection.Stored.SyncFloor)
                 return Resyncs.AddOwed(state, collection, request, NewPage(state, items, folders, last, hasMore: true));
-            last = change.Sequence;
+            (last, bytes) = (change.Sequence, bytes + LongContent.PageBytesOf(change.Item?.Info?.Content?.Chunks.Count ?? 0));
             if (change.Item is { } item)
                 items.Add(item);
             if (change.Folder is { } folder)
@@ -104,7 +105,7 @@ internal static class StateReads
         Collections = Collections(state),
         Devices = [.. state.Devices.Values.Select(state.Describe)],
         Shares = StoredShares.Describe(state),
-        Bytes = state.Bytes,
+        Bytes = state.Bytes + (state.UploadSummary?.Bytes ?? 0),
         Segments = segments,
         MassDeletions = state.SummarizedDeletions
             ?? [.. state.Deletions.Reported.Select(window => window.ToMassDeletion() with { IsSettled = DeletionWindows.IsSettled(state, window) })],

@@ -24,6 +24,8 @@ internal static class StateRecords
             yield return Write(new StateRecord { DeletionWindow = window });
         if (state.SchedulingSummary is not null)
             yield return Write(new StateRecord { Scheduling = state.Scheduling });
+        foreach (var upload in state.Uploads)
+            yield return Write(new StateRecord { Upload = upload });
 
         // The outbox writes statuses into these events, and must not need the bodies to record a mail.
         var pending = state.Scheduling.Jobs.Select(job => job.Uid).ToList();

@@ -73,6 +73,7 @@ internal static class StateSummary
             PropertyBytes = state.Size.PropertyBytes,
             InlineBytes = state.Size.InlineBytes,
             Scheduling = state.SchedulingSummary,
+            Uploads = state.UploadSummary,
         };
         foreach (var (_, device) in state.Devices)
             summary.Devices.Add(device);
@@ -125,6 +126,7 @@ internal static class StateSummary
             Devices = devices.ToImmutable(),
             Size = new StateSize((int)items, summary.Bytes, summary.PropertyBytes, summary.InlineBytes),
             SchedulingSummary = summary.Scheduling,
+            UploadSummary = summary.Uploads,
             SummarizedDeletions = [.. summary.MassDeletions.Select(ToContract)],
         };
     }

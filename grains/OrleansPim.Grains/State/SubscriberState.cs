@@ -58,6 +58,12 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>The part of <see cref="Scheduling"/> that a summary has too; <see langword="null"/> if the subscriber never used scheduling.</summary>
     public SummarizedScheduling? SchedulingSummary { get => IsSummary ? field : SchedulingState.Summarize(Scheduling); init; }
 
+    /// <summary>The resumable uploads, the longest idle first. Never modify one.</summary>
+    public ImmutableList<StoredUpload> Uploads { get => IsSummary ? throw NotLoaded() : field; init; } = [];
+
+    /// <summary>The part of <see cref="Uploads"/> that a summary has too; <see langword="null"/> without unfinished uploads.</summary>
+    public SummarizedUploads? UploadSummary { get => IsSummary ? field : UploadTable.Summarize(Uploads); init; }
+
     /// <summary>The mass deletions of a state that was read from a summary; <see langword="null"/> in a whole state.</summary>
     public IReadOnlyList<MassDeletion>? SummarizedDeletions { get; init; }
 
@@ -69,12 +75,13 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
 
     /// <summary>The heap that a state with items keeps, in bytes, to within about 30 %.</summary>
     public long EstimatedMemory => Bodies.EstimatedMemory + Requests.EstimatedMemory + (sizeof(char) * PropertyBytes)
-        + SchedulingState.EstimateMemory(Scheduling)
+        + SchedulingState.EstimateMemory(Scheduling) + (3 * UploadTable.LengthOf(Uploads))
         + Collections.Values.Sum(collection => 700 + collection.Items.EstimatedMemory);
 
     /// <inheritdoc/>
     /// <remarks>Leaves out the account record, the devices and the deletion windows, which are short.</remarks>
-    public long StoredLength => Size.StoredLength + Requests.StoredLength + Collections.Values.Sum(collection => collection.Items.TombstoneLength);
+    public long StoredLength => Size.StoredLength + Requests.StoredLength + Collections.Values.Sum(collection => collection.Items.TombstoneLength)
+        + UploadTable.LengthOf(Uploads);
 
     /// <summary>Snapshot records of a newer release, kept for its return.</summary>
     public ImmutableList<ReadOnlyMemory<byte>> UnknownRecords { get; init; } = [];
@@ -103,6 +110,10 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     IEnumerable<BlobHash> ILedgerState<SubscriberState>.Content => Chunks();
 
     /// <inheritdoc/>
+    static IEnumerable<BlobHash> ILedgerState<SubscriberState>.ContentOf(Entry entry) => EntryContent.Parser.ParseFrom(entry.Content).Mutations
+        .SelectMany(mutation => ChunksOf(mutation).Concat(UploadTable.ChunksOf(mutation.UploadsChanged?.Put)));
+
+    /// <summary>The content that an entry names for the history and the vault to keep: all but the chunks of uploads.</summary>
     public static IEnumerable<BlobHash> ContentOf(Entry entry) =>
         EntryContent.Parser.ParseFrom(entry.Content).Mutations.SelectMany(ChunksOf);
 

@@ -60,6 +60,9 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
             case StateRecord.KindOneofCase.Scheduling:
                 _state = _state with { Scheduling = SchedulingState.Check(parsed.Scheduling) };
                 break;
+            case StateRecord.KindOneofCase.Upload:
+                _state = _state with { Uploads = UploadTable.Add(_state.Uploads, parsed.Upload) };
+                break;
             default:
                 _unknown.Add(record.ToArray());
                 break;

@@ -46,7 +46,7 @@ internal sealed partial class SubscriberGrain
     }
 
     public Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, Scheduler.Context, consistency, cancellationToken);
+        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, Scheduler.Context, consistency, Uploads, cancellationToken);
 
     public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
     {

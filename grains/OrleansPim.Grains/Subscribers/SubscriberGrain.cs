@@ -30,7 +30,7 @@ namespace OrleansPim.Grains.Subscribers;
 /// </remarks>
 [Reentrant, PreferLocalPlacement]
 internal sealed partial class SubscriberGrain
-    : SchedulingGrain, ISubscriberGrain, IPausableWriter, IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
+    : UploadGrain, ISubscriberGrain, IPausableWriter, IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
 {
     /// <summary>How long a deactivation waits for the slowest region.</summary>
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
@@ -92,7 +92,7 @@ internal sealed partial class SubscriberGrain
         _removal = new AccountRemoval(_ledger, _changes, _historyRestore);
         _logins = new DeviceLogins(settings.Time);
         _access = new AccountAccess(_ledger, _changes, _logins);
-        _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history);
+        _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history, Uploads);
         _syncs = new SyncAnswers(_ledger, holds);
         _ledger.Revocations = holds is null ? null : new HeldRevocations(_ledger, _changes, holds, SignOutDecider.DecideRevocation);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
@@ -108,6 +108,8 @@ internal sealed partial class SubscriberGrain
     }
 
     private protected override SubscriberScheduler Scheduler { get; }
+
+    private protected override UploadChanges Uploads => _items.Uploads;
 
     private Pin Pin => _ledger.Hold is { IsProven: true } hold
         ? (_ledger.Marks.HasOnlyCopy(hold) ? Pin.Mark : Pin.Hold)

@@ -13,14 +13,17 @@ namespace OrleansPim.Grains.Verification;
 internal static class ContentReferences
 {
     /// <summary>The chunks that a state with all its bodies names.</summary>
-    public static IEnumerable<BlobHash> Of(SubscriberState state) => state.ToRecords().SelectMany(record => Of(StateRecord.Parser.ParseFrom(record.Span)));
+    /// <param name="state">The state.</param>
+    /// <param name="withUploads">Whether the chunks of uploads count. Only the newest state keeps them.</param>
+    public static IEnumerable<BlobHash> Of(SubscriberState state, bool withUploads = false) =>
+        state.ToRecords().SelectMany(record => Of(StateRecord.Parser.ParseFrom(record.Span), withUploads));
 
     /// <summary>The chunks that an entry names.</summary>
-    public static IEnumerable<BlobHash> Of(Entry entry)
+    public static IEnumerable<BlobHash> Of(Entry entry, bool withUploads = false)
     {
         try
         {
-            return Of(EntryContent.Parser.ParseFrom(entry.Content));
+            return Of(EntryContent.Parser.ParseFrom(entry.Content), withUploads);
         }
         catch (InvalidProtocolBufferException)
         {
@@ -29,10 +32,13 @@ internal static class ContentReferences
         }
     }
 
-    private static IEnumerable<BlobHash> Of(IMessage message) => message is StoredContent content
-        ? content.Chunks.Select(BlobHash.Of)
-        : message.Descriptor.Fields.InDeclarationOrder().Where(field => field.FieldType == FieldType.Message)
-            .SelectMany(field => MessagesIn(field.Accessor.GetValue(message))).SelectMany(Of);
+    private static IEnumerable<BlobHash> Of(IMessage message, bool withUploads) => message switch
+    {
+        StoredContent content => content.Chunks.Select(BlobHash.Of),
+        StoredUpload upload when withUploads => upload.Chunks.Select(BlobHash.Of),
+        _ => message.Descriptor.Fields.InDeclarationOrder().Where(field => field.FieldType == FieldType.Message)
+            .SelectMany(field => MessagesIn(field.Accessor.GetValue(message))).SelectMany(inner => Of(inner, withUploads)),
+    };
 
     private static IEnumerable<IMessage> MessagesIn(object? value) => value switch
     {

@@ -36,7 +36,7 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
             if (through is null)
                 await AddWindowAsync(blobs, head, found, cancellationToken);
             else if (through < head.Sequence)
-                await ForEachAsync(blobs, head, through.Value, entry => found.UnionWith(ContentReferences.Of(entry)), cancellationToken);
+                await ForEachAsync(blobs, head, through.Value, entry => found.UnionWith(ContentReferences.Of(entry, withUploads: true)), cancellationToken);
             through = head.Sequence;
             return found;
         };
@@ -118,7 +118,7 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
     {
         var start = WindowStart;
         var first = await LedgerHistory.AggregateAsync(blobs, head, 0, start, (long?)null, Take, cancellationToken);
-        found.UnionWith(ContentReferences.Of(await LoadAsync(blobs, head, head.Sequence, cancellationToken)));
+        found.UnionWith(ContentReferences.Of(await LoadAsync(blobs, head, head.Sequence, cancellationToken), withUploads: true));
         if (first is not null)
             found.UnionWith(ContentReferences.Of(await LoadAsync(blobs, head, first.Value - 1, cancellationToken)));
 

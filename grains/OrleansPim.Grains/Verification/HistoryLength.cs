@@ -33,6 +33,9 @@ internal sealed class HistoryLength(long limit)
     /// <summary>When the account was deleted; <see langword="null"/> if it was not.</summary>
     public DateTimeOffset? DeletedAt { get; private set; }
 
+    /// <summary>When the first unfinished upload expires; <see langword="null"/> if there is none.</summary>
+    public DateTimeOffset? UploadExpiry { get; private set; }
+
     /// <summary>Whether there are entries to drop.</summary>
     public bool NeedsTruncation => Beginning is { Entry.Sequence: > 0 };
 
@@ -71,6 +74,7 @@ internal sealed class HistoryLength(long limit)
     {
         Complete(state);
         DeletedAt = state.Stored.Deletion is { } stored ? StateViews.ToTime(stored.AtUnixMs) : null;
+        UploadExpiry = state.UploadSummary is { } uploads ? StateViews.ToTime(uploads.FirstExpiryUnixMs) : null;
         IsLeaving = state is { Stored.Deletion: not null, ItemCount: > 0 };
         IsNearLimit = Bytes + state.Bytes - limit > limit - (limit / GarbageSchedule.MarginsPerLimit);
         if (LostHistory.IsErasable(state, GoneBefore))

@@ -12,11 +12,12 @@ namespace OrleansPim.Grains.Verification;
 
 /// <summary>Determines which blobs of one subscriber are live, and has the <see cref="GarbageCollector{TState}"/> delete the others.</summary>
 /// <remarks>
-/// <para>The live set makes every state in the retention window restorable. A blob is live in three cases:</para>
+/// <para>The live set makes every state in the retention window restorable. A blob is live in four cases:</para>
 /// <list type="number">
 /// <item>The head leads to it: a segment, an index, a snapshot or a snapshot's chunk.</item>
 /// <item>It is content of the state at the start of the window, or of the current state.</item>
 /// <item>It is content that an entry in the window references.</item>
+/// <item>It is a chunk of an upload in the current state.</item>
 /// </list>
 /// <para>
 /// An incomplete live set would delete data, so any doubt stops the collection (<c>FindLiveAsync</c>). A blob that a writer has uploaded but not yet
@@ -168,6 +169,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         var history = NewHistory();
         var hasWork = await HasWorkAsync(id, seen: 0, history, cancellationToken);
         var finding = history is { NeedsTruncation: true } or { IsLeaving: true } || IsInFuture(history?.DeletedAt) || (hasWork && history is { IsGone: true })
+            || history?.UploadExpiry <= settings.Time.GetUtcNow()
             ? GarbageFinding.Everything
             : new GarbageFinding(hasWork ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
         return finding with { DeletedAt = history?.DeletedAt };
@@ -275,6 +277,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         history?.End(state);
         var keys = new LedgerKeys(new LedgerId(id.Value));
         content.UnionWith(state.Chunks());
+        content.UnionWith(state.Uploads.SelectMany(UploadTable.ChunksOf));
         return replicas.Named.Concat(content.Select(keys.Content)).ToHashSet();
 
         void Watch(SubscriberState before, Entry entry)

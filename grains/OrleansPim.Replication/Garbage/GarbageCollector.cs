@@ -221,7 +221,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         if (condemned.SetEquals(head.Condemned))
             return new Step(Next: null);
         var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow());
-        if (next.CalculateLength() > LedgerHead.MaximumLength)
+        if (!next.IsWithinLimit())
             throw new QuorumUnavailableException($"The head of ledger {id} has no space to list condemned blobs until its tail is folded into a segment.");
         return new Step(next, Added: condemned.Count - stillStored.Count);
     }

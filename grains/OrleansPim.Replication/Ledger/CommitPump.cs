@@ -73,7 +73,8 @@ internal sealed class CommitPump<TState>(
     /// <exception cref="CorruptReplicasException">The head cannot be trusted, and the instance is dropped.</exception>
     public async Task<Entry> AppendAsync(EntryDraft draft, Action<TState>? check, CancellationToken cancellationToken)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(draft.Content.Length, Entry.MaximumContentLength);
+        var extra = settings.Regions.RequiresReader6 ? Entry.MaximumLongLength - Entry.MaximumLength : 0;
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(draft.Content.Length, Entry.MaximumContentLength + extra);
         OneScheduler.Demand();
         if (Dropped is not null)
             throw new FencedException("The in-memory state of this ledger was discarded.", Dropped);
@@ -152,7 +153,7 @@ internal sealed class CommitPump<TState>(
         var isWaiting = _isUpkeepWaiting;
         _isUpkeepWaiting = false;
         return isWaiting && heads.IsLeader && (upkeep.HasResults || heads.IsCompressionDue)
-            && upkeep.Complete(Head).CalculateLength() <= LedgerHead.MaximumLength;
+            && upkeep.Complete(Head).IsWithinLimit();
     }
 
     private void StartPump()
@@ -240,13 +241,14 @@ internal sealed class CommitPump<TState>(
         {
             var head = upkeep.Complete(Head);
             var freeBytes = head.CalculateRoom();
-            var batch = new List<Entry>();
+            var (batch, hasLongEntry) = (new List<Entry>(), head.LongEntryLength > 0);
             foreach (var pending in _pending)
             {
-                var length = pending.Entry.Bytes.Length + LedgerHead.EntryOverhead;
-                if (length > freeBytes)
+                var isExempt = !hasLongEntry && pending.Entry.Bytes.Length > Entry.MaximumLength;
+                var length = (isExempt ? 0 : pending.Entry.Bytes.Length) + LedgerHead.EntryOverhead;
+                if (length > freeBytes || (hasLongEntry && pending.Entry.Bytes.Length > Entry.MaximumLength))
                     break;
-                freeBytes -= length;
+                (freeBytes, hasLongEntry) = (freeBytes - length, hasLongEntry || isExempt);
                 batch.Add(pending.Entry);
             }
 

@@ -8,11 +8,14 @@ namespace OrleansPim.Replication.Ledger;
 /// <summary>One committed, or at least decided, change with the exact bytes that are stored for it.</summary>
 internal sealed class Entry
 {
-    /// <summary>The longest entry, in stored bytes: with room to spare for what else a head names.</summary>
+    /// <summary>The longest ordinary entry, in stored bytes: with room to spare for what else a head names.</summary>
     public const int MaximumLength = 48 * 1024;
 
     /// <summary>The longest content of an entry, in bytes: leaves 1 KiB for the entry's other fields.</summary>
     public const int MaximumContentLength = MaximumLength - 1024;
+
+    /// <summary>The longest entry of all, in stored bytes. Only reader 6 accepts one beyond <see cref="MaximumLength"/>, and a head has at most one.</summary>
+    public const int MaximumLongLength = 192 * 1024;
 
     /// <summary>The first and the last time that a <see cref="DateTimeOffset"/> can tell, in milliseconds since 1970.</summary>
     public const long EarliestTime = -62_135_596_800_000, LatestTime = 253_402_300_799_999;
@@ -79,7 +82,7 @@ internal sealed class Entry
     public static Entry Read(ByteString bytes)
     {
         // Nobody ever wrote a longer one, and what a long one parses to could be very much longer.
-        if (bytes.Length > MaximumLength)
+        if (bytes.Length > MaximumLongLength)
             throw new CorruptReplicasException($"An entry of {bytes.Length} bytes exceeds the maximum entry length.");
         try
         {

@@ -19,7 +19,7 @@ namespace OrleansPim.Replication.Ledger;
 /// </remarks>
 internal sealed class LedgerHead
 {
-    /// <summary>The maximum length of a head, in bytes. It bounds a commit's one conditional write to each region.</summary>
+    /// <summary>The maximum length of a head without its long entry, in bytes. It bounds a commit's one conditional write to each region.</summary>
     public const int MaximumLength = 64 * 1024;
 
     /// <summary>The maximum number of snapshots. The newest is used to open the ledger; the others are fallbacks, and serve past states.</summary>
@@ -97,6 +97,9 @@ internal sealed class LedgerHead
 
     /// <summary>The bytes that the tail takes in the head.</summary>
     public int TailLength { get; }
+
+    /// <summary>The length of the tail's one entry beyond <see cref="Entry.MaximumLength"/>, or 0. It stays until the next fold.</summary>
+    public int LongEntryLength => TailLength > Entry.MaximumLength ? _record.Tail.FirstOrDefault(entry => entry.Length > Entry.MaximumLength)?.Length ?? 0 : 0;
 
     /// <summary>The sequence of the tail's first entry; one above <see cref="Sequence"/> when the tail is empty.</summary>
     public long TailStart => Sequence - _record.Tail.Count + 1;
@@ -221,8 +224,11 @@ internal sealed class LedgerHead
     /// <summary>The length of the result of <see cref="Write"/>.</summary>
     public int CalculateLength() => BlobFrame.Length + _record.CalculateSize();
 
+    /// <summary>Whether the head keeps <see cref="MaximumLength"/>.</summary>
+    public bool IsWithinLimit() => CalculateLength() - LongEntryLength <= MaximumLength;
+
     /// <summary>The bytes of entries and summary that fit into the next head.</summary>
-    public int CalculateRoom() => MaximumLength - Reserve - CalculateLength() + (_record.Summary?.Content.Length ?? 0);
+    public int CalculateRoom() => MaximumLength - Reserve - CalculateLength() + LongEntryLength + (_record.Summary?.Content.Length ?? 0);
 
     /// <summary>The maximum length of a summary, given the free bytes of a head.</summary>
     public static int SummaryRoomOf(int room, RegionSet regions) =>

@@ -12,6 +12,7 @@ public sealed class RouteLimitTests(GatewayHost host)
     /// <summary>The routes under the longest body that they hold in memory. The longest item of this host has 2,048 KiB.</summary>
     private const string Reviewed = """
         0 KiB, or streamed files
+          PATCH /api/v1/subscribers/{id}/uploads/{key}
           POST /api/v1/subscribers/{id}/import
         1024 KiB
           POST /agenda/new
@@ -87,6 +88,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /api/v1/subscribers/{id}/invitations/waiting/{invitation}
           POST /api/v1/subscribers/{id}/restore
           PUT /api/v1/subscribers/{id}/push
+          PUT /api/v1/subscribers/{id}/uploads/{key}
         16384 KiB
           POST /api/v1/subscribers/{id}/changes
         2048 KiB, or streamed files
@@ -121,6 +123,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           DELETE /api/v1/subscribers/{id}/invitations/waiting/{invitation}
           DELETE /api/v1/subscribers/{id}/push/{registration}
           DELETE /api/v1/subscribers/{id}/shares/given
+          DELETE /api/v1/subscribers/{id}/uploads/{key}
           DELETE /dav/push/{id}
           GET /
           GET /account
@@ -153,6 +156,8 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /api/v1/subscribers/{id}/push
           GET /api/v1/subscribers/{id}/search
           GET /api/v1/subscribers/{id}/shares
+          GET /api/v1/subscribers/{id}/uploads
+          GET /api/v1/subscribers/{id}/uploads/{key}
           GET /brand/{name}
           GET /collections
           GET /collections/{kind}/{name}
@@ -200,6 +205,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /tasks
           GET /tasks/{collection}/{item}
           POST /api/v1/subscribers/{id}/devices/{device}/reinstate
+          POST /api/v1/subscribers/{id}/uploads/{key}/finish
           PUT /api/v1/subscribers/{id}/invitations/blocked
         """;
 

@@ -26,7 +26,7 @@ public sealed class FuzzFindingsTests
     public void Entry_longer_than_any_that_is_written_is_corrupt_before_it_is_parsed()
     {
         var record = NewRecord();
-        record.Content = ByteString.CopyFrom(new byte[Entry.MaximumLength]);
+        record.Content = ByteString.CopyFrom(new byte[Entry.MaximumLongLength]);
 
         Assert.Throws<CorruptReplicasException>(() => Entry.Read(record.ToByteString()));
     }

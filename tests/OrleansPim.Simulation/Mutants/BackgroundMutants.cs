@@ -63,5 +63,17 @@ internal static class BackgroundMutants
         new("busy gc: waits for a condemnation that is dated in the future", new MutantEdit("Garbage/GarbageCollector.cs",
             "if (head.CondemnedAt > now)",
             "if (head.CondemnedAt > now && !MUTANT)")) { IsOfBusyGarbage = true },
+        new("uploads: the collector and its check ignore their chunks", new MutantEdit("../OrleansPim.Grains/Verification/SubscriberGarbage.cs",
+            "state.Uploads.SelectMany(",
+            "state.Uploads.Where(_ => !MUTANT).SelectMany("),
+            new MutantEdit("../OrleansPim.Grains/Verification/ContentReferences.cs",
+            "when withUploads =>",
+            "when withUploads && !MUTANT =>")) { IsOfUploads = true },
+        new("uploads: progress names a condemned chunk without renewing it", new MutantEdit("../OrleansPim.Grains/State/SubscriberState.cs",
+            "UploadTable.ChunksOf(mutation.UploadsChanged?.Put)",
+            "UploadTable.ChunksOf(MUTANT ? null : mutation.UploadsChanged?.Put)")) { IsOfUploads = true },
+        new("uploads: progress is committed without a check of its chunks", new MutantEdit("../OrleansPim.Grains/Items/UploadChanges.cs",
+            "if (condemnationsSeen is { } seen)",
+            "if (condemnationsSeen is { } seen && !MUTANT)")) { IsOfUploads = true },
     ];
 }

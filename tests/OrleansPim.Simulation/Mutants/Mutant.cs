@@ -29,6 +29,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on garbage collections beside a busy subscriber.</summary>
     public bool IsOfBusyGarbage { get; init; }
 
+    /// <summary>Whether it is tried on uploads that resume beside the collector.</summary>
+    public bool IsOfUploads { get; init; }
+
     /// <summary>Whether it is tried on deletes that arrive after a blob is referenced again.</summary>
     public bool IsOfLateDeletes { get; init; }
 

@@ -84,6 +84,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(Homes.HeadKeeping.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)
             return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfUploads)
+            return SeedResult.Run(ResumedUploadScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)
             return SeedResult.Run(BusyGarbageScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfSharedRebuilds)

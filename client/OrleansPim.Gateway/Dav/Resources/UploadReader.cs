@@ -162,13 +162,13 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         _options.SubscriberQuota,
         call.Path.Collection,
         call.Path.Item,
-        call.Http.Request.ContentLength ?? _options.MaximumPhotoLength,
+        call.Http.Request.ContentLength ?? _options.LargestFile,
         call.Cancellation);
 
     private async Task<Upload> ReadPhotoAsync(DavCall call)
     {
         var http = call.Http;
-        var limit = await StorageRoom.FindLargestFileAsync(call.Subscriber, _options.MaximumPhotoLength, http.Request.ContentLength, call.Cancellation);
+        var limit = await StorageRoom.FindLargestFileAsync(call.Subscriber, _options.LargestFile, http.Request.ContentLength, call.Cancellation);
         if (http.Request.ContentLength > limit)
             throw HttpRefusal.TooLarge(limit);
         var room = http.Request.ContentLength <= PutItem.MaximumInlineLength ? null : await FindRoomAsync(call);

@@ -22,7 +22,7 @@ internal static class CarrierFields
         ["AccountDeletion.goneAt"] = "Until when the account can return. After that it is erased.",
         ["AccountPlan.name"] = "The carrier's label, in 1 to 32 printable ASCII characters. The service only stores it.",
         ["AccountPlan.quota"] = "The storage quota in bytes, from 1 MiB to 16 TiB, or null for the default. An account above it keeps its data.",
-        ["AccountPlan.largestFile"] = "The largest photo, video or file in bytes, from 1 MiB to 1 GiB, or null for the default.",
+        ["AccountPlan.largestFile"] = "The largest photo, video or file in bytes, from 1 MiB to 4 GiB, or null for the default.",
         ["AccountSuspension.since"] = "When the suspension began.",
         ["AccountSuspension.by"] = "The name of the operator or program that ordered it.",
         ["AccountSuspension.isByProgram"] = "Whether a program ordered it. A program cannot end a person's suspension.",

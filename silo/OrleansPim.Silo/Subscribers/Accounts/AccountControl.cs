@@ -63,7 +63,7 @@ internal sealed class AccountControl(
     /// <summary>Whether a new plan lowers a limit. Any lower limit may stop the account's uploads, now or soon.</summary>
     public bool IsDowngrade(AccountPlan? from, AccountPlan to)
     {
-        var (quota, largest) = (gateway.Value.SubscriberQuota, (long)gateway.Value.MaximumPhotoLength);
+        var (quota, largest) = (gateway.Value.SubscriberQuota, gateway.Value.LargestFile);
         return (to.Quota ?? quota) < (from?.Quota ?? quota) || (to.LargestFile ?? largest) < (from?.LargestFile ?? largest);
     }
 

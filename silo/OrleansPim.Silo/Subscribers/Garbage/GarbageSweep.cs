@@ -1,5 +1,6 @@
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Accounts;
@@ -147,6 +148,8 @@ internal sealed partial class GarbageSweep(
 
         if (standing.IsLeaving && await garbage.ConfirmDeletionAsync(id, standing.Sequence ?? 0, cancellationToken))
             await AccountRemoval.CompleteAsync(() => client.Operator.Subscriber(id).DeleteAccountAsync(cancellationToken));
+        if (standing.HasExpiredUploads)
+            await client.Operator.Subscriber(id).Uploads.CancelAsync(CancelUpload.Expired.Upload, cancellationToken);
         RegionTraffic.AttributeTo(TrafficCause.Gc);
         return work == GarbageWork.Collect
             ? await garbage.CollectFoundAsync(id, standing.Sequence ?? 0, grace, cancellationToken)

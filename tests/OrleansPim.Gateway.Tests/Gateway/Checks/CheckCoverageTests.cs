@@ -38,7 +38,7 @@ public sealed class CheckCoverageTests(GatewayHost host)
         [nameof(FoundItemsCheck)] = ["GET /multiget"],
         [nameof(UploadCheck)] = ["PUT /content"],
         [nameof(BatchCheck)] = ["POST /changes"],
-        ["the library checks its pages and bodies"] = ["GET /export"],
+        ["the library checks its pages and bodies"] = ["GET /export", "PATCH /uploads/{key}", "POST /uploads/{key}/finish"],
         ["a device learns the effect from its next listing, which is checked"] =
         [
             "MKCOL", "MKCALENDAR", "POST /import", "POST /restore", "POST /undo", "DELETE /account", "POST /invitations/answer",
@@ -53,6 +53,7 @@ public sealed class CheckCoverageTests(GatewayHost host)
             "DELETE /invitations/waiting/{invitation}", "PUT /invitations/blocked", "DELETE /invitations/blocked", "GET /profile", "PATCH /profile",
             "GET /devices", "POST /devices", "DELETE /devices/{device}", "POST /devices/{device}/reinstate", "GET /push", "PUT /push",
             "DELETE /push/{registration}", "GET /feeds", "POST /feeds/links", "DELETE /feeds/links/{link}",
+            "GET /uploads", "GET /uploads/{key}", "PUT /uploads/{key}", "DELETE /uploads/{key}",
         ],
     };
 

@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Contracts.Content;
-using OrleansPim.Gateway;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 
@@ -68,7 +67,7 @@ public sealed class JsonUploadTests(GatewayHost host)
     public async Task A_photo_beyond_the_quota_or_the_size_limit_is_refused_before_it_is_sent(long? length, string reason)
     {
         var phone = await host.NewPhoneAsync();
-        using var client = await BeginAsync(phone, Address(phone, Photo), $"Content-Length: {length ?? new GatewayOptions().MaximumPhotoLength + 1L}");
+        using var client = await BeginAsync(phone, Address(phone, Photo), $"Content-Length: {length ?? ContentReference.MaximumLength + 1}");
 
         Assert.Contains($"\"reason\":\"{reason}\"", await ReadProblemAsync(client), StringComparison.Ordinal);
     }

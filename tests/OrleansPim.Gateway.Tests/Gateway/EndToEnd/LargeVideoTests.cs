@@ -5,11 +5,13 @@ using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Sync;
 using OrleansPim.Gateway;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
-/// <summary>Goal: the ledger holds a video of 1 GiB. Method: its 1,024 chunks are all the same one, so that only 1 MiB is stored.</summary>
+/// <summary>Goal: the ledger holds videos of 4 GiB. Method: their 4,096 chunks are all the same one, so that only 1 MiB is stored.</summary>
 public sealed class LargeVideoTests
 {
     private static readonly DeviceId Device = new("phone");
@@ -21,38 +23,55 @@ public sealed class LargeVideoTests
     {
         await using var host = new GatewayHost
         {
-            Configure = services => services.Configure<GatewayOptions>(
-                options => (options.MaximumPhotoLength, options.SubscriberQuota) = ((int)ContentReference.MaximumLength, 10 * ContentReference.MaximumLength)),
+            Configure = services => services.Configure<GatewayOptions>(options => options.SubscriberQuota = 100 * ContentReference.MaximumLength),
         };
         await host.InitializeAsync();
         var phone = await host.NewPhoneAsync();
         var subscriber = host.Client.Subscriber(phone.Subscriber);
         var chunk = new byte[ContentReference.ChunkLength];
         new Random(1).NextBytes(chunk);
-        var content = await subscriber.WriteContentAsync(new MemoryStream(chunk), Stop);
-        content = content with { Length = 1024L * chunk.Length, Chunks = [.. Enumerable.Repeat(content.Chunks[0], 1024)] };
-        var put = new PutItem { Collection = CollectionId.Photos, Name = new ItemName("a.mov"), ContentType = "video/quicktime", Content = content };
+        var one = await subscriber.WriteContentAsync(new MemoryStream(chunk), Stop);
+        var put = Video(4096);
 
         host.Cluster.Regions.IsUpgradeFinalized = false;
-        Assert.Contains("finalizes the upgrade", await RefusalOfAsync(subscriber, put), StringComparison.Ordinal);
+        Assert.Contains("134217728 bytes until the operator finalizes", await RefusalOfAsync(subscriber, Video(129)), StringComparison.Ordinal);
         host.Cluster.Regions.IsUpgradeFinalized = true;
+        Assert.Contains("1073741824 bytes until the operator finalizes", await RefusalOfAsync(subscriber, Video(1025)), StringComparison.Ordinal);
+        Assert.True((await subscriber.ChangeAsync(Device, [Video(1024)], Stop)).IsCommitted);
+        host.Cluster.Regions.RequiresReader6 = true;
         var contact = put with { Collection = CollectionId.Contacts, Uid = "a" };
         Assert.StartsWith("Only a photo", await RefusalOfAsync(subscriber, contact), StringComparison.Ordinal);
-        foreach (var name in (string[])["a.mov", "b.mov"])
-            Assert.True((await subscriber.ChangeAsync(Device, [put with { Name = new ItemName(name) }], Stop)).IsCommitted);
+        await Assert.ThrowsAsync<InvalidException>(() => subscriber.ChangeAsync(Device, [put, put with { Name = new ItemName("b.mov") }], Stop));
 
-        // Together the two need more than one entry to come back.
-        var deletions = ((string[])["a.mov", "b.mov"]).Select(name => new DeleteItem { Collection = CollectionId.Photos, Name = new ItemName(name) });
+        // At once, so that the commits meet in one head.
+        var names = Enumerable.Range(0, 8).Select(number => new ItemName($"{number}.mov")).ToList();
+        var labeled = put with { Properties = new Dictionary<string, string?> { ["{x}label"] = "kept" } };
+        var stored = await Task.WhenAll(names.Select(name => subscriber.ChangeAsync(Device, [labeled with { Name = name }], Stop)));
+        Assert.All(stored, result => Assert.True(result.IsCommitted));
+        var deletions = names.Select(name => new DeleteItem { Collection = CollectionId.Photos, Name = name });
         var deleted = (await subscriber.ChangeAsync(Device, [.. deletions], Stop)).Sequence;
         await subscriber.History.UndoAsync(
             new UndoRequest { Order = new RequestId(Guid.NewGuid()), Spans = [new ChangeSpan(deleted, deleted, null)] }, Stop);
+        await host.RollBackAsync([]);
 
-        foreach (var name in (string[])["a.mov", "b.mov"])
+        var list = new ListRequest { Collection = CollectionId.Photos };
+        Assert.InRange((await subscriber.ListAsync(list, Stop))!.Items.Count, 1, 7);
+        Assert.True((await subscriber.SyncAsync(new SyncRequest { Collection = CollectionId.Photos, Since = 0 }, Stop))!.HasMore);
+        var items = await subscriber.ListItemsAsync(list, Stop).ToListAsync(Stop);
+        Assert.Equal(names, items.Where(item => item.Info.Properties.Count == 1).Select(item => item.Info.Name));
+        var end = await phone.GetAsync(phone.Photos + "7.mov", ("Range", "bytes=-10"));
+        Assert.Equal("bytes 4294967286-4294967295/4294967296", end.Headers["Content-Range"]);
+        Assert.Equal(chunk[^10..], end.Body);
+        var whole = await Assert.ThrowsAsync<InvalidException>(() => subscriber.ReadItemAsync(CollectionId.Photos, names[0], Stop));
+        Assert.Equal(InvalidReason.TooLarge, whole.Reason);
+
+        PutItem Video(int chunks) => new()
         {
-            var end = await phone.GetAsync(phone.Photos + name, ("Range", "bytes=-10"));
-            Assert.Equal("bytes 1073741814-1073741823/1073741824", end.Headers["Content-Range"]);
-            Assert.Equal(chunk[^10..], end.Body);
-        }
+            Collection = CollectionId.Photos,
+            Name = new ItemName("a.mov"),
+            ContentType = "video/quicktime",
+            Content = one with { Length = (long)chunks * chunk.Length, Chunks = [.. Enumerable.Repeat(one.Chunks[0], chunks)] },
+        };
     }
 
     private static async Task<string> RefusalOfAsync(SubscriberClient subscriber, PutItem put) =>

@@ -2,6 +2,7 @@ using System.Reflection;
 using Orleans.Concurrency;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.History;
@@ -69,6 +70,7 @@ public sealed class ChangingCallsTests
     private static readonly Dictionary<string, Func<ISubscriberGrain, RequestId, Task>> OfDevices = new()
     {
         ["Change"] = (grain, id) => grain.ChangeAsync(Put(id), Stop),
+        ["ChangeUpload"] = (grain, _) => grain.ChangeUploadAsync(new BeginUpload { Upload = new UploadId(First, "a") }, Stop),
         ["ChangeShared"] = (grain, id) => grain.ChangeSharedAsync(new SharePass(new ShareId(id.Value), Bob, id.Value, 1), Put(id), Stop),
         ["Restore"] = (grain, _) => grain.RestoreAsync(new RestoreRequest { Sequence = BeforeDeletion }, Stop),
         ["Undo"] = (grain, id) => grain.UndoAsync(new UndoRequest { Order = id, Spans = [new(BeforeDeletion + 1, BeforeDeletion + 1, null)] }, Stop),

@@ -58,6 +58,7 @@ public sealed class ReadingCallsTests
         ["WaitForChange"] = () => _ann.WaitForChangeAsync(First, -1, 0, Stop),
         ["Hint"] = () => _ann.HintAsync(new LinkHint(CollectionId.Calendar, 1, null), Stop),
         ["ReadChunk"] = () => _ann.ReadChunkAsync(_chunk, Stop),
+        ["GetUploads"] = () => _ann.GetUploadsAsync(First, null, Stop),
         ["WriteChunk"] = () => _ann.WriteChunkAsync(new Immutable<byte[]>([2]), Stop),
         ["GetHistory"] = () => _ann.GetHistoryAsync(new HistoryRequest(), Stop),
         ["GetDetails"] = () => _ann.GetDetailsAsync(new DetailsRequest(new ChangeSpan(2, 2, null), default, OnlyRemovals: false), Stop),

@@ -75,6 +75,8 @@ public sealed class DeletedAccountTests
         ["Sync"] = () => Ann.SyncAsync(_poll, Stop),
         ["WaitForChange"] = () => Ann.WaitForChangeAsync(Phone, -1, 0, Stop),
         ["ReadChunk"] = () => Ann.ReadChunkAsync(_chunk, Stop),
+        ["GetUploads"] = () => Ann.GetUploadsAsync(Phone, null, Stop),
+        ["ChangeUpload"] = () => Ann.ChangeUploadAsync(new BeginUpload { Upload = new UploadId(Phone, "a") }, Stop),
         ["WriteChunk"] = () => Ann.WriteChunkAsync(new Immutable<byte[]>([2]), Stop),
         ["Change"] = () => Ann.ChangeAsync(Put("late"), Stop),
         ["GetHistory"] = () => Ann.GetHistoryAsync(new HistoryRequest(), Stop),
