@@ -33,9 +33,11 @@ public sealed class LongVideoRestoreTests
             Assert.Empty((await aged.RehearseAsync()).Differing);
         var regions = new RestoredRegions(aged.Vault.Store);
 
-        var state = await (await regions.RunAsync()).ReadAsync();
+        var restored = await regions.RunAsync();
 
-        await aged.AssertRestoredAsync(regions);
+        var state = await restored.ReadAsync();
+        await restored.AssertWholeAsync();
+        Assert.Empty(regions.Lacks);
         Assert.Equal((4096, 0), (state.FindCollection(CollectionId.Photos)!.Items.Find("a.mov")!.Content.Chunks.Count, state.Uploads.Count));
     });
 }

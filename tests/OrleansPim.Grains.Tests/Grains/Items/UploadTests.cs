@@ -32,7 +32,7 @@ public sealed class UploadTests
     private SubscriberWorld Reader => new(_world.Cluster);
 
     [Fact]
-    public Task Upload_keeps_its_chunks_from_the_collector_and_its_room_from_other_photos_until_it_expires() => GrainScheduler.RunAsync(async () =>
+    public Task Upload_keeps_its_chunks_from_the_collector_and_its_room_from_other_photos_until_it_expires() => RunAsync(async () =>
     {
         var chunk = await BeginWithAsync(new byte[1000]);
         var other = new BeginUpload { Upload = Id with { Key = "b" }, Length = 1, Quota = 1000 };
@@ -57,7 +57,7 @@ public sealed class UploadTests
     });
 
     [Fact]
-    public Task Restore_keeps_an_upload_and_the_deletion_of_the_account_ends_it() => GrainScheduler.RunAsync(async () =>
+    public Task Restore_keeps_an_upload_and_the_deletion_of_the_account_ends_it() => RunAsync(async () =>
     {
         await BeginWithAsync([1]);
         await Ann.RestoreAsync(new RestoreRequest { Sequence = 1 }, Stop);
@@ -69,7 +69,7 @@ public sealed class UploadTests
     });
 
     [Theory, InlineData(true), InlineData(false)]
-    public Task Last_step_checks_the_chunks_again_only_if_other_regions_vote(bool haveVotersChanged) => GrainScheduler.RunAsync(async () =>
+    public Task Last_step_checks_the_chunks_again_only_if_other_regions_vote(bool haveVotersChanged) => RunAsync(async () =>
     {
         var chunk = await BeginWithAsync([1]);
         var (reader, content) = (Reader, new ContentReference { Sha256 = chunk.Value, Length = 1, Chunks = [chunk] });
@@ -84,7 +84,7 @@ public sealed class UploadTests
     });
 
     [Fact]
-    public Task Longest_upload_takes_129_short_entries_and_one_long_one_and_survives_a_snapshot() => GrainScheduler.RunAsync(async () =>
+    public Task Longest_upload_takes_129_short_entries_and_one_long_one_and_survives_a_snapshot() => RunAsync(async () =>
     {
         await _world.ProvisionAsync(Ann);
         var token = (await Ann.ChangeUploadAsync(new BeginUpload { Upload = Id }, Stop)).Upload!.Token;
@@ -128,7 +128,7 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public Task New_epoch_ends_all_uploads_because_the_vault_keeps_none_of_their_chunks() => GrainScheduler.RunAsync(async () =>
+    public Task New_epoch_ends_all_uploads_because_the_vault_keeps_none_of_their_chunks() => RunAsync(async () =>
     {
         await BeginWithAsync([1]);
         var state = await Reader.InspectAsync();
@@ -143,7 +143,7 @@ public sealed class UploadTests
     });
 
     [Fact]
-    public Task Nothing_is_written_before_the_upgrade_is_finalized() => GrainScheduler.RunAsync(async () =>
+    public Task Nothing_is_written_before_the_upgrade_is_finalized() => RunAsync(async () =>
     {
         await _world.ProvisionAsync(Ann);
         _world.Cluster.Regions.RequiresReader6 = false;
@@ -165,6 +165,7 @@ public sealed class UploadTests
         return chunk;
     }
 
-    private Task CollectAsync() =>
-        _world.Cluster.DriveAsync(new SubscriberGarbage(Reader.Ledger.Settings).CollectAsync(CredentialWorld.AnnId, TimeSpan.Zero, Stop));
+    private async Task CollectAsync() => await new SubscriberGarbage(Reader.Ledger.Settings).CollectAsync(CredentialWorld.AnnId, TimeSpan.Zero, Stop);
+
+    private Task RunAsync(Func<Task> test) => GrainScheduler.RunAsync(() => _world.Cluster.DriveAsync(test()));
 }
