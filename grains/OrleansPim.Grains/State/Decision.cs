@@ -40,7 +40,7 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
             ? new Decision<TResult>(bytes, answer)
             {
                 Mutations = content.Mutations,
-                ReferencesContent = content.Mutations.Any(mutation => SubscriberState.ChunksOf(mutation).Any() || mutation.UploadsChanged?.Put?.Chunks.Count > 0),
+                ReferencesContent = content.Mutations.Any(one => SubscriberState.ChunksOf(one).Any() || one.UploadsChanged?.Put?.Chunks.Count > 0),
             }
             : throw new InvalidException(
                 InvalidReason.TooLarge,

@@ -66,7 +66,8 @@ public sealed class PhotoUploadScriptTests(SharedChromium chromium) : IClassFixt
             Assert.Equal(
                 isFinalized ? "whole 0, ask 0, piece 32, piece 2, ask 0, piece 2, ask 0, ask 0, report 0" : "whole 0, ask 0, whole 34, ask 0, report 0",
                 await user.Page.EvaluateAsync<string>("() => sessionStorage.steps"));
-            Assert.True(video.SequenceEqual((await phone.GetAsync(phone.Photos + "film.mov")).Body));
+            var stored = await phone.GetAsync(phone.Photos + "film.mov");
+            Assert.Equal(SHA256.HashData(video), SHA256.HashData(stored.Body));
         }
         finally
         {
