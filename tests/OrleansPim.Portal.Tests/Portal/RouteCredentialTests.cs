@@ -118,7 +118,7 @@ public sealed class RouteCredentialTests
                 "collection" => one.Attribute is CollectionParameterAttribute ? "contacts" : "calendar",
                 "start" => "2026-03-01T00:00:00Z",
                 "end" => "2026-03-02T00:00:00Z",
-                "first" or "last" => "2",
+                "first" or "last" or "offset" => "2",
                 "address" or "sender" or "with" => "bob@example.org",
                 "requestId" => $"{Guid.NewGuid()}",
                 _ => "a.vcf",
