@@ -88,6 +88,18 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ClaimRollbackAsync(requestId, cancellationToken));
 
+    public Task<AccountNotice?> ClaimNoticeAsync(RequestId requestId, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ClaimNoticeAsync(requestId, cancellationToken));
+
+    public Task<IReadOnlyList<PhotoBackup>> GetPhotoBackupsAsync(CancellationToken cancellationToken) =>
+        RunAsync(grain => grain.GetPhotoBackupsAsync(cancellationToken));
+
+    public Task<bool> NoteRefusedUploadAsync(RefusedUpload upload, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.NoteRefusedUploadAsync(upload, cancellationToken));
+
+    public Task<bool> DismissPhotoBackupAsync(DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.DismissPhotoBackupAsync(device, by, cancellationToken));
+
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.DismissRollbackAsync(epoch, by, cancellationToken));
 

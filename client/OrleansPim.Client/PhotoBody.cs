@@ -19,6 +19,8 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
     /// <exception cref="InvalidException">It is too long.</exception>
     public static async Task<PhotoBody> ReadAsync(SubscriberClient subscriber, Stream photo, CancellationToken cancellationToken)
     {
+        CallContext.SetForPhotos(true);
+
         // Most photos are longer than this, and a stalled upload should hold no more.
         var start = new byte[PutItem.MaximumInlineLength + 1];
         var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);

@@ -4,6 +4,7 @@ namespace OrleansPim.Client;
 
 /// <summary>
 /// Typed calls for access to one account: one-time links, recovery codes, signing out and resyncing devices, and assigning who sends warnings to its owner.
+/// Also the state of the devices' photo backups.
 /// </summary>
 /// <remarks>Thread-safe. Throws and retries like <see cref="SubscriberClient"/>.</remarks>
 public sealed class SubscriberAccess
@@ -92,6 +93,22 @@ public sealed class SubscriberAccess
     /// <inheritdoc cref="ISubscriberGrain.ClaimRollbackAsync"/>
     public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ClaimRollbackAsync(requestId, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="INoticeGrain.ClaimNoticeAsync"/>
+    public Task<AccountNotice?> ClaimNoticeAsync(RequestId requestId, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ClaimNoticeAsync(requestId, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="IPhotoBackupGrain.GetPhotoBackupsAsync"/>
+    public Task<IReadOnlyList<PhotoBackup>> GetPhotoBackupsAsync(CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, static (grain, token) => grain.GetPhotoBackupsAsync(token), isChange: false, cancellationToken);
+
+    /// <inheritdoc cref="IPhotoBackupGrain.NoteRefusedUploadAsync"/>
+    public Task<bool> NoteRefusedUploadAsync(RefusedUpload upload, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.NoteRefusedUploadAsync(upload, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="IPhotoBackupGrain.DismissPhotoBackupAsync"/>
+    public Task<bool> DismissPhotoBackupAsync(DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.DismissPhotoBackupAsync(device, by, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.DismissRollbackAsync"/>
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>

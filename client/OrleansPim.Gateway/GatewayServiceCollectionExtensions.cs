@@ -76,7 +76,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton(provider =>
             ActivatorUtilities.CreateInstance<RequestInstruments>(provider, provider.GetServices<IDavMethod>().Select(method => method.Verb)));
         services.TryAddSingleton<RecentDeletions>();
-        services.TryAddSingleton<PendingRollbacks>();
+        services.TryAddSingleton<PendingMessages>();
         services.TryAddSingleton<FailureAnswer>();
         services.TryAddSingleton<ResponseChecks>();
         services.TryAddSingleton<ListingCompression>();

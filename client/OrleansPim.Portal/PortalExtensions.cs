@@ -29,7 +29,7 @@ namespace OrleansPim.Portal;
 /// <summary>Registers and serves the web portal, on which subscribers view and change their data.</summary>
 public static class PortalExtensions
 {
-    /// <summary>Adds the portal's pages, and the service that notifies subscribers of mass deletions and rollbacks.</summary>
+    /// <summary>Adds the portal's pages, and the service that notifies subscribers of mass deletions, rollbacks and a full storage.</summary>
     /// <param name="services">The container, which also needs <see cref="GatewayServiceCollectionExtensions.AddPimGateway"/>.</param>
     public static IServiceCollection AddPimPortal(this IServiceCollection services)
     {
@@ -57,6 +57,7 @@ public static class PortalExtensions
         services.TryAddSingleton<EmailEndpoints>();
         services.AddSingleton<IPortalArea>(provider => provider.GetRequiredService<EmailEndpoints>());
         services.AddSingleton<IPortalArea, DeviceEndpoints>();
+        services.AddSingleton<IPortalArea, PhotoBackupEndpoints>();
         services.AddSingleton<IPortalArea, LinkEndpoints>();
         services.AddSingleton<IPortalArea, SettingsEndpoints>();
         services.AddSingleton<IPortalArea, TodayEndpoints>();

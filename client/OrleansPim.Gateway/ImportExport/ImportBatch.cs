@@ -108,6 +108,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
         var room = await StorageRoom.FindAsync(call.Subscriber, quota, put.Collection, put.Name, body.Length, call.Cancellation);
         if (body.Length > room.Length)
             throw room.Refuse();
+        CallContext.SetForPhotos(put.Collection.Kind == CollectionKind.Photos);
         using var stream = new MemoryStream(body, writable: false);
         return put with { Body = null, Content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation) };
     }

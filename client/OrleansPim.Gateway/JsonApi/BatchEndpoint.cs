@@ -125,6 +125,7 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
             if (!isChecked)
                 await CheckQuotaAsync(call, changes);
             isChecked = true;
+            CallContext.SetForPhotos(put.Collection.Kind == CollectionKind.Photos);
             using var stream = new MemoryStream(body, writable: false);
             changes[index] = put with { Body = null, Content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation) };
         }

@@ -92,6 +92,7 @@ internal static class JsonApiEndpoints
         services.GetRequiredService<InvitationEndpoints>().Map(new JsonRoutes(group, Invitations));
         services.GetRequiredService<CalendarFeedEndpoints>().Map(new JsonRoutes(group, Feeds));
         services.GetRequiredService<AccessEndpoints>().Map(new JsonRoutes(group, Account));
+        PhotoBackupEndpoints.Map(new JsonRoutes(group, Account));
         services.GetRequiredService<PushEndpoints>().Map(new JsonRoutes(group, Account));
     }
 

@@ -6,7 +6,8 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <param name="status">The HTTP status code.</param>
 /// <param name="message">The problem's "detail".</param>
 /// <param name="reason">One of <see cref="ProblemReasons.All"/>.</param>
-internal sealed class RefusedException(int status, string message, string reason) : Exception(message)
+/// <param name="cause">The failure that it stands for, if any.</param>
+internal sealed class RefusedException(int status, string message, string reason, Exception? cause = null) : Exception(message, cause)
 {
     public int Status { get; } = status;
 
@@ -25,7 +26,7 @@ internal sealed class RefusedException(int status, string message, string reason
 
         // WebDAV reports an existing collection as a method that the URL does not allow.
         var code = answer.Status == StatusCodes.Status405MethodNotAllowed ? StatusCodes.Status409Conflict : answer.Status;
-        return new RefusedException(code, answer.Message, refusal.Reason.ToString()) { Index = index, Existing = refusal.Existing };
+        return new RefusedException(code, answer.Message, refusal.Reason.ToString(), answer) { Index = index, Existing = refusal.Existing };
     }
 
     /// <summary>A change of the account that the grain has refused.</summary>

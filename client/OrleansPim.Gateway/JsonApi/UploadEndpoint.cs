@@ -23,6 +23,7 @@ internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, Coll
     {
         var id = JsonParameters.ReadRequestId(Guid.TryParse(requestId, out var parsed) ? parsed : null);
         var (target, item) = (CollectionAddress.Read(kind, collection), ChangeReader.CheckNew(CollectionAddress.ReadItem(name)));
+        PhotoAttempt.Announce(http, JsonCall.Of(http).Subscriber, JsonCall.Of(http).Device, target, item, http.Request.ContentLength);
         var condition = ReadCondition(http.Request.Headers);
         var intent = ChangeReader.ReadIntent(JsonParameters.ReadFlag(schedule, nameof(schedule)), target);
         DavEndpoint.CheckEncoding(http);
@@ -66,7 +67,8 @@ internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, Coll
         }
         catch (BadHttpRequestException bad)
         {
-            throw new RefusedException(bad.StatusCode, "The upload was interrupted, and no item was stored. Send it again.", ProblemReasons.UploadInterrupted);
+            throw new RefusedException(
+                bad.StatusCode, "The upload was interrupted, and no item was stored. Send it again.", ProblemReasons.UploadInterrupted, bad);
         }
     }
 }

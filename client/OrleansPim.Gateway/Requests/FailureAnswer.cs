@@ -64,6 +64,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     /// <summary>Logs a failure of the service, and counts it against the error budget.</summary>
     public void Report(HttpContext http, Exception exception)
     {
+        PhotoAttempt.Fail(http, exception);
         if (IsOurs(exception) && !http.RequestAborted.IsCancellationRequested)
             ServiceSample.Of(http)?.Fail();
         if (exception is OutOfMemoryException)

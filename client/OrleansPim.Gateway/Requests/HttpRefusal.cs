@@ -13,6 +13,9 @@ internal sealed class HttpRefusal(int status, string message, Precondition? prec
     /// <summary>The name of the shared limit that refused the request, which can succeed later; <see langword="null"/> for any other refusal.</summary>
     public string? Limit { get; init; }
 
+    /// <summary>The subscriber's limit that a change would exceed; <see langword="null"/> for any other refusal.</summary>
+    public LimitKind? Reached { get; init; }
+
     /// <summary>How long the client should wait, if that limit knows better than the setting.</summary>
     public TimeSpan? RetryAfter { get; init; }
 

@@ -37,7 +37,7 @@ internal static class Refusals
     /// <param name="limit">Of what; <see langword="null"/> if a silo of an older release did not tell.</param>
     public static HttpRefusal Translate(ReachedLimit? limit) => limit is { Kind: LimitKind.FileBytes }
         ? HttpRefusal.TooLarge(limit.Maximum)
-        : new(StatusCodes.Status507InsufficientStorage, Describe(limit), Preconditions.QuotaNotExceeded);
+        : new(StatusCodes.Status507InsufficientStorage, Describe(limit), Preconditions.QuotaNotExceeded) { Reached = limit?.Kind };
 
     private static string Describe(ReachedLimit? limit) => FormattableString.Invariant(limit?.Kind switch
     {

@@ -25,7 +25,7 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
             return new StorageRoom(quota, 0, quota);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         quota = info.Plan?.Quota ?? quota;
-        var room = quota - info.Bytes;
+        var room = quota - LeastUseOf(info, collection.Kind);
 
         // When nothing is left, what is there may still be replaced by something no longer.
         if (length > room)
@@ -57,13 +57,19 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
                 lengths[(delete.Collection, delete.Name)] = 0;
         }
         var growth = lengths.Values.Sum();
-        if (info.Bytes + growth <= quota)
+        var used = changes.OfType<PutItem>().Select(put => LeastUseOf(info, put.Collection.Kind)).DefaultIfEmpty().Max();
+        if (used + growth <= quota)
             return;
         foreach (var (collection, name) in lengths.Keys)
             growth -= (await subscriber.GetItemAsync(collection, name, cancellationToken))?.Info.Length ?? 0;
-        if (growth > 0 && info.Bytes + growth > quota)
+        if (growth > 0 && used + growth > quota)
             throw new StorageRoom(0, info.Bytes, quota).Refuse();
     }
+
+    /// <summary>The bytes that surely count against the quota of a change.</summary>
+    /// <remarks>Photos do not count against contacts and calendars. A summary lacks their bytes, so the grain alone decides if there are any.</remarks>
+    public static long LeastUseOf(SubscriberInfo info, CollectionKind kind) =>
+        kind != CollectionKind.Photos && info.Collections.Any(one => one is { Id.Kind: CollectionKind.Photos, ItemCount: > 0 }) ? 0 : info.Bytes;
 
     /// <summary>The answer to a body for which there is none.</summary>
     public HttpRefusal Refuse() => IsFileLimit ? HttpRefusal.TooLarge(Length) : Refusals.Translate(new ReachedLimit(LimitKind.Bytes, Present, Quota));

@@ -14,8 +14,8 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
 
     public void Map(PortalRoutes routes)
     {
-        routes.Get(List, async visit =>
-            visit.Show<DevicesPage>(new DevicesView(await visit.Access().GetAsync(visit.Cancellation), PhoneSetup.SiteOf(visit, mail.Value))));
+        routes.Get(List, async visit => visit.Show<DevicesPage>(new DevicesView(
+            await visit.Access().GetAsync(visit.Cancellation), PhoneSetup.SiteOf(visit, mail.Value), await PhotoBackupView.ReadAsync(visit))));
         routes.Get("/devices/add", visit => Task.FromResult(visit.Show<NameDevicePage>(new DeviceNameForm(visit.Words["add.usual-name"], null))));
         routes.Post("/devices/add", Need.Password, AddAsync);
         routes.Get("/devices/add/{token}", ShowCodeAsync);
@@ -144,4 +144,5 @@ internal sealed record PhoneCode(LinkInfo Link, Uri Address);
 /// <summary>What the page of devices shows.</summary>
 /// <param name="Access">The devices and the failed sign-ins.</param>
 /// <param name="Site">The gateway's URL as a phone reaches it.</param>
-internal sealed record DevicesView(AccessInfo Access, Uri Site);
+/// <param name="Backups">The storage and the photo backups.</param>
+internal sealed record DevicesView(AccessInfo Access, Uri Site, PhotoBackupView Backups);

@@ -42,6 +42,10 @@ internal static class DeviceViews
     public static string NameOf(this AccessInfo access, DeviceId id, Words words) =>
         id == DeviceId.Provider ? words["provider.device"] : access.Find(id)?.NameIn(words) ?? id.Value;
 
+    /// <summary>The name of one of the account's devices, or its label if the page's information does not have it yet.</summary>
+    public static string NameOfDevice(this Visit visit, DeviceId id) =>
+        visit.Info.Devices.FirstOrDefault(device => device.Id == id)?.NameIn(visit.Words) ?? id.Value;
+
     /// <summary>A sentence about what was revoked with a device; <see langword="null"/> if nothing was.</summary>
     public static string? RevokedIn(this SignedOutDevice former, Words words)
     {

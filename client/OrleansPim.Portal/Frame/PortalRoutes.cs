@@ -86,7 +86,7 @@ internal sealed class PortalRoutes(
         // Some pages need nothing but the information that the session was checked with.
         if (visit.Info.Suspension is not null)
             throw AccountSuspension.Refusal();
-        traffic.Admit(visit.Subscriber.Id, visit.DeviceInfo.Id);
+        traffic.Admit(visit.Subscriber.Id, visit.DeviceInfo.Id, RequestPurpose.IsForPhotos(visit.Http.Request));
         RequestBudget.Of(visit.Http).SignIn(visit.Subscriber.Id);
         await visit.FindSharedAsync(client.SharesOf(visit.Subscriber).AfterCheck());
         visit.Outside = await feeds.FindAsync(visit);

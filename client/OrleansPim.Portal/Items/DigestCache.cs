@@ -113,7 +113,7 @@ internal sealed partial class DigestCache(
         {
             lock (_lock)
                 _reading[key] = known;
-            using var memory = new ListMemory(limits, visit.Subscriber.Id);
+            using var memory = new ListMemory(limits, visit.Subscriber.Id, TList.Kind == CollectionKind.Photos);
             await known.CatchUpAsync(visit, memory, cancellationToken);
             return known.Arrange();
         }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using NodaTime;
+using OrleansPim.Gateway;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
@@ -7,11 +8,11 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Messages;
 
-/// <summary>Notifies subscribers of a mass deletion, once the device has paused, or of a rollback: by mail, or else in their calendar.</summary>
+/// <summary>Sends the messages about a mass deletion, once the device has paused, a rollback or a notice: by mail, or else in the calendar.</summary>
 /// <remarks>A claim in the ledger makes it one message, however many gateways know of the event.</remarks>
 internal sealed partial class DeletionMessenger(
-    RecentDeletions recent, PendingRollbacks rollbacks, PimClient client, RequestIdSource requestIds, AccountMail mail, IOptions<MailOptions> options,
-    PageSupplies supplies, ILogger<DeletionMessenger> logger)
+    RecentDeletions recent, PendingMessages pending, PimClient client, RequestIdSource requestIds, AccountMail mail, IOptions<MailOptions> options,
+    IOptions<GatewayOptions> gateway, PageSupplies supplies, ILogger<DeletionMessenger> logger)
     : BackgroundService
 {
     /// <summary>How often it is tried for a subscriber who cannot be served.</summary>
@@ -46,10 +47,10 @@ internal sealed partial class DeletionMessenger(
         var now = supplies.Time.GetUtcNow();
         errands.RemoveAll(errand => errand.IsOver);
         var deleters = recent.TakeDue().Take(RecentDeletions.MaximumEntries - errands.Count);
-        errands.AddRange(deleters.Select(due => new Errand(due.Subscriber, due.Device, requestIds.Next())));
-        var waiting = errands.Where(errand => errand.Device is null).Select(errand => errand.Subscriber);
-        var signedIn = rollbacks.Take().Except(waiting).Take(RecentDeletions.MaximumEntries - errands.Count).ToList();
-        errands.AddRange(signedIn.Select(subscriber => new Errand(subscriber, Device: null, requestIds.Next())));
+        errands.AddRange(deleters.Select(due => new Errand(due.Subscriber, MessageTopic.Deletions, due.Device, requestIds.Next())));
+        var waiting = errands.Select(errand => (errand.Subscriber, errand.Topic));
+        var signedIn = pending.Take().Except(waiting).Take(RecentDeletions.MaximumEntries - errands.Count).ToList();
+        errands.AddRange(signedIn.Select(due => new Errand(due.Subscriber, due.Topic, Device: null, requestIds.Next())));
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stoppingToken };
         await Parallel.ForEachAsync(errands.Where(errand => errand.Due <= now), parallel, TryAsync);
     }
@@ -76,9 +77,12 @@ internal sealed partial class DeletionMessenger(
     {
         var subscriber = client.Operator.Subscriber(errand.Subscriber);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
-        var compose = errand.Device is null
-            ? await ClaimRollbackAsync(errand, subscriber, info, cancellationToken)
-            : await ClaimDeletionsAsync(errand, subscriber, info, cancellationToken);
+        var compose = await (errand.Topic switch
+        {
+            MessageTopic.Deletions => ClaimDeletionsAsync(errand, subscriber, info, cancellationToken),
+            MessageTopic.Rollback => ClaimRollbackAsync(errand, subscriber, info, cancellationToken),
+            _ => ClaimNoticeAsync(errand, subscriber, info, cancellationToken),
+        });
         if (compose is null)
             return;
         var zone = await ReaderZone.FindAsync(subscriber, info, cancellationToken) ?? DateTimeZone.Utc;
@@ -110,6 +114,23 @@ internal sealed partial class DeletionMessenger(
             ? words => new RollbackMessage(words, info, rollback, options.Value.PagesUrl)
             : null;
 
+    private async Task<Func<Words, OwnerMessage>?> ClaimNoticeAsync(
+        Errand errand, SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
+    {
+        if (await subscriber.Access.ClaimNoticeAsync(errand.Claim, cancellationToken) is not { } notice)
+            return null;
+
+        // A further one may be due.
+        pending.Add(errand.Subscriber, MessageTopic.Notice);
+        var (quota, pages) = (info.Plan?.Quota ?? gateway.Value.SubscriberQuota, options.Value.PagesUrl);
+        return notice.Kind switch
+        {
+            NoticeKind.StorageAlmostFull when !StorageMessage.IsAlmostFull(info, quota) => null,
+            NoticeKind.StorageAlmostFull or NoticeKind.PhotosRefused => words => new StorageMessage(words, info, notice, quota, pages),
+            _ => null,
+        };
+    }
+
     /// <summary>The deletions with the count and time of what is missing now, as the portal shows them.</summary>
     private static async Task<List<MassDeletion>> FindMissingAsync(
         SubscriberClient subscriber, IEnumerable<MassDeletion> deletions, CancellationToken cancellationToken)
@@ -132,7 +153,8 @@ internal sealed partial class DeletionMessenger(
         errand.HasTriedMail = true;
         try
         {
-            return await mail.SendAsync(MailKind.Alert, errand.Subscriber, address, message.Subject, message.Text, cancellationToken);
+            var kind = errand.Topic == MessageTopic.Notice ? MailKind.Notice : MailKind.Alert;
+            return await mail.SendAsync(kind, errand.Subscriber, address, message.Subject, message.Text, cancellationToken);
         }
         catch (MailException exception)
         {
@@ -141,14 +163,14 @@ internal sealed partial class DeletionMessenger(
         }
     }
 
-    [LoggerMessage(4041, LogLevel.Warning, "The mail about a mass deletion or rollback was not sent; using a calendar entry instead: {Reason}")]
+    [LoggerMessage(4041, LogLevel.Warning, "The mail about a mass deletion, rollback or notice was not sent; using a calendar entry instead: {Reason}")]
     private partial void LogNoMail(string reason);
 
-    [LoggerMessage(4042, LogLevel.Warning, "A mass deletion or a rollback is shown only in the portal: {Reason}")]
+    [LoggerMessage(4042, LogLevel.Warning, "A mass deletion, rollback or notice is shown only in the portal: {Reason}")]
     private partial void LogGivenUp(string reason);
 
-    /// <summary>One check of what a device has deleted or, without a device, of a rollback. Every attempt has the same claim.</summary>
-    private sealed record Errand(SubscriberId Subscriber, DeviceId? Device, RequestId Claim)
+    /// <summary>One check of a topic. Only that of deletions has a device. Every attempt has the same claim.</summary>
+    private sealed record Errand(SubscriberId Subscriber, MessageTopic Topic, DeviceId? Device, RequestId Claim)
     {
         public DateTimeOffset Due { get; set; }
 

@@ -30,6 +30,9 @@ internal sealed record TodayView(
 
     /// <summary>How many invitations to events wait for an answer.</summary>
     public required int OpenInvitations { get; init; }
+
+    /// <summary>The storage and the photo backups.</summary>
+    public required PhotoBackupView Backups { get; init; }
 }
 
 /// <summary>The first page.</summary>
@@ -67,11 +70,12 @@ internal sealed class TodayEndpoints(DigestCache digests, PageTurns turns) : IPo
     {
         var (readCalendars, readContacts, readPhotos) = (ReadAsync<CalendarList>(visit), ReadAsync<ContactList>(visit), ReadAsync<PhotoList>(visit));
         var readInvitations = visit.ListSharesAsync(link => link.State == ShareState.Invited);
-        await Task.WhenAll(readCalendars, readContacts, readPhotos, readInvitations);
+        var readBackups = PhotoBackupView.ReadAsync(visit);
+        await Task.WhenAll(readCalendars, readContacts, readPhotos, readInvitations, readBackups);
         var (calendars, contacts, photos) = (await readCalendars, await readContacts, await readPhotos);
         (CollectionKind Kind, object? List)[] lists = [(CalendarList.Kind, calendars), (ContactList.Kind, contacts), (PhotoList.Kind, photos)];
         (calendars, contacts, photos) = (calendars ?? CalendarList.Arrange([]), contacts ?? ContactList.Arrange([]), photos ?? PhotoList.Arrange([]));
-        var invitations = await readInvitations;
+        var (invitations, backups) = (await readInvitations, await readBackups);
         return await turns.RunAsync(visit, () =>
         {
             var (today, zone) = (visit.Words.Today, visit.Words.Zone);
@@ -86,6 +90,7 @@ internal sealed class TodayEndpoints(DigestCache digests, PageTurns turns) : IPo
                 [.. photos.DistinctIn(CollectionId.Photos).Where(photo => photo.IsPicture).Take(MaximumPhotos)],
                 invitations)
             {
+                Backups = backups,
                 Loading = [.. lists.Where(one => one.List is null).Select(one => one.Kind)],
                 OpenInvitations = Unanswered.Find(visit, calendars).Count + (visit.Scheduling?.WaitingInvitations ?? 0),
             });

@@ -12,7 +12,7 @@ public sealed record CallContext
 {
     private const string CredentialKey = "pim.credential", BoundKey = "pim.bound", PersonKey = "pim.person", StaffKey = "pim.by-staff";
     private const string PurposeKey = "pim.purpose", UploadKey = "pim.upload", OmissionKey = "pim.push-omission", FieldsKey = "pim.profile-fields";
-    private const string CompletionKey = "pim.completes-deletion", CheckedKey = "pim.just-checked";
+    private const string CompletionKey = "pim.completes-deletion", CheckedKey = "pim.just-checked", PhotosKey = "pim.photos";
 
     // A call reads its context several times, and then finds the same string.
     [ThreadStatic]
@@ -26,6 +26,7 @@ public sealed record CallContext
         IsBound = RequestContext.Get(BoundKey) is true,
         IsForPerson = RequestContext.Get(PersonKey) is true,
         WasJustChecked = RequestContext.Get(CheckedKey) is true,
+        IsForPhotos = RequestContext.Get(PhotosKey) is true,
         IsByStaff = RequestContext.Get(StaffKey) is true,
         Purpose = CurrentPurpose,
         Upload = RequestContext.Get(UploadKey) is string upload ? UploadPosition.Parse(upload) : null,
@@ -58,6 +59,9 @@ public sealed record CallContext
     /// <summary>Gets what the request is for, so that the reads which prepare a change have its priority. It grants no rights.</summary>
     public CallPurpose Purpose { get; init; }
 
+    /// <summary>Gets a value indicating whether uploaded chunks use the allowance of photos, and not that of contacts and calendars.</summary>
+    public bool IsForPhotos { get; init; }
+
     /// <summary>Gets the place of a chunk in its upload, or <see langword="null"/> for a first chunk.</summary>
     public UploadPosition? Upload { get; init; }
 
@@ -79,6 +83,9 @@ public sealed record CallContext
             RequestContext.Set(PurposeKey, (int)purpose);
     }
 
+    /// <summary>Sets <see cref="IsForPhotos"/> for all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
+    public static void SetForPhotos(bool isForPhotos) => Write(PhotosKey, isForPhotos ? true : null);
+
     /// <summary>Makes the rest of the calling <see langword="async"/> method the service's own work, with an operator's rights.</summary>
     public static void DropCredential() => RequestContext.Remove(CredentialKey);
 
@@ -92,6 +99,7 @@ public sealed record CallContext
         Write(BoundKey, IsBound ? true : null);
         Write(PersonKey, IsForPerson ? true : null);
         Write(CheckedKey, WasJustChecked ? true : null);
+        SetForPhotos(IsForPhotos);
         Write(StaffKey, IsByStaff ? true : null);
         Write(PurposeKey, Purpose == CallPurpose.Read ? null : (int)Purpose);
         Write(UploadKey, Upload is null ? null : string.Create(CultureInfo.InvariantCulture, $"{Upload.First.Value}\n{Upload.Offset}"));

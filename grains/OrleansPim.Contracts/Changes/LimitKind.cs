@@ -1,6 +1,7 @@
 namespace OrleansPim.Contracts.Changes;
 
 /// <summary>Specifies a per-subscriber limit.</summary>
+/// <remarks>Photos and their folders do not count against a change of contacts or calendars.</remarks>
 [GenerateSerializer, Alias("pim.LimitKind")]
 public enum LimitKind
 {

@@ -17,7 +17,7 @@ namespace OrleansPim.Contracts.Subscribers;
 /// <see cref="InvalidReason.AccountDeleted"/>, or return their own refusal. .NET gateways use the client library, which adds request ids and retries.
 /// </remarks>
 [Alias("pim.ISubscriberGrain")]
-public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain, IProviderSignInGrain
+public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain, IProviderSignInGrain, IPhotoBackupGrain, INoticeGrain
 {
     /// <summary>Creates the subscriber with the four default collections and a first device.</summary>
     /// <returns>A result that indicates whether the subscriber was created. An existing subscriber is left unchanged.</returns>

@@ -105,6 +105,10 @@ public sealed record SubscriberInfo
     [Id(50)]
     public IReadOnlyList<DeviceId>? PushDevices { get; init; }
 
+    /// <summary>Gets a value indicating whether <see cref="IPhotoBackupGrain.GetPhotoBackupsAsync"/> has anything to return.</summary>
+    [Id(230)]
+    public bool HasPhotoBackups { get; init; }
+
     /// <summary>Gets a recent rollback that the subscriber has not dismissed, or <see langword="null"/> if there is none.</summary>
     [Id(45)]
     public AccountRollback? Rollback { get; init; }

@@ -41,6 +41,7 @@ internal sealed class AccountDevices(
         return new AuthenticationResult(id)
         {
             IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, subscriber.Settings.Time.GetUtcNow()),
+            IsNoticeDue = state.IsNoticeDue,
             Stamp = device.Stamp(),
             IsOnHold = TotalLossHold.IsSet(state),
 

@@ -56,7 +56,8 @@ internal sealed class SiloCapacity
     /// <summary>The longest <see cref="State.SubscriberState.StoredLength"/> that a change may lead to: half of the budget.</summary>
     /// <remarks>
     /// A snapshot is due once the entries after the last one are longer than it. <see cref="Admission"/> counts entries half, so it admits every state of
-    /// up to two thirds of the budget. The difference is for entries that are committed while a snapshot is written.
+    /// up to two thirds of the budget. The difference is for entries that are committed while a snapshot is written, and for the contacts and
+    /// calendars of an account whose photos have reached the limit (<see cref="State.KindLimits.MaximumLengthFor"/>).
     /// </remarks>
     public long MaximumStateLength => Memory.Limit / 2;
 

@@ -4,7 +4,8 @@ namespace OrleansPim.Grains.Capacity;
 /// <remarks>
 /// Each device has a leaky bucket, and each account has one that is <see cref="AccountFactor"/> times as large. A chunk fills both, and a commit that
 /// names it empties them again. A full bucket refuses new uploads. The largest uploads, running or interrupted, are not counted, and an upload that has
-/// begun may finish. So the limit is independent of the size of a file. The buckets belong to the silo, so an eviction does not empty them. Thread-safe.
+/// begun may finish. So the limit is independent of the size of a file. The buckets belong to the silo, so an eviction does not empty them.
+/// Photos have buckets of their own. Thread-safe.
 /// </remarks>
 internal sealed class UploadAllowance(TimeProvider time)
 {
@@ -21,7 +22,7 @@ internal sealed class UploadAllowance(TimeProvider time)
     public const int MaximumBuckets = 16_384;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<(SubscriberId Subscriber, DeviceId? Device), Bucket> _buckets = [];
+    private readonly Dictionary<(SubscriberId Subscriber, DeviceId? Device, bool IsForPhotos), Bucket> _buckets = [];
 
     /// <summary>Creates the error for a chunk that <see cref="TryTake"/> did not allow.</summary>
     public static InvalidException Refuse() => new(
@@ -33,13 +34,14 @@ internal sealed class UploadAllowance(TimeProvider time)
     /// <param name="sender">The sender.</param>
     /// <param name="length">The chunk's length, in bytes.</param>
     /// <param name="position">Its position; <see langword="null"/> if it begins an upload.</param>
-    public bool TryTake(CallerCredential sender, long length, UploadPosition? position)
+    /// <param name="isPhoto">Whether it is part of a photo or video.</param>
+    public bool TryTake(CallerCredential sender, long length, UploadPosition? position, bool isPhoto = false)
     {
         lock (_gate)
         {
             if (_buckets.Count + 2 > MaximumBuckets)
                 DropEmptiest();
-            var (device, account) = (Get(sender.Subscriber, sender.Device), Get(sender.Subscriber, null));
+            var (device, account) = (Get(sender.Subscriber, sender.Device, isPhoto), Get(sender.Subscriber, null, isPhoto));
             if (!device.Allows(position) || !account.Allows(position))
                 return false;
             device.Add(length, position);
@@ -49,20 +51,28 @@ internal sealed class UploadAllowance(TimeProvider time)
     }
 
     /// <summary>Stops counting the content that a commit has named.</summary>
-    public void Release(CallerCredential sender, IReadOnlyList<ContentReference> contents)
+    /// <remarks>Photos empty both kinds of buckets, because a program or an older gateway may upload their chunks without saying what they are.</remarks>
+    public void Release(CallerCredential sender, IReadOnlyList<ContentReference> contents, bool arePhotos = false)
     {
         lock (_gate)
         {
             foreach (var device in (ReadOnlySpan<DeviceId?>)[sender.Device, null])
             {
-                if (_buckets.TryGetValue((sender.Subscriber, device), out var bucket) && bucket.Release(contents) == 0)
-                    _buckets.Remove((sender.Subscriber, device));
+                Release((sender.Subscriber, device, false), contents);
+                if (arePhotos)
+                    Release((sender.Subscriber, device, true), contents);
             }
         }
     }
 
-    private Bucket Get(SubscriberId subscriber, DeviceId? device) => _buckets.GetValueOrDefault((subscriber, device))
-        ?? (_buckets[(subscriber, device)] = new Bucket(device is null ? AccountFactor : 1, time));
+    private void Release((SubscriberId, DeviceId?, bool) key, IReadOnlyList<ContentReference> contents)
+    {
+        if (_buckets.TryGetValue(key, out var bucket) && bucket.Release(contents) == 0)
+            _buckets.Remove(key);
+    }
+
+    private Bucket Get(SubscriberId subscriber, DeviceId? device, bool isPhoto) => _buckets.GetValueOrDefault((subscriber, device, isPhoto))
+        ?? (_buckets[(subscriber, device, isPhoto)] = new Bucket(device is null ? AccountFactor : 1, time));
 
     private void DropEmptiest()
     {

@@ -78,10 +78,11 @@ internal static class ChangeDecider
         }
 
         var quota = state.QuotaOr(request.Quota);
+        var kind = change.Collection.Kind;
         if (StorageQuota.IsExceeded(state, change, quota))
-            return new ReachedLimit(LimitKind.Bytes, state.Bytes, quota ?? 0);
-        return MayAddProperties(change) && IsOverfull(state, step, stamp)
-            ? new ReachedLimit(LimitKind.PropertyBytes, state.PropertyBytes, SubscriberLimits.PropertyBytes)
+            return new ReachedLimit(LimitKind.Bytes, state.BytesAgainst(kind), quota ?? 0);
+        return MayAddProperties(change) && IsOverfull(state, kind, step, stamp)
+            ? new ReachedLimit(LimitKind.PropertyBytes, state.PropertyBytesAgainst(kind), SubscriberLimits.PropertyBytes)
             : null;
     }
 
@@ -100,8 +101,8 @@ internal static class ChangeDecider
             or MoveItem { Copy: true } or TransferCollection { Copy: true };
 
     /// <summary>Whether a change takes the properties above their limit. A change that shrinks them never does.</summary>
-    private static bool IsOverfull(SubscriberState state, Step step, EntryStamp stamp) =>
-        After(state, step, stamp).PropertyBytes is > SubscriberLimits.PropertyBytes and var bytes && bytes > state.PropertyBytes;
+    private static bool IsOverfull(SubscriberState state, CollectionKind kind, Step step, EntryStamp stamp) =>
+        After(state, step, stamp).PropertyBytesAgainst(kind) is > SubscriberLimits.PropertyBytes and var bytes && bytes > state.PropertyBytesAgainst(kind);
 
     /// <summary>Whether a change grows the state, and takes it above the limit. A deletion never does.</summary>
     private static bool IsTooLong(SubscriberState state, Change change, Step step, EntryStamp stamp, long maximum)
@@ -112,7 +113,7 @@ internal static class ChangeDecider
 
         // Above a third more than the limit the bodies may not load, so even a put that adds nothing could not be read back.
         var present = change is PutItem ? Math.Min(state.StoredLength, maximum + (maximum / 3)) : state.StoredLength;
-        return After(state, step, stamp).StoredLength > Math.Max(maximum, present);
+        return After(state, step, stamp).StoredLength > Math.Max(state.MaximumLengthFor(change.Collection.Kind, maximum), present);
     }
 
     private static Step Decide(SubscriberState state, Change change)
@@ -206,7 +207,7 @@ internal static class StorageQuota
             TransferCollection { Copy: true, WithoutItems: false } copy => LengthOf(state, copy.Collection) - LengthOf(state, copy.Destination),
             _ => 0,
         };
-        return growth > 0 && state.Bytes + growth > limit;
+        return growth > 0 && state.BytesAgainst(change.Collection.Kind) + growth > limit;
     }
 
     private static long LengthOf(SubscriberState state, CollectionId collection) =>

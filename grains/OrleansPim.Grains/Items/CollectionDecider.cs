@@ -32,8 +32,8 @@ internal static class CollectionDecider
             return Step.Refuse(RefusalReason.CollectionExists);
         if (CheckParent(state, id) is { } reason)
             return Step.Refuse(reason);
-        if (state.Collections.Count >= SubscriberLimits.Collections)
-            return Step.Refuse(new ReachedLimit(LimitKind.Collections, state.Collections.Count, SubscriberLimits.Collections));
+        if (state.CollectionsAgainst(id.Kind) is >= SubscriberLimits.Collections and var collections)
+            return Step.Refuse(new ReachedLimit(LimitKind.Collections, collections, SubscriberLimits.Collections));
         var components = change.Components.Distinct(StringComparer.Ordinal).ToArray();
         if (id.Kind != CollectionKind.Calendar)
             components = [];

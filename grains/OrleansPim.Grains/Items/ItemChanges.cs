@@ -13,7 +13,8 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     /// <summary>The memory that is reserved for a change beyond its body.</summary>
     private const int BytesPerChange = 1024;
 
-    private readonly HistoryAllowance _allowance = new(subscriber.Settings.Time);
+    private readonly HistoryAllowance _allowance = new(subscriber.Settings.Time), _photoAllowance = new(subscriber.Settings.Time);
+    private readonly PhotoBackups _backups = new(subscriber, changes);
 
     private SiloCapacity? Capacity => subscriber.Residency?.Capacity;
 
@@ -38,7 +39,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         if (!isDeletion && subscriber.Residency is { } residency)
             await residency.ReserveAsync(request.Changes.Sum(change => BytesPerChange + ((change as PutItem)?.Body?.Length ?? 0)));
         if (bodies.LengthToMoveOut(ledger, request) is > 0 and var length)
-            CountUpload(length, null);
+            CountUpload(length, null, request.Changes.All(IsPhoto));
         request = await bodies.KeepLimitAsync(ledger, request, cancellationToken);
         var condemnationsSeen = amendment?.CondemnationsSeen;
         if (ContentChunks.IsNamedBy(request))
@@ -52,9 +53,9 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
         long stored = 0;
         var result = await changes.RunAsync(request.RequestId, request.Device, Decide, arrivedAt, condemnationsSeen, cancellationToken);
-        _allowance.Spend(request.Device, AllowanceOf(ledger.Committed, request), stored);
-        if (stored > 0 && result.IsCommitted && condemnationsSeen is not null && CallContext.Current.Credential is { } sender)
-            Capacity?.Uploads.Release(sender, [.. request.Changes.OfType<PutItem>().Select(put => put.Content).OfType<ContentReference>()]);
+        if (stored > 0)
+            Count(ledger.Committed, request, stored, result.IsCommitted);
+        await _backups.NoteAsync(request, result, cancellationToken);
         return result;
 
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)
@@ -66,15 +67,42 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
             // To a share's recipient, the collection of a deleted account is missing.
             decision = denial is null ? decision : decision.EvenIfDeleted();
-            stored = decision.Content is { } entry ? entry.Length + ContentChunks.LengthIn(request) : 0;
+            stored = decision.Content?.Length ?? 0;
             return request.Release is { Length: > 0 and <= ChangeRequest.MaximumReleaseLength } release ? decision with { SenderRelease = release } : decision;
         }
     }
 
     /// <summary>Decides a request under the device's write allowance and the silo's limit of a subscriber's size.</summary>
     public Decision<ChangeResult> DecideWithLimits(
-        SubscriberState state, ChangeRequest request, DateTimeOffset time, RefusalReason? denial, Amendment? amendment = null) => ChangeDecider.Decide(
-        state, request, time, !_allowance.IsSpent(request.Device, AllowanceOf(state, request)), denial, Capacity?.MaximumStateLength, amendment?.Amend);
+        SubscriberState state, ChangeRequest request, DateTimeOffset time, RefusalReason? denial, Amendment? amendment = null)
+    {
+        var mayStore = !request.Changes.Any(change => AllowanceFor(IsPhoto(change)).IsSpent(request.Device, AllowanceOf(state, request)));
+        return ChangeDecider.Decide(state, request, time, mayStore, denial, Capacity?.MaximumStateLength, Amend);
+
+        StoredRefusal? Amend(SubscriberState before, EntryContent entry)
+        {
+            var objection = amendment?.Amend(before, entry);
+            if (objection is null && subscriber.Settings.Regions.RequiresReader6)
+                PhotoBackupDecider.Amend(before, request, time, entry);
+            return objection;
+        }
+    }
+
+    private static bool IsPhoto(Change change) => change.Collection.Kind == CollectionKind.Photos;
+
+    private HistoryAllowance AllowanceFor(bool isPhoto) => isPhoto ? _photoAllowance : _allowance;
+
+    // Photos have allowances of their own, so that a faulty photo app cannot stop the device's contacts and calendars.
+    private void Count(SubscriberState state, ChangeRequest request, long entryLength, bool isCommitted)
+    {
+        foreach (var kind in request.Changes.GroupBy(IsPhoto))
+        {
+            var contents = kind.OfType<PutItem>().Select(put => put.Content).OfType<ContentReference>().ToList();
+            AllowanceFor(kind.Key).Spend(request.Device, AllowanceOf(state, request), entryLength + contents.Sum(content => content.Length));
+            if (isCommitted && contents.Count > 0 && CallContext.Current.Credential is { } sender)
+                Capacity?.Uploads.Release(sender, contents, arePhotos: kind.Key);
+        }
+    }
 
     // A lower plan must not stop a device for what it stored under a higher one.
     private static long? AllowanceOf(SubscriberState state, ChangeRequest request) =>
@@ -87,14 +115,14 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         subscriber.Readers.AllowRecipient(CallBasis.WritableGrant);
         await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         var ledger = await subscriber.OpenAsync(cancellationToken);
-        CountUpload(chunk.Value?.Length ?? 0, CallContext.Current.Upload);
+        CountUpload(chunk.Value?.Length ?? 0, CallContext.Current.Upload, CallContext.Current.IsForPhotos);
         return await chunks.WriteAsync(chunk.Value!, ledger.Condemnations, cancellationToken);
     }
 
     // A call without a credential is an operator's, and has no allowance.
-    private void CountUpload(long length, UploadPosition? position)
+    private void CountUpload(long length, UploadPosition? position, bool isPhoto)
     {
-        if (CallContext.Current.Credential is { } sender && Capacity?.Uploads.TryTake(sender, length, position) is false)
+        if (CallContext.Current.Credential is { } sender && Capacity?.Uploads.TryTake(sender, length, position, isPhoto) is false)
             throw UploadAllowance.Refuse();
     }
 }

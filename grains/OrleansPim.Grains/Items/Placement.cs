@@ -27,8 +27,8 @@ internal static class Placement
             return Step.Refuse(RefusalReason.ComponentNotAccepted);
         if (id.Kind == CollectionKind.Photos && state.FindCollection(id with { Name = id.Name.Length == 0 ? name : $"{id.Name}/{name}" }) is not null)
             return Step.Refuse(RefusalReason.CollectionExists);
-        return existing is null && state.ItemCount >= SubscriberLimits.Items
-            ? Step.Refuse(new ReachedLimit(LimitKind.Items, state.ItemCount, SubscriberLimits.Items))
+        return existing is null && state.ItemsAgainst(id.Kind) is >= SubscriberLimits.Items and var items
+            ? Step.Refuse(new ReachedLimit(LimitKind.Items, items, SubscriberLimits.Items))
             : null;
     }
 }

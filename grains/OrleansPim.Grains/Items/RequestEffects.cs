@@ -37,7 +37,7 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
         {
             index += IsFolderTombstone(entry, index) ? 2 : 0;
             var mutation = entry.Mutations[index];
-            if (mutation.KindCase == Mutation.KindOneofCase.TombstonesForgotten)
+            if (mutation is { TombstonesForgotten: not null } or { PhotoBackupChanged: not null } or { NoticesChanged: not null })
                 continue;
             var effect = FindRewritten(entry, mutation) ?? Of(mutation);
             if (!Required.Contains(effect) && !Allowed.Contains(effect) && !Allowed.Contains(AnyPropertiesOf(mutation)))

@@ -59,10 +59,10 @@ internal static class TransferDecider
         if (!change.Copy)
             return null;
         var replaced = FolderTree.Of(state, change.Destination).ToList();
-        var items = state.ItemCount - replaced.Sum(one => one.Items.Items.Count) + (change.WithoutItems ? 0 : tree.Sum(one => one.Items.Items.Count));
-        var collections = state.Collections.Count - replaced.Count + tree.Count;
-        if (collections > SubscriberLimits.Collections)
-            return Step.Refuse(new ReachedLimit(LimitKind.Collections, state.Collections.Count, SubscriberLimits.Collections));
-        return items > SubscriberLimits.Items ? Step.Refuse(new ReachedLimit(LimitKind.Items, state.ItemCount, SubscriberLimits.Items)) : null;
+        var (items, collections) = (state.ItemsAgainst(change.Collection.Kind), state.CollectionsAgainst(change.Collection.Kind));
+        var added = (change.WithoutItems ? 0 : tree.Sum(one => one.Items.Items.Count)) - replaced.Sum(one => one.Items.Items.Count);
+        if (collections - replaced.Count + tree.Count > SubscriberLimits.Collections)
+            return Step.Refuse(new ReachedLimit(LimitKind.Collections, collections, SubscriberLimits.Collections));
+        return items + added > SubscriberLimits.Items ? Step.Refuse(new ReachedLimit(LimitKind.Items, items, SubscriberLimits.Items)) : null;
     }
 }

@@ -77,7 +77,7 @@ internal sealed class KnownSenders(SchedulingContext context)
 
     private async Task<bool> SearchAsync(SubscriberState state, string address, CancellationToken cancellationToken)
     {
-        var mayLoadBodies = !(state.StoredLength > context.Subscriber.Residency?.Capacity.MaximumStateLength);
+        var mayLoadBodies = !state.IsTooLongFor(context.Subscriber.Residency?.Capacity.MaximumStateLength);
         if (state.IsPartial && mayLoadBodies && BooksOf(state).Any(book => book.ItemCount > 0))
             state = (await context.Subscriber.OpenAsync(cancellationToken)).Decided;
         if (!state.IsPartial && SearchInline(state, address))

@@ -15,7 +15,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
     /// <summary>Returns all that the plans of a request depend on in a state.</summary>
     public Premise FindPremise(SubscriberState state, ChangeRequest request)
     {
-        var mayLoadBodies = !(state.StoredLength > context.Subscriber.Residency?.Capacity.MaximumStateLength);
+        var mayLoadBodies = !state.IsTooLongFor(context.Subscriber.Residency?.Capacity.MaximumStateLength);
         var changes = context.IsEnabled ? EventChange.Find(state, request, mayLoadBodies, context.Time.GetUtcNow()) : [];
         var own = changes.Count > 0 ? OwnAddress.Find(state, context.Subscriber.Id) : null;
         if (own is null)

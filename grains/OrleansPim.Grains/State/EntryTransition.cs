@@ -24,11 +24,23 @@ internal static class EntryTransition
     }
 
     /// <summary>The state after one mutation; the message may become part of the state.</summary>
-    public static SubscriberState Apply(SubscriberState state, Mutation mutation, EntryStamp stamp) => mutation.KindCase switch
+    public static SubscriberState Apply(SubscriberState state, Mutation mutation, EntryStamp stamp)
+    {
+        var after = Change(state, mutation, stamp);
+        return KindLimits.Count(after, KeyOf(mutation), after.Size - state.Size);
+    }
+
+    // A move or a transfer stays within one kind of collections.
+    private static CollectionKey? KeyOf(Mutation mutation) =>
+        mutation.ItemPut?.Key ?? mutation.ItemDeleted?.Key ?? mutation.ItemMoved?.Key ?? mutation.ItemPropertiesSet?.Key
+        ?? mutation.CollectionCreated?.Collection.Key ?? mutation.CollectionDeleted?.Key ?? mutation.CollectionPropertiesSet?.Key
+        ?? mutation.CollectionTransferred?.Key;
+
+    private static SubscriberState Change(SubscriberState state, Mutation mutation, EntryStamp stamp) => mutation.KindCase switch
     {
         Mutation.KindOneofCase.AccountRecordReplaced => ReplaceRecord(state, mutation.AccountRecordReplaced.Subscriber, stamp),
         Mutation.KindOneofCase.DeviceAdded => AddDevice(state, mutation.DeviceAdded.Device, stamp),
-        Mutation.KindOneofCase.DeviceRevoked => state with { Devices = state.Devices.Remove(mutation.DeviceRevoked.Id) },
+        Mutation.KindOneofCase.DeviceRevoked => RevokeDevice(state, mutation.DeviceRevoked.Id),
         Mutation.KindOneofCase.CollectionCreated => CollectionTransition.Create(state, mutation.CollectionCreated, stamp),
         Mutation.KindOneofCase.CollectionDeleted => CollectionTransition.Delete(state, mutation.CollectionDeleted),
         Mutation.KindOneofCase.CollectionPropertiesSet => CollectionTransition.SetProperties(state, mutation.CollectionPropertiesSet, stamp),
@@ -39,6 +51,8 @@ internal static class EntryTransition
         Mutation.KindOneofCase.TombstonesForgotten => CollectionTransition.ForgetTombstones(state, mutation.TombstonesForgotten),
         Mutation.KindOneofCase.CollectionTransferred => CollectionTransition.Transfer(state, mutation.CollectionTransferred, stamp),
         Mutation.KindOneofCase.SchedulingChanged => state with { Scheduling = SchedulingState.Apply(state.Scheduling, mutation.SchedulingChanged, stamp) },
+        Mutation.KindOneofCase.PhotoBackupChanged => PhotoBackupState.Apply(state, mutation.PhotoBackupChanged, stamp),
+        Mutation.KindOneofCase.NoticesChanged => state with { Notices = NoticeState.Apply(state.Notices, mutation.NoticesChanged) },
         _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 
@@ -91,8 +105,15 @@ internal static class EntryTransition
     {
         var stored = StoredShape.Check(device).Clone();
         stored.CreatedUnixMs = stamp.UnixMilliseconds;
+
+        // A new password is a common reason for a backup to stop, so the device keeps the time of its last one.
+        if (state.Devices.GetValueOrDefault(stored.Id) is { PhotoBackupUnixMs: > 0 } renewed)
+            (stored.PhotoBackupUnixMs, stored.IsStopDismissed) = (renewed.PhotoBackupUnixMs, renewed.IsStopDismissed);
         return state with { Devices = state.Devices.SetItem(stored.Id, stored) };
     }
+
+    private static SubscriberState RevokeDevice(SubscriberState state, string device) =>
+        state with { Devices = state.Devices.Remove(device), RefusedFiles = state.RefusedFiles.RemoveAll(file => file.Device == device) };
 }
 
 /// <summary>What an entry lends to the mutations in it.</summary>

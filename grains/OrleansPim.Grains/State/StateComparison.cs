@@ -13,6 +13,7 @@ internal static class StateComparison
         yield return written.Devices.Values.SequenceEqual(read.Devices.Values);
         yield return written.Deletions.All.SequenceEqual(read.Deletions.All);
         yield return written.Scheduling.Equals(read.Scheduling);
+        yield return written.RefusedFiles.SequenceEqual(read.RefusedFiles) && written.Notices.SequenceEqual(read.Notices);
         yield return written.Collections.Keys.SequenceEqual(read.Collections.Keys);
         foreach (var isEqual in Compare(written.Requests.ToRecords().Concat(written.UnknownRecords), read.Requests.ToRecords().Concat(read.UnknownRecords)))
             yield return isEqual;

@@ -105,6 +105,7 @@ internal static class StateReads
         Devices = [.. state.Devices.Values.Select(state.Describe)],
         Shares = StoredShares.Describe(state),
         Bytes = state.Bytes,
+        HasPhotoBackups = state.HasRefusedFiles || state.Devices.Values.Any(device => device.PhotoBackupUnixMs > 0),
         Segments = segments,
         MassDeletions = state.SummarizedDeletions
             ?? [.. state.Deletions.Reported.Select(window => window.ToMassDeletion() with { IsSettled = DeletionWindows.IsSettled(state, window) })],

@@ -24,6 +24,10 @@ internal static class StateRecords
             yield return Write(new StateRecord { DeletionWindow = window });
         if (state.SchedulingSummary is not null)
             yield return Write(new StateRecord { Scheduling = state.Scheduling });
+        foreach (var file in state.RefusedFiles)
+            yield return Write(new StateRecord { RefusedFile = file });
+        foreach (var notice in state.Notices)
+            yield return Write(new StateRecord { Notice = notice });
 
         // The outbox writes statuses into these events, and must not need the bodies to record a mail.
         var pending = state.Scheduling.Jobs.Select(job => job.Uid).ToList();

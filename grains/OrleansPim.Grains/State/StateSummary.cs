@@ -73,6 +73,8 @@ internal static class StateSummary
             PropertyBytes = state.Size.PropertyBytes,
             InlineBytes = state.Size.InlineBytes,
             Scheduling = state.SchedulingSummary,
+            HasRefusedFiles = state.HasRefusedFiles,
+            IsNoticeDue = state.IsNoticeDue,
         };
         foreach (var (_, device) in state.Devices)
             summary.Devices.Add(device);
@@ -125,6 +127,8 @@ internal static class StateSummary
             Devices = devices.ToImmutable(),
             Size = new StateSize((int)items, summary.Bytes, summary.PropertyBytes, summary.InlineBytes),
             SchedulingSummary = summary.Scheduling,
+            HasRefusedFiles = summary.HasRefusedFiles,
+            IsNoticeDue = summary.IsNoticeDue,
             SummarizedDeletions = [.. summary.MassDeletions.Select(ToContract)],
         };
     }

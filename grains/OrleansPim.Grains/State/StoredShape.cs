@@ -33,6 +33,7 @@ internal static class StoredShape
 
     public static StoredDevice Check(StoredDevice? device) =>
         device is { Id.Length: > 0 } && IsTime(device.CreatedUnixMs) && IsTime(device.LastChangedUnixMs) && IsTime(device.StaffOriginUnixMs)
+            && IsTime(device.PhotoBackupUnixMs)
             ? device
             : throw Refuse("device");
 

@@ -1,6 +1,6 @@
 namespace OrleansPim.Grains.State;
 
-/// <summary>How much one subscriber may have.</summary>
+/// <summary>How much one subscriber may have. <see cref="KindLimits"/> says what counts against a change.</summary>
 internal static class SubscriberLimits
 {
     /// <summary>Items in all collections together.</summary>

@@ -37,6 +37,9 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>How much there is in all collections.</summary>
     public StateSize Size { get; init; }
 
+    /// <summary>How much there is in the address books and calendars; see <see cref="KindLimits"/>.</summary>
+    public StateSize SizeWithoutPhotos { get => IsSummary ? throw NotLoaded() : field; init; }
+
     /// <summary>Whether the account is deleted. Its collections may then be empty or incomplete.</summary>
     public bool IsDeleted => Stored.Deletion is not null;
 
@@ -58,6 +61,18 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>The part of <see cref="Scheduling"/> that a summary has too; <see langword="null"/> if the subscriber never used scheduling.</summary>
     public SummarizedScheduling? SchedulingSummary { get => IsSummary ? field : SchedulingState.Summarize(Scheduling); init; }
 
+    /// <summary>The files that devices could not upload, oldest first. Never modify one.</summary>
+    public ImmutableList<StoredRefusedFile> RefusedFiles { get => IsSummary ? throw NotLoaded() : field; init; } = [];
+
+    /// <summary>Whether there are <see cref="RefusedFiles"/>; also known from a summary.</summary>
+    public bool HasRefusedFiles { get => IsSummary ? field : !RefusedFiles.IsEmpty; init; }
+
+    /// <summary>The notices whose cause has not ended, oldest first. Never modify one.</summary>
+    public ImmutableList<StoredNotice> Notices { get => IsSummary ? throw NotLoaded() : field; init; } = [];
+
+    /// <summary>Whether nobody has undertaken to send one of the <see cref="Notices"/>; also known from a summary.</summary>
+    public bool IsNoticeDue { get => IsSummary ? field : Notices.Exists(notice => notice.Claim.IsEmpty); init; }
+
     /// <summary>The mass deletions of a state that was read from a summary; <see langword="null"/> in a whole state.</summary>
     public IReadOnlyList<MassDeletion>? SummarizedDeletions { get; init; }
 
@@ -69,7 +84,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
 
     /// <summary>The heap that a state with items keeps, in bytes, to within about 30 %.</summary>
     public long EstimatedMemory => Bodies.EstimatedMemory + Requests.EstimatedMemory + (sizeof(char) * PropertyBytes)
-        + SchedulingState.EstimateMemory(Scheduling)
+        + SchedulingState.EstimateMemory(Scheduling) + ((long)RefusedFiles.Count * PhotoBackupState.BytesPerFile)
         + Collections.Values.Sum(collection => 700 + collection.Items.EstimatedMemory);
 
     /// <inheritdoc/>

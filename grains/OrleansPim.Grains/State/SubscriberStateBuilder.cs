@@ -60,6 +60,12 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
             case StateRecord.KindOneofCase.Scheduling:
                 _state = _state with { Scheduling = SchedulingState.Check(parsed.Scheduling) };
                 break;
+            case StateRecord.KindOneofCase.RefusedFile:
+                _state = _state with { RefusedFiles = _state.RefusedFiles.Add(PhotoBackupState.Check(parsed.RefusedFile)) };
+                break;
+            case StateRecord.KindOneofCase.Notice:
+                _state = _state with { Notices = _state.Notices.Add(NoticeState.Check(parsed.Notice)) };
+                break;
             default:
                 _unknown.Add(record.ToArray());
                 break;
@@ -91,7 +97,7 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
 
     private void Grow(StateSize size)
     {
-        _state = _state with { Size = _state.Size + size };
+        _state = KindLimits.Count(_state with { Size = _state.Size + size }, _collections[^1].Stored.Key, size);
         if (_state.ItemCount > MaximumItems || _collections.Count > StoredShape.MaximumCollections)
             throw StoredShape.Refuse("snapshot");
     }

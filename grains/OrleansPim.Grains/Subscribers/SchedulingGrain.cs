@@ -3,7 +3,7 @@ using OrleansPim.Grains.Scheduling;
 namespace OrleansPim.Grains.Subscribers;
 
 /// <summary>The part of <see cref="SubscriberGrain"/> that forwards the calls of scheduling.</summary>
-internal abstract class SchedulingGrain : HostedGrain, ISchedulingGrain
+internal abstract class SchedulingGrain : PhotoBackupGrain, ISchedulingGrain
 {
     /// <inheritdoc cref="SchedulingContext.Outlet"/>
     internal ISchedulingOutlet? SchedulingOutlet { get => Scheduler.Context.Outlet; set => Scheduler.Context.Outlet = value; }
@@ -13,8 +13,6 @@ internal abstract class SchedulingGrain : HostedGrain, ISchedulingGrain
 
     /// <inheritdoc cref="OutboxDelivery.Idle"/>
     internal Task Deliveries => Scheduler.Delivery.Idle;
-
-    private protected abstract SubscriberScheduler Scheduler { get; }
 
     public Task<SchedulingInfo> GetSchedulingAsync(CancellationToken cancellationToken) => Scheduler.Lookup.DescribeAsync(cancellationToken);
 

@@ -36,6 +36,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /contacts/{collection}/{item}/edit
           POST /contacts/{collection}/{item}/groups
           POST /devices/add
+          POST /devices/backup-checked
           POST /devices/checked
           POST /devices/forget
           POST /devices/let-in
@@ -149,6 +150,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /api/v1/subscribers/{id}/multiget
           GET /api/v1/subscribers/{id}/occurrences
           GET /api/v1/subscribers/{id}/orders
+          GET /api/v1/subscribers/{id}/photo-backups
           GET /api/v1/subscribers/{id}/profile
           GET /api/v1/subscribers/{id}/push
           GET /api/v1/subscribers/{id}/search
@@ -200,6 +202,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /tasks
           GET /tasks/{collection}/{item}
           POST /api/v1/subscribers/{id}/devices/{device}/reinstate
+          POST /api/v1/subscribers/{id}/photo-backups/{device}/dismiss
           PUT /api/v1/subscribers/{id}/invitations/blocked
         """;
 

@@ -82,6 +82,8 @@ internal sealed class DavEndpoint(
 
     private async Task ServeAsync(DavCall call)
     {
+        if (call is { Http.Request.Method: "PUT", Path.Kind: DavPathKind.Item })
+            PhotoAttempt.Announce(call.Http, call.Subscriber, call.Device, call.Path.Collection, call.Path.Item, call.Http.Request.ContentLength);
         var method = MethodOf(call);
         CheckEncoding(call.Http);
         DontNotifyHeader.Announce(call);

@@ -33,7 +33,7 @@ internal static class WebDavProperties
             IsInAllProperties = true,
         },
         new(PropertyName.Dav("quota-used-bytes"), HasQuota, static (_, context, output) => output.Number(context.Info!.Bytes)),
-        new(PropertyName.Dav("quota-available-bytes"), HasQuota, static (_, context, output) =>
+        new(PropertyName.Dav("quota-available-bytes"), KnowsRoom, static (_, context, output) =>
             output.Number(Math.Max(0, (context.Info!.Plan?.Quota ?? context.Options.SubscriberQuota) - context.Info.Bytes))),
     ];
 
@@ -45,6 +45,11 @@ internal static class WebDavProperties
 
     private static bool HasQuota(DavResource resource, PropertyContext context) =>
         context.Info is not null && resource.Collection?.Origin is null && resource.Kind is DavPathKind.Home or DavPathKind.Collection;
+
+    // Contacts and calendars have more room than the photos leave. Once the difference matters, no number is better than one that stops a client.
+    private static bool KnowsRoom(DavResource resource, PropertyContext context) => HasQuota(resource, context) && context.Info is { } info
+        && ((info.Plan?.Quota ?? context.Options.SubscriberQuota) - info.Bytes >= context.Options.MaximumItemLength
+            || StorageRoom.LeastUseOf(info, resource.Holds ?? CollectionKind.Photos) == info.Bytes);
 
     private static DateTimeOffset? CreatedAt(DavResource resource) => resource.Item?.CreatedAt ?? resource.Collection?.CreatedAt;
 

@@ -19,15 +19,15 @@ internal sealed class DeviceTraffic(IOptions<GatewayOptions> options, GatewayLim
     private static readonly TimeSpan Window = TimeSpan.FromHours(1);
 
     private readonly int _maximum = options.Value.MaximumDeviceRequestsPerHour;
-    private readonly KeyedCounter<(SubscriberId, DeviceId)> _hourly = new(Window, MaximumDevices, time);
+    private readonly KeyedCounter<(SubscriberId, DeviceId, bool IsForPhotos)> _hourly = new(Window, MaximumDevices, time);
     private readonly KeyedCounter<(SubscriberId Subscriber, DeviceId Device, bool IsRefused)> _unreported = new(Window, MaximumDevices, time);
     private volatile HashSet<(SubscriberId, DeviceId?)> _suspended = [];
 
-    /// <summary>Counts a request of an authenticated device.</summary>
+    /// <summary>Counts a request of an authenticated device. Its requests for photos have a rate limit of their own.</summary>
     /// <exception cref="HttpRefusal">429: the device is suspended, or has used up its requests.</exception>
-    public void Admit(SubscriberId subscriber, DeviceId device)
+    public void Admit(SubscriberId subscriber, DeviceId device, bool isForPhotos = false)
     {
-        var refusal = FindRefusal(subscriber, device);
+        var refusal = FindRefusal(subscriber, device, isForPhotos);
         _unreported.Add((subscriber, device, refusal is not null));
         if (refusal is not null)
             throw refusal;
@@ -45,14 +45,14 @@ internal sealed class DeviceTraffic(IOptions<GatewayOptions> options, GatewayLim
             .Take(ITrafficGrain.MaximumCounts),
     ];
 
-    private HttpRefusal? FindRefusal(SubscriberId subscriber, DeviceId device)
+    private HttpRefusal? FindRefusal(SubscriberId subscriber, DeviceId device, bool isForPhotos)
     {
         if (_suspended is { Count: > 0 } suspended && (suspended.Contains((subscriber, null)) || suspended.Contains((subscriber, device))))
             return Refuse(limits.Suspensions, "An operator has suspended this device or account. Your data is safe. Please contact support.", LongestWait);
-        return _hourly.TryTake((subscriber, device), _maximum) ? null : Refuse(
+        return _hourly.TryTake((subscriber, device, isForPhotos), _maximum) ? null : Refuse(
             limits.DeviceRequests,
             $"This device has reached the limit {limits.DeviceRequests.Name} of {_maximum} requests per hour. Your data is safe. Please try again later.",
-            _hourly.RemainingWindowOf((subscriber, device)));
+            _hourly.RemainingWindowOf((subscriber, device, isForPhotos)));
     }
 
     private static HttpRefusal Refuse(RefusalCounter limit, string message, TimeSpan wait)

@@ -2,7 +2,7 @@ namespace OrleansPim.Gateway.Requests.Limits;
 
 /// <summary>The memory of a list while it is built from a subscriber's items, before a cache counts it. Disposing releases it.</summary>
 /// <remarks>An ordinary account's list counts as a response, so the lists of very large accounts cannot keep it from loading. Not thread-safe.</remarks>
-internal sealed class ListMemory(GatewayLimits limits, SubscriberId subscriber) : IDisposable
+internal sealed class ListMemory(GatewayLimits limits, SubscriberId subscriber, bool isForPhotos = false) : IDisposable
 {
     private SharedLimit.Reservation? _reservation;
 
@@ -25,7 +25,7 @@ internal sealed class ListMemory(GatewayLimits limits, SubscriberId subscriber) 
             return;
         }
 
-        var larger = limit.Reserve(LimitHolder.Of(subscriber), bytes);
+        var larger = limit.Reserve(LimitHolder.Of(subscriber, isForPhotos), bytes);
         _reservation?.Dispose();
         _reservation = larger;
     }

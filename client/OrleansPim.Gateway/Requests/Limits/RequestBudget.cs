@@ -34,8 +34,9 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
     public RouteLimits Route { get; }
 
     /// <summary>Whose share the request uses.</summary>
-    public LimitHolder Holder =>
-        _subscriber is { } subscriber ? LimitHolder.Of(subscriber) : LimitHolder.Of(new ClientAddress(_http.Connection.RemoteIpAddress));
+    public LimitHolder Holder => _subscriber is { } subscriber
+        ? LimitHolder.Of(subscriber, RequestPurpose.IsForPhotos(_http.Request))
+        : LimitHolder.Of(new ClientAddress(_http.Connection.RemoteIpAddress));
 
     private SharedLimit.Reservation Response => _response ??= _limits.Responses.Reserve(Holder, 0);
 

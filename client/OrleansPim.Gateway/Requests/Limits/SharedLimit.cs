@@ -6,7 +6,8 @@ namespace OrleansPim.Gateway.Requests.Limits;
 /// <summary>A resource of the gateway with a total, and a fair share for each holder. Callers reserve an amount before they allocate it.</summary>
 /// <remarks>
 /// Thread-safe. A share shrinks in proportion to what other holders use, so a few greedy holders cannot take the total. A holder's only reservation may
-/// exceed the share, and the only reservation of all may exceed the total: no valid request is refused forever.
+/// exceed the share, and the only reservation of all may exceed the total: no valid request is refused forever. A subscriber's photos are a holder of their
+/// own, and the photos of all subscribers leave a quarter of the total to contacts and calendars.
 /// </remarks>
 /// <param name="name">The name in refusals and metrics.</param>
 /// <param name="total">The amount for all holders together.</param>
@@ -16,6 +17,7 @@ internal sealed class SharedLimit(string name, long total, long share)
     private readonly Lock _lock = new();
     private readonly Dictionary<LimitHolder, long> _held = [];
     private long _used;
+    private long _usedByPhotos;
 
     public string Name => name;
 
@@ -63,6 +65,9 @@ internal sealed class SharedLimit(string name, long total, long share)
                 return Exceeded.Share;
             if (!isForced && _used > present && _used + more > total)
                 return Exceeded.Total;
+            if (!isForced && holder.IsForPhotos && _usedByPhotos > present && _usedByPhotos + more > total - (total / 4))
+                return Exceeded.Total;
+            _usedByPhotos += holder.IsForPhotos ? more : 0;
             (_held[holder], _used, present) = (held + more, _used + more, wanted);
             return null;
         }
@@ -77,6 +82,7 @@ internal sealed class SharedLimit(string name, long total, long share)
                 return;
             if (_held.Remove(holder, out var held) && held > less)
                 _held[holder] = held - less;
+            _usedByPhotos -= holder.IsForPhotos ? less : 0;
             (_used, present) = (_used - less, kept);
         }
     }
@@ -118,10 +124,10 @@ internal sealed class SharedLimit(string name, long total, long share)
     }
 }
 
-/// <summary>The owner of a share: a subscriber, or the address of a client that has not signed in.</summary>
-internal readonly record struct LimitHolder(SubscriberId? Subscriber, ClientAddress? Address)
+/// <summary>The owner of a share: a subscriber, a subscriber's photos, or the address of a client that has not signed in.</summary>
+internal readonly record struct LimitHolder(SubscriberId? Subscriber, ClientAddress? Address, bool IsForPhotos = false)
 {
-    public static LimitHolder Of(SubscriberId subscriber) => new(subscriber, null);
+    public static LimitHolder Of(SubscriberId subscriber, bool isForPhotos = false) => new(subscriber, null, isForPhotos);
 
     public static LimitHolder Of(ClientAddress address) => new(null, address);
 }

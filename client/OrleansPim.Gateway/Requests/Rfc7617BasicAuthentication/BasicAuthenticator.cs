@@ -8,7 +8,7 @@ namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 /// <summary>Finds out who makes a request.</summary>
 internal sealed partial class BasicAuthenticator(
-    PimClient client, AuthenticationCache cache, DenialThrottle throttle, OverloadThrottle overload, PendingRollbacks rollbacks, DeviceTraffic traffic,
+    PimClient client, AuthenticationCache cache, DenialThrottle throttle, OverloadThrottle overload, PendingMessages messages, DeviceTraffic traffic,
     SignInNames names, ILogger<BasicAuthenticator> logger)
 {
     private const string ChallengeText = "Basic realm=\"OrleansPim\", charset=\"UTF-8\"";
@@ -30,7 +30,7 @@ internal sealed partial class BasicAuthenticator(
         var fingerprint = CredentialFingerprint.Of(header);
         if (cache.Find(fingerprint) is { } known)
         {
-            traffic.Admit(known.Subscriber, known.Device);
+            traffic.Admit(known.Subscriber, known.Device, RequestPurpose.IsForPhotos(http.Request));
             return known;
         }
 
@@ -71,7 +71,7 @@ internal sealed partial class BasicAuthenticator(
         var former = cache.FindFormer(fingerprint);
         if (former is not null)
         {
-            traffic.Admit(former.Subscriber, former.Device);
+            traffic.Admit(former.Subscriber, former.Device, RequestPurpose.IsForPhotos(http.Request));
         }
         else if (!throttle.TryEnter(address, user))
         {
@@ -97,12 +97,14 @@ internal sealed partial class BasicAuthenticator(
         }
 
         if (result.IsRollbackMessageDue)
-            rollbacks.Add(subscriber);
+            messages.Add(subscriber, MessageTopic.Rollback);
+        if (result.IsNoticeDue)
+            messages.Add(subscriber, MessageTopic.Notice);
         var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp) { Address = user == subscriber.Value ? null : user };
         if (!result.IsOnHold)
             cache.Add(fingerprint, authenticated);
         if (former is null)
-            traffic.Admit(subscriber, device);
+            traffic.Admit(subscriber, device, RequestPurpose.IsForPhotos(http.Request));
         return authenticated;
 
         async Task<AcceptedPassword?> TryAsync(SubscriberId id)

@@ -26,6 +26,8 @@ internal static class CustomerOverview
         var history = await visit.Subscriber.History.ReadAsync(new HistoryRequest { Before = before, Limit = PageLength, WithContents = false }, visit.Stop);
         var offers = visit.Subscriber.History.FindOffersAsync(customer.Info.MassDeletions, time.GetUtcNow(), visit.Stop);
         var wipes = await offers.Take(MaximumWipes).ToListAsync(visit.Stop);
+        if (customer.Info.HasPhotoBackups)
+            customer = customer with { PhotoBackups = await visit.Subscriber.Access.GetPhotoBackupsAsync(visit.Stop) };
         return visit.Show<CustomerPage>(customer, new Overview(history, wipes, orders));
     }
 }

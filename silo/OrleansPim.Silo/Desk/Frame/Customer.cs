@@ -13,6 +13,9 @@ namespace OrleansPim.Silo.Desk.Frame;
 /// <summary>A subscriber as the desk knows one: figures and devices, no contents.</summary>
 internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
 {
+    /// <summary>The devices' photo backups. Only the overview reads them.</summary>
+    public IReadOnlyList<PhotoBackup> PhotoBackups { get; init; } = [];
+
     public SubscriberProfile Profile => Info.Profile ?? SubscriberProfile.Empty;
 
     public string Name => Profile.Name ?? Info.Id.Value;

@@ -38,6 +38,14 @@ internal sealed record Family(GatewayHost Host, Phone Owner, Phone Other, Collec
         return await family.ShareAsync(access);
     }
 
+    /// <summary>Leaves about 100 KB of the owner's quota to contacts and calendars. Photos could not take it.</summary>
+    public async Task FillQuotaAsync()
+    {
+        var note = new string('x', (int)((GatewayHost.SubscriberQuota - 100_000) / 6));
+        for (var number = 0; number < 6; number++)
+            Assert.Equal(201, (await Owner.PutCardAsync($"{number}.vcf", Samples.Card($"{number}", $"A\r\nNOTE:{note}"))).Code);
+    }
+
     public static string Api(Phone phone) => $"/api/v1/subscribers/{phone.Segment}";
 
     public static async Task<JsonElement[]> SharesAsync(Phone phone, string side) =>

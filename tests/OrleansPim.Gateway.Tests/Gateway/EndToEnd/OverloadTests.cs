@@ -106,7 +106,7 @@ public sealed class OverloadTests
     }
 
     [Fact]
-    public async Task Refused_uploads_use_up_the_allowance_of_their_device_only()
+    public async Task Refused_uploads_use_up_the_photo_allowance_of_their_device_only()
     {
         await using var host = new GatewayHost();
         await host.InitializeAsync();
@@ -121,7 +121,7 @@ public sealed class OverloadTests
 
         Assert.Equal((429, "uncommitted_uploads", "300"), (refused.Code, refused.Headers["Pim-Limit"], refused.Headers["Retry-After"]));
         Assert.Contains(host.Services.GetRequiredService<GatewayLimits>().Uploads.Refusals.Read("exceeded"), series => series.Value > 0);
-        Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
+        Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a", $"A\r\nPHOTO;ENCODING=b:{new string('A', 200_000)}"))).Code);
         var tablet = await host.NewDeviceAsync(phone, "tablet");
         Assert.Equal(201, (await tablet.SendAsync("PUT", $"{phone.Photos}b.jpg", new ByteArrayContent(body, 0, 20_000))).Code);
     }

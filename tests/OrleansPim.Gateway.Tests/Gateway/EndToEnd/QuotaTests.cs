@@ -40,11 +40,11 @@ public sealed class QuotaTests(GatewayHost host)
         if (available > 0)
             Assert.Equal(201, (await PutAsync(phone, "rest.jpg", new byte[available])).Code);
 
-        Assert.Equal(507, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
+        Assert.Equal(507, (await PutAsync(phone, "more.jpg", [1])).Code);
         Assert.Equal(201, (await phone.SendAsync("MOVE", phone.Photos + "0.jpg", (string?)null, ("Destination", phone.Photos + "moved.jpg"))).Code);
         Assert.Equal(204, (await PutAsync(phone, "1.jpg", new byte[10])).Code);
         Assert.Equal(200, (await phone.GetAsync(phone.Photos + "moved.jpg")).Code);
-        Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
+        Assert.Equal(201, (await PutAsync(phone, "more.jpg", [1])).Code);
     }
 
     [Fact]
@@ -72,8 +72,7 @@ public sealed class QuotaTests(GatewayHost host)
 
         var refused = await BatchAsync(phone, batch.Replace("{0}", "new.jpg", StringComparison.Ordinal));
         var imported = await phone.SendAsync("POST", $"/api/v1/subscribers/{phone.Segment}/import", new ByteArrayContent(ArchiveOf("photos/new.jpg", 9)), ("Content-Type", "application/zip"));
-        var contact = await phone.PutCardAsync("a.vcf", Samples.Card("a", $"A\r\nNOTE:{new string('x', GatewayHost.MaximumItemLength - 1_000)}"));
-        Assert.Equal((507, 507), (refused.Code, contact.Code));
+        Assert.Equal(507, refused.Code);
         Assert.Contains("exceed the storage quota", imported.Text, StringComparison.Ordinal);
         Assert.Equal(before, CountContent(phone));
 
@@ -82,6 +81,25 @@ public sealed class QuotaTests(GatewayHost host)
         var replaced = await phone.SendAsync(
             "POST", $"/api/v1/subscribers/{phone.Segment}/import?existing=replace", new ByteArrayContent(ArchiveOf("photos/1.jpg", 9)), ("Content-Type", "application/zip"));
         Assert.Contains("\"stored\":1", replaced.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Contacts_have_the_whole_quota_beside_any_photos_and_no_more()
+    {
+        var (alone, beside) = (await host.NewPhoneAsync(), await host.NewPhoneAsync());
+        await FillAsync(beside);
+        var room = await beside.PropfindAsync(beside.Contacts, 0, "<quota-available-bytes/>");
+        Assert.Contains(" 404 ", room.Text, StringComparison.Ordinal);
+
+        for (var number = 0; number < 6; number++)
+            Assert.Equal((201, 201), (await PutCardAsync(alone, number), await PutCardAsync(beside, number)));
+
+        var before = CountContent(alone);
+        Assert.Equal((507, 507), (await PutCardAsync(alone, 6), await PutCardAsync(beside, 6)));
+        Assert.Equal(before, CountContent(alone));
+
+        static async Task<int> PutCardAsync(Phone phone, int number) => (await phone.PutCardAsync(
+            $"{number}.vcf", Samples.Card($"{number}", $"A\r\nNOTE:{new string('x', GatewayHost.MaximumItemLength - 1_000)}"))).Code;
     }
 
     [Fact]

@@ -65,13 +65,13 @@ public sealed class ShareLimitTests(GatewayHost host)
     }
 
     [Theory]
-    [InlineData(0, "a", 403)]
-    [InlineData(GatewayHost.SubscriberQuota - 100_000, "b", 507)]
-    public async Task Refused_put_uploads_nothing_to_the_owner(long used, string uid, int status)
+    [InlineData(false, "a", 403)]
+    [InlineData(true, "b", 507)]
+    public async Task Refused_put_uploads_nothing_to_the_owner(bool isFull, string uid, int status)
     {
         var family = await Family.NewAsync(host);
-        if (used > 0)
-            Assert.Equal(201, (await family.Owner.SendAsync("PUT", family.Owner.Photos + "a.jpg", new ByteArrayContent(new byte[used]))).Code);
+        if (isFull)
+            await family.FillQuotaAsync();
         var body = Samples.Event(uid, more: Note(200_000));
 
         Assert.Equal(status, (await family.Other.PutEventAsync(family.Link + "b.ics", body)).Code);

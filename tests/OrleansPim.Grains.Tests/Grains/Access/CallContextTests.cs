@@ -17,6 +17,7 @@ public sealed class CallContextTests
     {
         Credential = new CallerCredential(Ann, Phone, -7) { Browser = new RequestId(Guid.AllBitsSet), MailStamp = 9 },
         IsByStaff = true,
+        IsForPhotos = true,
         Purpose = CallPurpose.Deletion,
         Upload = new UploadPosition(new ChunkId("ab"), 5),
         Omission = new PushOmission(Ann, Phone, PushOmission.All),
@@ -38,6 +39,7 @@ public sealed class CallContextTests
         ["pim.profile-fields"] = 5,
         ["pim.completes-deletion"] = true,
         ["pim.bound"] = true,
+        ["pim.photos"] = true,
         ["pim.person"] = true,
         ["pim.just-checked"] = true,
     };

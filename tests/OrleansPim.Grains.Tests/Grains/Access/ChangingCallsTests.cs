@@ -62,6 +62,7 @@ public sealed class ChangingCallsTests
         ["Redeem"] = (grain, id) => grain.RedeemAsync(Secret, id, Stop),
         ["SignInByLink"] = (grain, id) => grain.SignInByLinkAsync(Secret, id, Stop),
         ["ClaimDeletions"] = (grain, id) => grain.ClaimDeletionsAsync(id, [1], Stop),
+        ["ClaimNotice"] = (grain, id) => grain.ClaimNoticeAsync(id, Stop),
         ["ClaimRollback"] = (grain, id) => grain.ClaimRollbackAsync(id, Stop),
     };
 
@@ -83,6 +84,8 @@ public sealed class ChangingCallsTests
         ["SignOut"] = (grain, id) => grain.SignOutAsync(id, First, First, Stop),
         ["LetIn"] = (grain, id) => grain.LetInAsync(id, First, First, Stop),
         ["DismissRollback"] = (grain, id) => grain.DismissRollbackAsync(id.Value, First, Stop),
+        ["DismissPhotoBackup"] = (grain, _) => grain.DismissPhotoBackupAsync(First, First, Stop),
+        ["NoteRefusedUpload"] = (grain, _) => grain.NoteRefusedUploadAsync(new(First, CollectionId.Photos, new("a"), 1, RefusedFileReason.NoRoom), Stop),
         ["RememberBrowser"] = (grain, id) => grain.RememberBrowserAsync(id, First, 1, "Firefox", Stop),
         ["ForgetBrowser"] = (grain, id) => grain.ForgetBrowserAsync(id, First, Stop),
         ["ConfirmEmail"] = (grain, _) => grain.ConfirmEmailAsync(Secret, First, Stop),

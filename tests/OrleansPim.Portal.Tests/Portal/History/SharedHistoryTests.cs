@@ -145,8 +145,7 @@ public sealed class SharedHistoryTests(GatewayHost host, SharedChromium chromium
         var family = await Family.NewAsync(host, Level);
         await family.PutAsync("a", $"DESCRIPTION:{new string('x', 200_000)}\r\n");
         await family.Other.SendAsync("DELETE", family.Link + "a.ics");
-        var (photo, bytes) = (family.Owner.Photos + "a.jpg", new byte[GatewayHost.SubscriberQuota - 100_000]);
-        Assert.Equal(201, (await family.Owner.SendAsync("PUT", photo, new ByteArrayContent(bytes))).Code);
+        await family.FillQuotaAsync();
         using var other = await host.SignInAsync(family.Other);
         var deleted = await other.GetAsync("/history/deleted");
 
@@ -154,7 +153,8 @@ public sealed class SharedHistoryTests(GatewayHost host, SharedChromium chromium
 
         Assert.Equal(string.Empty, await Family.NamesAsync(family.Owner, family.Own));
         Assert.StartsWith("Nothing was undone The owner has no storage left", refused.Notice, StringComparison.Ordinal);
-        await family.Owner.SendAsync("DELETE", photo);
+        await family.Owner.SendAsync("DELETE", family.Owner.Contacts + "0.vcf");
+        Assert.Equal(201, (await family.Owner.SendAsync("PUT", family.Owner.Photos + "a.jpg", new ByteArrayContent(new byte[2_100_000]))).Code);
         Assert.StartsWith("1 event restored", (await other.PressAsync(deleted, "Restore")).Notice, StringComparison.Ordinal);
     }
 

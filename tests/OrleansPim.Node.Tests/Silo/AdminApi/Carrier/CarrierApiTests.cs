@@ -110,9 +110,10 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
         (await CommandLine.RunAsync(node, "subscriber", "plan", "planned", "--quota", "1MiB")).Succeeded();
 
         Assert.Contains($"\"quota\":{MiB}", (await phone.GetAsync("/api/v1/subscribers/planned/account")).Text, StringComparison.Ordinal);
-        Assert.Equal((507, 507), (await PutAsync("b.jpg", 1), (await phone.PutCardAsync("a.vcf", Card)).Code));
+        Assert.Equal((507, 201), (await PutAsync("b.jpg", 1), (await phone.PutCardAsync("a.vcf", Card)).Code));
         Assert.Equal(2 * MiB, (await phone.GetAsync($"{phone.Photos}a.jpg")).Body.Length);
-        Assert.Equal((204, 201), ((await phone.SendAsync("DELETE", $"{phone.Photos}a.jpg")).Code, await PutAsync("b.jpg", 1)));
+        Assert.Equal(204, (await phone.SendAsync("DELETE", $"{phone.Photos}a.jpg")).Code);
+        Assert.Equal(201, (await phone.SendAsync("PUT", $"{phone.Photos}b.jpg", new ByteArrayContent(new byte[MiB - 10_000]))).Code);
 
         async Task<int> PutAsync(string name, int mebibytes) =>
             (await phone.SendAsync("PUT", phone.Photos + name, new ByteArrayContent(new byte[mebibytes * MiB]))).Code;

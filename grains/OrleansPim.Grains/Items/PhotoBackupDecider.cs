@@ -1,0 +1,121 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.Items;
+
+/// <summary>Decides what is recorded of the devices' photo backups. Pure.</summary>
+/// <remarks>
+/// An arrival is recorded in the photo's own entry. A refusal needs an entry only if it changes the list, and the list does not rotate. So an app that
+/// retries any number of files causes a bounded number of commits.
+/// </remarks>
+internal static class PhotoBackupDecider
+{
+    /// <summary>How far the stored time of a device's last photo may be behind.</summary>
+    public static readonly TimeSpan Precision = TimeSpan.FromHours(1);
+
+    /// <summary>How long a file keeps its reason, unless a temporary one gives way to a lasting one.</summary>
+    public static readonly TimeSpan ReasonInterval = TimeSpan.FromDays(1);
+
+    /// <summary>The bytes of an entry that stay free for what is added after <see cref="Amend"/>.</summary>
+    private const int Slack = 64;
+
+    /// <summary>Adds the device's backup, the arrival of refused files and the storage notices to the entry of an accepted request, if they fit.</summary>
+    public static void Amend(SubscriberState state, ChangeRequest request, DateTimeOffset time, EntryContent entry)
+    {
+        var photos = request.Changes.OfType<PutItem>().Where(put => put.Collection.Kind == CollectionKind.Photos).ToList();
+        var (mutations, havePhotosRoom) = (new List<Mutation>(), false);
+        if (photos.Count > 0)
+        {
+            var arrived = FindArrived(state, request.Device, photos);
+            var isDue = FindSender(state, request) is { } device && time - StateViews.ToTime(device.PhotoBackupUnixMs) >= Precision;
+            if (isDue || arrived.Count > 0)
+                mutations.Add(ToMutation(new PhotoBackupChanged { Device = request.Device.Value, HasPhoto = isDue, RemovedFiles = { arrived } }));
+            havePhotosRoom = !state.RefusedFiles.Exists(file => file.Reason == (int)RefusedFileReason.NoRoom && !arrived.Contains(file.Id));
+        }
+
+        mutations.AddRange(StorageNotices.Follow(state, request, havePhotosRoom, time));
+        if (mutations.Count > 0 && entry.CalculateSize() + mutations.Sum(mutation => mutation.CalculateSize()) + Slack <= Entry.MaximumContentLength)
+            entry.Mutations.AddRange(mutations);
+    }
+
+    /// <summary>The photo of a device's backup that a limit has refused; <see langword="null"/> for any other result.</summary>
+    public static RefusedUpload? FindRefused(ChangeRequest request, ChangeResult result) =>
+        request.Batch is null && result.Refusal is { Limit: { } limit } refusal
+        && request.Changes.ElementAtOrDefault(refusal.Index) is PutItem { Collection.Kind: CollectionKind.Photos } put
+            ? new RefusedUpload(request.Device, put.Collection, put.Name, LengthOf(put), RefusedUpload.ReasonOf(limit.Kind))
+            : null;
+
+    /// <inheritdoc cref="IPhotoBackupGrain.NoteRefusedUploadAsync"/>
+    public static Decision<bool> DecideRefusal(SubscriberState state, RefusedUpload upload, DateTimeOffset time)
+    {
+        // The report may have been overtaken by a retry, or the app sends again what is there.
+        var isStored = state.FindCollection(upload.Folder)?.Items.Find(upload.Name.Value) is { } item && item.Length == (upload.Length ?? item.Length);
+        if (isStored || !state.Devices.ContainsKey(upload.Device.Value))
+            return Decision<bool>.Nothing(state.IsNoticeDue);
+        var entry = new EntryContent { Mutations = { StorageNotices.Follow(state, upload, time) } };
+        var isNoticeDue = state.IsNoticeDue || entry.Mutations.Count > 0;
+        var file = ToStored(upload, time);
+        if (IsNews(state, file))
+            entry.Mutations.Add(ToMutation(new PhotoBackupChanged { Device = file.Device, RemovedFiles = { file.Id }, AddedFile = file }));
+        return entry.Mutations.Count == 0 ? Decision<bool>.Nothing(isNoticeDue) : Decision<bool>.Commit(entry, _ => isNoticeDue);
+    }
+
+    /// <inheritdoc cref="IPhotoBackupGrain.DismissPhotoBackupAsync"/>
+    public static Decision<bool> DecideDismissal(SubscriberState state, DeviceId id, DateTimeOffset time)
+    {
+        if (!state.Devices.TryGetValue(id.Value, out var device))
+            return Decision<bool>.Nothing(false);
+        var change = new PhotoBackupChanged
+        {
+            Device = device.Id,
+            DismissesStop = PhotoBackupState.HasStopped(device, time),
+            RemovedFiles = { state.RefusedFiles.Where(file => file.Device == device.Id).Select(file => file.Id) },
+        };
+        return change is { DismissesStop: false, RemovedFiles.Count: 0 }
+            ? Decision<bool>.Nothing(true)
+            : Decision<bool>.Commit(new EntryContent { Mutations = { ToMutation(change) } }, _ => true);
+    }
+
+    // A browser writes under a label that is no device's, and an import in a batch.
+    private static StoredDevice? FindSender(SubscriberState state, ChangeRequest request) =>
+        request.Batch is null ? state.Devices.GetValueOrDefault(request.Device.Value) : null;
+
+    // Phones reuse names such as IMG_0001.JPG. So a file from another device or in another folder counts only if its size is the same too.
+    private static List<ulong> FindArrived(SubscriberState state, DeviceId sender, List<PutItem> photos) =>
+    [
+        .. state.RefusedFiles.Where(file => photos.Exists(put => put.Name.Value == file.Name
+            && (file.Id == IdOf(sender, put.Collection, put.Name) || (file.HasLength && file.Length == LengthOf(put))))).Select(file => file.Id),
+    ];
+
+    private static bool IsNews(SubscriberState state, StoredRefusedFile file)
+    {
+        if (state.RefusedFiles.Count(other => other.Device == file.Device && other.Reason == file.Reason) >= PhotoBackup.MaximumFilesPerReason)
+            return false;
+        if (state.RefusedFiles.Find(other => other.Id == file.Id) is not { } listed)
+            return true;
+        var (known, next) = (listed.ToContract(), file.ToContract());
+        return known.Reason != next.Reason && ((known.IsTemporary && !next.IsTemporary) || next.At - known.At >= ReasonInterval);
+    }
+
+    private static StoredRefusedFile ToStored(RefusedUpload upload, DateTimeOffset time)
+    {
+        var file = new StoredRefusedFile
+        {
+            Id = IdOf(upload.Device, upload.Folder, upload.Name),
+            Device = upload.Device.Value,
+            Name = upload.Name.Value,
+            AtUnixMs = time.ToUnixTimeMilliseconds(),
+            Reason = (int)upload.Reason,
+        };
+        if (upload.Length is { } length)
+            file.Length = length;
+        return file;
+    }
+
+    private static ulong IdOf(DeviceId device, CollectionId folder, ItemName name) => (ulong)AccessViews.Digest($"{device.Value}/{folder.Name}/{name.Value}");
+
+    private static long LengthOf(PutItem put) => put.Content?.Length ?? put.Body!.Length;
+
+    private static Mutation ToMutation(PhotoBackupChanged change) => new() { PhotoBackupChanged = change };
+}

@@ -1,0 +1,63 @@
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Errors;
+
+namespace OrleansPim.Grains.Items;
+
+/// <summary>Reads and changes the state of the devices' photo backups.</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class PhotoBackups(SubscriberLedger subscriber, SubscriberChanges changes)
+{
+    private DateTimeOffset Now => subscriber.Settings.Time.GetUtcNow();
+
+    /// <inheritdoc cref="IPhotoBackupGrain.GetPhotoBackupsAsync"/>
+    public async Task<IReadOnlyList<PhotoBackup>> ListAsync(CancellationToken cancellationToken)
+    {
+        var state = await subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
+        if (state is { IsSummary: true, HasRefusedFiles: true })
+            state = await subscriber.ReadIndexAsync(ReadConsistency.Bounded, cancellationToken);
+        return PhotoBackupState.List(state, Now);
+    }
+
+    /// <inheritdoc cref="IPhotoBackupGrain.NoteRefusedUploadAsync"/>
+    public async Task<bool> NoteAsync(RefusedUpload upload, CancellationToken cancellationToken)
+    {
+        var requestId = NewRequest();
+        ChangeRules.Check(requestId, upload.Device);
+        ChangeRules.Check(upload.Folder);
+        if (upload.Folder.Kind != CollectionKind.Photos || !ItemName.IsValidForNew(upload.Name.Value) || upload.Length < 0 || !Enum.IsDefined(upload.Reason))
+            throw new InvalidException(InvalidReason.Argument, "A refused upload needs a photo folder, a valid name, a known reason and no negative length.");
+        var state = await subscriber.ReadIndexAsync(ReadConsistency.Bounded, cancellationToken);
+
+        // Even a decision without an entry is confirmed by a quorum, which the retries of a listed file are not worth.
+        return !subscriber.Settings.Regions.RequiresReader6 || PhotoBackupDecider.DecideRefusal(state, upload, Now).Content is null
+            ? state.IsNoticeDue
+            : await changes.RunAsync(requestId, upload.Device, (current, time) => PhotoBackupDecider.DecideRefusal(current, upload, time), cancellationToken);
+    }
+
+    /// <summary>Lists the photo of a request that a limit has refused. A failure does not replace that refusal.</summary>
+    public async ValueTask NoteAsync(ChangeRequest request, ChangeResult result, CancellationToken cancellationToken)
+    {
+        if (!subscriber.Settings.Regions.RequiresReader6 || PhotoBackupDecider.FindRefused(request, result) is not { } upload)
+            return;
+        try
+        {
+            await NoteAsync(upload, cancellationToken);
+        }
+        catch (Exception exception) when (exception is ReplicationException or PimException)
+        {
+            // Logged or counted where it was thrown. The device's next attempt lists the file.
+        }
+    }
+
+    /// <inheritdoc cref="IPhotoBackupGrain.DismissPhotoBackupAsync"/>
+    public Task<bool> DismissAsync(DeviceId device, DeviceId by, CancellationToken cancellationToken)
+    {
+        var requestId = NewRequest();
+        ChangeRules.Check(requestId, device);
+        ChangeRules.Check(requestId, by);
+        return changes.RunAsync(requestId, by, (state, time) => PhotoBackupDecider.DecideDismissal(state, device, time), cancellationToken);
+    }
+
+    private RequestId NewRequest() => new(subscriber.Settings.Ids.NextId());
+}
