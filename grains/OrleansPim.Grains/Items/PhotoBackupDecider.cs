@@ -28,7 +28,8 @@ internal static class PhotoBackupDecider
         if (photos.Count > 0)
         {
             var arrived = FindArrived(state, request.Device, photos);
-            var isDue = FindSender(state, request) is { } device && time - StateViews.ToTime(device.PhotoBackupUnixMs) >= Precision;
+            var isDue = FindSender(state, request) is { } device && time - StateViews.ToTime(device.PhotoBackupUnixMs) >= Precision
+                && photos.Exists(put => LengthOf(put) > 0);
             if (isDue || arrived.Count > 0)
                 mutations.Add(ToMutation(new PhotoBackupChanged { Device = request.Device.Value, HasPhoto = isDue, RemovedFiles = { arrived } }));
             havePhotosRoom = !state.RefusedFiles.Exists(file => file.Reason == (int)RefusedFileReason.NoRoom && !arrived.Contains(file.Id));
@@ -50,7 +51,8 @@ internal static class PhotoBackupDecider
     public static Decision<bool> DecideRefusal(SubscriberState state, RefusedUpload upload, DateTimeOffset time)
     {
         // The report may have been overtaken by a retry, or the app sends again what is there.
-        var isStored = state.FindCollection(upload.Folder)?.Items.Find(upload.Name.Value) is { } item && item.Length == (upload.Length ?? item.Length);
+        var isStored = state.FindCollection(upload.Folder)?.Items.Find(upload.Name.Value) is { } item
+            && (upload.Length is null ? item.Length > 0 : item.Length == upload.Length);
         if (isStored || !state.Devices.ContainsKey(upload.Device.Value))
             return Decision<bool>.Nothing(state.IsNoticeDue);
         var entry = new EntryContent { Mutations = { StorageNotices.Follow(state, upload, time) } };
@@ -82,10 +84,12 @@ internal static class PhotoBackupDecider
         request.Batch is null ? state.Devices.GetValueOrDefault(request.Device.Value) : null;
 
     // Phones reuse names such as IMG_0001.JPG. So a file from another device or in another folder counts only if its size is the same too.
+    // File managers create an empty file before they send its bytes, which is no arrival.
     private static List<ulong> FindArrived(SubscriberState state, DeviceId sender, List<PutItem> photos) =>
     [
         .. state.RefusedFiles.Where(file => photos.Exists(put => put.Name.Value == file.Name
-            && (file.Id == IdOf(sender, put.Collection, put.Name) || (file.HasLength && file.Length == LengthOf(put))))).Select(file => file.Id),
+            && ((file.HasLength && file.Length == LengthOf(put)) || (LengthOf(put) > 0 && file.Id == IdOf(sender, put.Collection, put.Name)))))
+            .Select(file => file.Id),
     ];
 
     private static bool IsNews(SubscriberState state, StoredRefusedFile file)

@@ -95,7 +95,8 @@ public sealed class PhotoBackupPagesTests(AccountHost host, SharedChromium chrom
         Assert.Equal((507, 507), (await PutAsync(phone, "c.jpg", 100), await PutAsync(phone, "d.jpg", 20_000)));
         var mail = await _host.ReadMailToAsync(profile.Email);
         Assert.Equal("Not enough storage for your photos", mail.Subject);
-        Assert.Contains(mail.TextBody!.Split('.')[0], (await owner.GetAsync("/")).Text, StringComparison.Ordinal);
+        Assert.Contains("You are using 12\u00a0MB of 12\u00a0MB", mail.TextBody, StringComparison.Ordinal);
+        Assert.Contains(mail.Subject!, (await owner.GetAsync("/")).Text, StringComparison.Ordinal);
 
         Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a", $"A\r\nPHOTO;ENCODING=b:{new string('A', 200_000)}"))).Code);
         Assert.False((await _host.Of(phone).AuthenticateAsync(phone.Password!, Stop)).IsNoticeDue);

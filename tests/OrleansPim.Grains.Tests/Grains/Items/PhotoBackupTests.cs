@@ -55,6 +55,16 @@ public sealed class PhotoBackupTests
     });
 
     [Fact]
+    public Task Empty_file_that_a_file_manager_creates_first_is_no_backup() => RunAsync(async () =>
+    {
+        await PutAsync("a.mp4", 0);
+        await NoteAsync("a.mp4", RefusedFileReason.TooLarge, null);
+        await PutAsync("a.mp4", 0);
+
+        Assert.Equal((null, 1), ((await BackupAsync()).LastAt, (await BackupAsync()).RefusedFiles.Count));
+    });
+
+    [Fact]
     public Task App_that_retries_hundreds_of_files_for_days_causes_a_bounded_number_of_commits() => RunAsync(async () =>
     {
         for (var number = 0; number < 10; number++)

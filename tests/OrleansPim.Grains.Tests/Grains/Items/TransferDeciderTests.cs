@@ -141,7 +141,7 @@ public sealed class TransferDeciderTests
         Assert.Equal(RefusalReason.QuotaExceeded, Decide(move)!.Reason);
         Assert.Null(Decide(move with { Changes = [copy with { WithoutItems = true }] }));
         Assert.Null(Decide(move with { Changes = [copy with { Copy = false }] }));
-        for (var number = _world.State.Collections.Count; number < SubscriberLimits.Collections; number++)
+        for (var number = _world.State.CollectionsAgainst(Work.Kind); number < SubscriberLimits.Collections; number++)
             Assert.Null(_world.Change(copy with { Destination = Other with { Name = $"{number}" } }).Refusal);
         Refused(RefusalReason.LimitReached, copy);
         Committed(copy with { Copy = false }, created: true);
