@@ -13,7 +13,6 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Metering;
-using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Access;
 using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Grains.Subscribers;
