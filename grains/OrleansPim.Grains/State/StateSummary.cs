@@ -74,6 +74,8 @@ internal static class StateSummary
             InlineBytes = state.Size.InlineBytes,
             Scheduling = state.SchedulingSummary,
             Uploads = state.UploadSummary,
+            HasRefusedFiles = state.HasRefusedFiles,
+            IsNoticeDue = state.IsNoticeDue,
         };
         foreach (var (_, device) in state.Devices)
             summary.Devices.Add(device);
@@ -127,6 +129,8 @@ internal static class StateSummary
             Size = new StateSize((int)items, summary.Bytes, summary.PropertyBytes, summary.InlineBytes),
             SchedulingSummary = summary.Scheduling,
             UploadSummary = summary.Uploads,
+            HasRefusedFiles = summary.HasRefusedFiles,
+            IsNoticeDue = summary.IsNoticeDue,
             SummarizedDeletions = [.. summary.MassDeletions.Select(ToContract)],
         };
     }
