@@ -32,7 +32,7 @@ internal sealed record PhotoBackupView(IReadOnlyList<PhotoBackup>? Backups, long
     public static async Task<PhotoBackupView> ReadAsync(Visit visit)
     {
         var (options, plan) = (visit.Http.RequestServices.GetRequiredService<IOptions<GatewayOptions>>().Value, visit.Info.Plan);
-        var view = new PhotoBackupView([], plan?.Quota ?? options.SubscriberQuota, plan?.LargestFile ?? options.MaximumPhotoLength);
+        var view = new PhotoBackupView([], plan?.Quota ?? options.SubscriberQuota, plan?.LargestFile ?? options.LargestFile);
         try
         {
             var backups = visit.Info.HasPhotoBackups ? await visit.Subscriber.Access.GetPhotoBackupsAsync(visit.Cancellation) : [];
