@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
+using OrleansPim.Client.Photos;
 using OrleansPim.Client.Queries;
 using OrleansPim.Client.Sharing;
 
@@ -29,6 +30,9 @@ public interface ISubscriberClient
 
     /// <summary>Gets the client for deltas with bodies, multi-get, time ranges and search.</summary>
     SubscriberQueries Queries => throw Unsupported();
+
+    /// <summary>Gets the client for the records of photos, and for albums.</summary>
+    SubscriberPhotos Photos => throw Unsupported();
 
     /// <summary>Gets the client for invitations and busy time.</summary>
     SubscriberScheduling Scheduling => throw Unsupported();

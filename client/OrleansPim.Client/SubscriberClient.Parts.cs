@@ -1,4 +1,5 @@
 using OrleansPim.Client.Archive;
+using OrleansPim.Client.Photos;
 using OrleansPim.Client.Queries;
 using OrleansPim.Client.Sharing;
 
@@ -9,6 +10,9 @@ public partial class SubscriberClient
 {
     /// <inheritdoc/>
     public SubscriberQueries Queries => new(this, _policy);
+
+    /// <inheritdoc/>
+    public SubscriberPhotos Photos => new(this);
 
     /// <inheritdoc/>
     public SubscriberScheduling Scheduling => new(this, _grain, _policy, _requestIds);

@@ -1,3 +1,5 @@
+using OrleansPim.Contracts.Photos;
+
 namespace OrleansPim.Contracts.History;
 
 /// <summary>The change that one entry made to one item or collection, with the versions before and after.</summary>
@@ -31,4 +33,8 @@ public sealed record ChangeDetail
     /// <summary>Gets a value indicating whether the removed item or collection exists again.</summary>
     [Id(6)]
     public bool IsBack { get; init; }
+
+    /// <summary>Gets the first albums that a change of the root photo folder affected, or <see langword="null"/> if it affected none.</summary>
+    [Id(7)]
+    public IReadOnlyList<AlbumChange>? Albums { get; init; }
 }

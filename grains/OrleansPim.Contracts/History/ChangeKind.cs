@@ -7,7 +7,7 @@ public enum ChangeKind
     /// <summary>The item or collection was added.</summary>
     Added = 1,
 
-    /// <summary>The body of an item or the properties of a collection changed.</summary>
+    /// <summary>The body of an item, the record of a photo or the properties of a collection changed.</summary>
     Changed = 2,
 
     /// <summary>The item or collection was removed.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Contracts.Push;
 
 namespace OrleansPim.Contracts.Identity;
@@ -18,6 +19,7 @@ public sealed class IdJsonConverter : JsonConverterFactory
         [typeof(RequestId)] = new TextConverter<RequestId>(id => id.ToString(), text => new RequestId(Guid.Parse(text))),
         [typeof(ShareId)] = new TextConverter<ShareId>(id => id.ToString(), text => new ShareId(Guid.Parse(text))),
         [typeof(PushId)] = new TextConverter<PushId>(id => id.ToString(), text => new PushId(Guid.Parse(text))),
+        [typeof(AlbumId)] = new TextConverter<AlbumId>(id => id.Value, text => new AlbumId(text)),
         [typeof(CollectionId)] = new TextConverter<CollectionId>(
             id => id == default ? null : id.ToPath(), text => CollectionId.Split(text) ?? CollectionId.Parse(text), ReadCollection),
     };

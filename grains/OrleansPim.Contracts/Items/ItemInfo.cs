@@ -85,6 +85,13 @@ public sealed record ItemInfo
     [Id(15), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long ResyncStamp { get; init; }
 
+    /// <summary>
+    /// Gets the time when a photo without a <see cref="TakenAt"/> was first uploaded. Unlike <see cref="CreatedAt"/>, it survives a move and a restore. It
+    /// is <see langword="null"/> for inline bodies, and for what versions before 0.6.0 stored.
+    /// </summary>
+    [Id(16), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? UploadedAt { get; init; }
+
     private static readonly IReadOnlyDictionary<string, string> EmptyProperties = new Dictionary<string, string>();
 
     /// <summary>Returns the ETag that devices get, without quotes. Unlike <see cref="ETag"/>, it changes with a resync.</summary>
