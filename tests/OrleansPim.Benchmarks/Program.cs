@@ -42,6 +42,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["push"] = stop => PushBenchmark.RunAsync(PushBenchmark.Seconds, stop),
     ["subscriber"] = SubscriberBenchmark.RunAsync,
     ["pages"] = PagesBenchmark.RunAsync,
+    ["photo-pages"] = PhotoPagesBenchmark.RunAsync,
     ["going-back"] = GoingBackBenchmark.RunAsync,
     ["rebuild"] = RebuildBenchmark.RunAsync,
     ["provision"] = ProvisionBenchmark.RunAsync,

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Serialization;
 using OrleansPim.Client.Fields;
+using OrleansPim.Client.Photos;
 using OrleansPim.Gateway.Photos;
 
 namespace OrleansPim.Gateway.JsonApi;
@@ -24,8 +25,12 @@ internal sealed record ItemModel
 
     public required DateTimeOffset ModifiedAt { get; init; }
 
-    /// <summary>When a photo says it was taken, by its camera's clock; with an offset from UTC only if the camera told it.</summary>
+    /// <summary>When a photo was taken, by its camera's clock or as it was corrected; with an offset from UTC only if the camera told it.</summary>
     public string? TakenAt { get; init; }
+
+    /// <summary>The record of a photo or video.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PhotoModel? Photo { get; init; }
 
     public string? Body { get; init; }
 
@@ -45,6 +50,7 @@ internal sealed record ItemModel
         ETag = info.FormatETag(),
         ModifiedAt = info.ModifiedAt,
         TakenAt = PhotoDate.Of(info),
+        Photo = info.Collection.Kind == CollectionKind.Photos ? PhotoModel.Of(PhotoRecord.Of(info)) : null,
     };
 
     public static ItemModel Of(Item item, bool withBody) => withBody && item.Body is { } body ? Of(item.Info, body) : Of(item.Info);

@@ -89,6 +89,7 @@ internal static class JsonApiEndpoints
     private static void MapFeatures(RouteGroupBuilder group, IServiceProvider services)
     {
         services.GetRequiredService<QueryEndpoints>().Map(new JsonRoutes(group, Items), services.GetRequiredService<ListingCompression>());
+        PhotoRecordEndpoints.Map(new JsonRoutes(group, Items));
         services.GetRequiredService<InvitationEndpoints>().Map(new JsonRoutes(group, Invitations));
         services.GetRequiredService<CalendarFeedEndpoints>().Map(new JsonRoutes(group, Feeds));
         services.GetRequiredService<AccessEndpoints>().Map(new JsonRoutes(group, Account));

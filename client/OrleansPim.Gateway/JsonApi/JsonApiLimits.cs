@@ -15,6 +15,9 @@ internal static class JsonApiLimits
     /// <summary>The longest body that sets something of the account, in bytes: enough for 50 names of address books.</summary>
     public const int SettingBytes = 16 * 1024;
 
+    /// <summary>The longest body of an edit of photos, in bytes: enough for 10,000 paths of usual length.</summary>
+    public const int PhotoEditBytes = 1024 * 1024;
+
     /// <summary>The most names of a multi-get, which must fit into a URL.</summary>
     public const int Names = 100;
 

@@ -1,10 +1,12 @@
-using OrleansPim.Formats.Media;
+using OrleansPim.Client.Photos;
 
 namespace OrleansPim.Gateway.Photos;
 
-/// <summary>The date that clients and pages show for a photo.</summary>
+/// <summary>When a photo was taken, as listings tell it.</summary>
 internal static class PhotoDate
 {
-    /// <summary>The stored <see cref="ItemInfo.TakenAt"/>, or else the date in the photo's name; <see langword="null"/> if there is neither.</summary>
-    public static string? Of(ItemInfo item) => item.TakenAt ?? (item.Collection.Kind == CollectionKind.Photos ? NameDate.Find(item.Name.Value) : null);
+    /// <summary>The date of the photo's record; <see langword="null"/> if that is only the time of its file or of its upload.</summary>
+    public static string? Of(ItemInfo item) => item.Collection.Kind != CollectionKind.Photos ? item.TakenAt
+        : PhotoRecord.Of(item) is { DateSource: < PhotoDateSource.FileTime } record ? record.Date
+        : null;
 }

@@ -37,6 +37,12 @@ internal sealed record ChangeRow(HistoryEvent Event, string By, IReadOnlyList<Na
         ? Samples.FirstOrDefault(sample => sample.Change.What.Change == first.Key)
         : null;
 
+    /// <summary>One of several edits of photos that all did the same, as far as the samples show; otherwise <see langword="null"/>.</summary>
+    public NamedChange? Common => Count > 1 && Event.Counts.All(count => count is { Kind: ItemKind.Photo, Change: ChangeKind.Changed })
+        && Samples.DistinctBy(sample => (sample.Action, string.Concat(sample.ActionValues))).ToList() is [var only]
+            ? only
+            : null;
+
     /// <summary>The edit of "this and following events", which shortens a series and adds another; otherwise <see langword="null"/>.</summary>
     public NamedChange? Split { get; init; }
 
@@ -107,6 +113,18 @@ internal static class ChangeRows
     private static async Task<NamedChange> NameAsync(Visit visit, ChangeDetail change, bool withFields)
     {
         var words = visit.Words;
+        if (PhotoChanges.OfAlbums(visit, change) is { } albums)
+            return albums with { Name = Notice.Shorten(albums.Name, NameLength) };
+        if (PhotoChanges.Compare(visit, change) is [var first, .. var others])
+        {
+            var edited = Notice.Shorten(change.After!.Info.Name.Value, NameLength);
+            return new NamedChange(change, edited, withFields ? Shorten(others.Prepend(first).Select(one => one.Field)) : [])
+            {
+                Action = others.Count == 0 ? first.Action : null,
+                ActionValues = [first.Album],
+            };
+        }
+
         if (change.What.Kind == ItemKind.Collection)
         {
             var (then, now) = (ChangeWords.Place(visit, change.What.Collection, change.FormerDisplayName), ChangeWords.Place(visit, change.What));

@@ -1,3 +1,5 @@
+using OrleansPim.Client.Photos;
+
 namespace OrleansPim.Portal.Photos;
 
 /// <summary>Joins the two files of a Live Photo, such as <c>IMG_0042.HEIC</c> and <c>IMG_0042.MOV</c>, so that pages treat them as one photo. Pure.</summary>
@@ -18,11 +20,8 @@ internal static class LivePhotos
         for (var index = 0; index < all.Count && videos.Count > 0; index++)
         {
             var picture = all[index];
-            if (picture.IsPicture && videos.TryGetValue(KeyOf(picture), out var video) && (picture.Time.Value - video.Time.Value).Duration() <= LongestGap
-                && joined.Add(video))
-            {
-                all[index] = picture with { Motion = video };
-            }
+            if (picture.IsPicture && videos.TryGetValue(KeyOf(picture), out var video) && AreOfOneTime(picture, video) && joined.Add(video))
+                all[index] = picture with { Motion = video, IsHidden = picture.IsHidden || video.IsHidden };
         }
 
         all.RemoveAll(joined.Contains);
@@ -31,6 +30,10 @@ internal static class LivePhotos
 
     /// <summary>What the two files have in common.</summary>
     public static (CollectionId, string) KeyOf(CollectionId folder, ItemName name) => (folder, Path.GetFileNameWithoutExtension(name.Value));
+
+    // A correction may have reached only the picture.
+    private static bool AreOfOneTime(PhotoDigest picture, PhotoDigest video) => (picture.Time.Value - video.Time.Value).Duration() <= LongestGap
+        || (picture.DateSource <= PhotoDateSource.Sidecar && video.DateSource > picture.DateSource);
 
     private static (CollectionId, string) KeyOf(PhotoDigest photo) => KeyOf(photo.Collection, photo.Name);
 }

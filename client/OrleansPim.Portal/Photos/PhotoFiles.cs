@@ -10,11 +10,12 @@ using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Photos;
 
 /// <summary>Sends photos, their thumbnails, and archives of them. A thumbnail is a picture that the gateway drew; a stored file is always a download.</summary>
-internal sealed class PhotoFiles(ItemAnswer files)
+internal sealed class PhotoFiles(ItemAnswer files, DigestCache digests)
 {
     /// <summary>The parameter that asks for a tile with the name, instead of an error, if a photo has no thumbnail.</summary>
     public const string TileParameter = "or";
@@ -26,6 +27,10 @@ internal sealed class PhotoFiles(ItemAnswer files)
         var isThumbnail = ThumbnailAnswer.IsAsked(visit.Http.Request, path.Folder);
         var wantsTile = isThumbnail && visit.Query(TileParameter).Length > 0;
         var past = isThumbnail ? PastPhoto.Read(visit) : null;
+
+        // The history also has the versions from before a photo was hidden.
+        if (past is not null && (await digests.ReadAsync<PhotoList>(visit)).Hides(new ETag(past.Tag)))
+            return DrawTile(visit, path.Name);
         try
         {
             var photo = past is null ? await visit.Subscriber.GetItemAsync(path.Folder, path.Name, visit.Cancellation) : await past.FindAsync(visit, path);

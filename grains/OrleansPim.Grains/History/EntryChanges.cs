@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.History;
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;
@@ -7,8 +8,8 @@ namespace OrleansPim.Grains.History;
 
 /// <summary>What one entry did to items and collections, found by comparing the states around it. Pure.</summary>
 /// <remarks>
-/// So it holds for every kind of mutation, and for the entries of every release. A body that is stored again as it was, and dead properties of items,
-/// are no change that anybody could see. Neither are the delivery statuses and quiet updates of scheduling.
+/// So it holds for every kind of mutation, and for the entries of every release. A body that is stored again as it was, and dead properties of items
+/// other than a photo's record, are no change that anybody could see. Neither are the delivery statuses and quiet updates of scheduling.
 /// </remarks>
 internal sealed class EntryChanges
 {
@@ -121,7 +122,7 @@ internal sealed record StoredVersion(StoredCollection Collection, StoredItem? It
         : collection.Items.Find(place.Item) is { } item ? new StoredVersion(collection.Stored, item) : null;
 
     public static bool AreSame(StoredItem? one, StoredItem? other) =>
-        one is null || other is null ? one is null && other is null : RestoreComparison.IsSameVersion(one, other);
+        one is null || other is null ? one is null && other is null : RestoreComparison.IsSameVersion(one, other) && PhotoRecords.AreSame(one, other);
 }
 
 /// <summary>What became of one item or collection; one of the two versions at least is there.</summary>
@@ -154,7 +155,21 @@ internal sealed record StoredChange(StoredVersion? Before, StoredVersion? After)
         After = After?.Item?.ToItem(After.Place.Collection, withBody: true),
         FormerDisplayName = Before?.DisplayName,
         IsBack = Removed?.IsIn(now) ?? false,
+        Albums = Newest.Place == new RestoreDifference(CollectionId.Photos, Item: null) && FindAlbums() is [_, ..] albums ? albums : null,
     };
+
+    private List<AlbumChange> FindAlbums()
+    {
+        var (before, after) = (AlbumsOf(Before), AlbumsOf(After));
+        return
+        [
+            .. after.Keys.Union(before.Keys).Select(id => new AlbumChange(before.GetValueOrDefault(id), after.GetValueOrDefault(id)))
+                .Where(album => album.Before != album.After).Take(AlbumChange.MaximumListed),
+        ];
+
+        static Dictionary<AlbumId, Album> AlbumsOf(StoredVersion? root) =>
+            Album.Read(PropertyList.ToDictionary(root?.Collection.Properties)).ToDictionary(album => album.Id);
+    }
 }
 
 /// <summary>As much of an item that was removed as tells whether it is back.</summary>

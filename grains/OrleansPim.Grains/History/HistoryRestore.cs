@@ -206,6 +206,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         // What phones do while this goes on is theirs: a restore that took it away could not be undone.
         var own = scope.Own.Concat(earlier is null ? [] : await FindEntriesAsync(ledger, before, identity, cancellationToken)).ToHashSet();
         scope = scope with { LastSeen = Math.Min(scope.LastSeen, seen), Own = own };
+        scope = scope with { NewerAlbums = await NewerAlbums.FindAsync(ledger, past, scope, cancellationToken) };
 
         past = await PrepareBodiesAsync(now, past, scope, condemnationsSeen, cancellationToken);
         await RestoreLimit.CheckAsync(now, past, scope, subscriber.Residency?.Capacity, cancellationToken);

@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -7,7 +8,7 @@ namespace OrleansPim.Grains.History;
 /// <summary>Works off as much as one entry has room for of what <see cref="RestoreComparison"/> has found. Pure; repeated until nothing is left.</summary>
 /// <remarks>
 /// Each thing is decided against the state as it is by then, so that a restore which broke off, or met a phone's change, is simply gone on with.
-/// Dead properties that an item got since then stay with it.
+/// Dead properties that an item got since then stay with it, except those of a photo's record.
 /// </remarks>
 internal sealed class RestoreDecider(SubscriberState state, SubscriberState past, RestoreScope scope, EntryStamp stamp)
 {
@@ -114,8 +115,11 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     /// <summary>Gives a collection the name and colour that it had.</summary>
     private void RestoreProperties(CollectionState then)
     {
+        var present = _state.FindCollection(then.Id)!.Stored.Properties;
+        var changes = Differences(present, then.Stored.Properties, scope.Removes);
+
         // One by one: what several requests have set need not fit into one entry.
-        foreach (var change in Differences(_state.FindCollection(then.Id)!.Stored.Properties, then.Stored.Properties, scope.Removes))
+        foreach (var change in then.Id == CollectionId.Photos ? scope.NewerAlbums?.LeaveOut(changes, present) ?? changes : changes)
         {
             if (_isCut |= IsFull)
                 return;
@@ -131,6 +135,15 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         var existing = now.Items.Find(item.Name);
         if (!RestoreComparison.IsToComeBack(now, item, scope))
             return;
+
+        // A put would change the file's modification time, and so make apps download it again.
+        if (existing is not null && RestoreComparison.IsSameVersion(existing, item) && !PhotoRecords.AreSame(existing, item))
+        {
+            RestoreProperties(then, item, PhotoPropertyNames.Contains);
+            _restored += _isCut ? 0 : 1;
+            return;
+        }
+
         if (RestoreAudience.WouldExpose(_state, now, then, item, scope))
         {
             // The subscriber's record may fill a whole entry. The item follows in the next one.
@@ -166,14 +179,15 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
             Do(new Mutation { ItemPut = new ItemPut { Key = then.Stored.Key, Item = put } });
         }
 
-        if (!isWhole)
-            RestoreProperties(then, item);
+        // A put without properties keeps the present ones.
+        if (!isWhole || (item.Properties is null && existing?.Properties is not null))
+            RestoreProperties(then, item, name => !isWhole || PhotoPropertyNames.Contains(name));
     }
 
-    private void RestoreProperties(CollectionState then, StoredItem item)
+    private void RestoreProperties(CollectionState then, StoredItem item, Func<string, bool> includes)
     {
         var now = _state.FindCollection(then.Id)!.Items.Find(item.Name)!;
-        foreach (var change in Differences(now.Properties, item.Properties, removes: true))
+        foreach (var change in Differences(now.Properties, item.Properties, removes: true).Where(change => includes(change.Name)))
         {
             if (_isCut |= IsFull)
                 return;

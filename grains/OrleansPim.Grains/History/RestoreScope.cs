@@ -27,6 +27,9 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
         ? IsOfOthers(item.Sequence) && (Answered.Contains(item.Uid) || !RestoreComparison.DifferInAnswers(item, Seen?.FindCollection(now.Id)?.Items.Find(name)))
         : IsOfOthers(now.Items.Tombstones.GetValueOrDefault(name));
 
+    /// <summary>The albums that stay as they are now; <see langword="null"/> in a preview, which counts only items.</summary>
+    public NewerAlbums? NewerAlbums { get; init; }
+
     /// <summary>Whether a collection is to be looked at.</summary>
     public bool Includes(CollectionId id) => Collection is not { } only || FolderTree.Contains(only, id);
 

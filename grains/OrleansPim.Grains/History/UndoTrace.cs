@@ -83,6 +83,7 @@ internal sealed class UndoTrace(UndoRequest request)
     /// <summary>Plans against a state; whatever is committed after it stays.</summary>
     public UndoPlan Plan(SubscriberState now)
     {
+        KeepLaterPhotoEdits(now);
         var open = _notes.Where(note => !Holds(note.Key, note.Value.Before)).ToList();
         var steps = open.Where(note => request.Overwrites || Holds(note.Key, note.Value.After))
             .ToDictionary(note => note.Key, note => note.Value.Before);
@@ -114,6 +115,24 @@ internal sealed class UndoTrace(UndoRequest request)
     private static bool AreSame(StoredVersion? one, StoredVersion? other) => one is { Item: null } && other is not null
         ? PropertyList.ToDictionary(one.Collection.Properties).ToHashSet().SetEquals(PropertyList.ToDictionary(other.Collection.Properties))
         : (one is null) == (other is null) && StoredVersion.AreSame(one?.Item, other?.Item);
+
+    /// <summary>Restates each change of a photo or of the albums as a change of the present version, if later changes were to other properties.</summary>
+    private void KeepLaterPhotoEdits(SubscriberState now)
+    {
+        foreach (var (place, note) in _notes.Where(note => note.Key.Collection.Kind == CollectionKind.Photos).ToList())
+        {
+            if (note is not { Before: { } before, After: { } after } || At(now, place) is not { } present || AreSame(present, after)
+                || (place.Item is not null && !ReferenceEquals(_origins.GetValueOrDefault(place), before))
+                || PhotoReversal.Apply(before, after, present, request.Overwrites) is not { } reversed)
+            {
+                continue;
+            }
+
+            _notes[place] = (reversed, present, note.At);
+            if (place.Item is not null)
+                _origins[place] = reversed;
+        }
+    }
 
     private void Spend(EntryChanges entry)
     {

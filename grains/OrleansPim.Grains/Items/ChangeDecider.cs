@@ -30,7 +30,7 @@ internal static class ChangeDecider
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Change }, Batch = ToStored(request.Batch) };
         for (var index = 0; index < request.Changes.Count; index++)
         {
-            var step = Decide(state, request.Changes[index]);
+            var step = PhotoPuts.Complete(state, request, Decide(state, request.Changes[index]), stamp);
             if (step.Refusal is null && FindLimit(state, request, request.Changes[index], step, stamp, mayStore) is { } limit)
                 step = Step.Refuse(limit);
             if (step.Refusal is null && maximumLength is { } maximum && IsTooLong(state, request.Changes[index], step, stamp, maximum))
@@ -78,7 +78,7 @@ internal static class ChangeDecider
         }
 
         var quota = state.QuotaOr(request.Quota);
-        if (StorageQuota.IsExceeded(state, change, quota))
+        if (StorageQuota.IsExceeded(state, change, quota, () => After(state, step, stamp)))
             return new ReachedLimit(LimitKind.Bytes, state.Bytes, quota ?? 0);
         return MayAddProperties(change) && IsOverfull(state, step, stamp)
             ? new ReachedLimit(LimitKind.PropertyBytes, state.PropertyBytes, SubscriberLimits.PropertyBytes)
@@ -195,23 +195,15 @@ internal static class StorageQuota
     /// <param name="state">The subscriber's state.</param>
     /// <param name="change">The change.</param>
     /// <param name="quota">In bytes; <see langword="null"/> for no limit.</param>
-    public static bool IsExceeded(SubscriberState state, Change change, long? quota)
+    /// <param name="after">Applies the change. Only the result tells whether a photo's content is new, or whether other photos share the replaced one.</param>
+    public static bool IsExceeded(SubscriberState state, Change change, long? quota, Func<SubscriberState> after)
     {
-        if (quota is not { } limit)
-            return false;
-        var growth = change switch
+        var mayExceed = quota is not null && change switch
         {
-            PutItem put => (put.Content?.Length ?? put.Body!.Length) - LengthOf(state, put.Collection, put.Name),
-            MoveItem { Copy: true } copy => LengthOf(state, copy.Collection, copy.Name) - LengthOf(state, copy.Destination, copy.DestinationName),
-            TransferCollection { Copy: true, WithoutItems: false } copy => LengthOf(state, copy.Collection) - LengthOf(state, copy.Destination),
-            _ => 0,
+            PutItem put => state.Bytes + (put.Content?.Length ?? put.Body!.Length) > quota,
+            _ => change is MoveItem { Copy: true } or TransferCollection { Copy: true, WithoutItems: false },
         };
-        return growth > 0 && state.Bytes + growth > limit;
+        var growth = mayExceed ? after().Bytes - state.Bytes : 0;
+        return growth > 0 && state.Bytes + growth > quota;
     }
-
-    private static long LengthOf(SubscriberState state, CollectionId collection) =>
-        FolderTree.Of(state, collection).Sum(one => one.Items.Items.Sum(item => item.Length));
-
-    private static long LengthOf(SubscriberState state, CollectionId collection, ItemName name) =>
-        state.FindCollection(collection)?.Items.Find(name.Value)?.Length ?? 0;
 }

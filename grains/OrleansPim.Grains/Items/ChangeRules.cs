@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.Feeds;
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Grains.Items;
@@ -170,6 +171,17 @@ internal static class ChangeRules
                 throw new InvalidException(InvalidReason.TooLarge, $"Only a photo or video may exceed {Limit} bytes.");
             if (!isUpgradeFinalized)
                 throw new InvalidException(InvalidReason.TooLarge, $"A photo or video is limited to {Limit} bytes until the operator finalizes the upgrade.");
+        }
+    }
+
+    /// <summary>Refuses to hide a photo while version 0.5.0 may run, which would show it.</summary>
+    /// <exception cref="InvalidException">The request hides one.</exception>
+    public static void CheckHiding(ChangeRequest request, bool requiresReader6)
+    {
+        if (!requiresReader6 && request.Changes.Select(change => (change as PutItem)?.Properties ?? (change as PutItemProperties)?.Properties)
+            .Any(properties => properties?.GetValueOrDefault(PhotoPropertyNames.Hidden) is not null))
+        {
+            throw new InvalidException(InvalidReason.UpgradeNotFinalized, "Photos cannot be hidden until the operator finalizes the upgrade.");
         }
     }
 

@@ -82,8 +82,8 @@ internal static class CollectionDecider
         var mutation = new CollectionPropertiesSet { Key = collection.Stored.Key };
         mutation.Changes.AddRange(PropertyList.ToChanges(change.Properties));
         var after = PropertyList.Change(collection.Stored.Properties, mutation.Changes);
-        return after?.Properties.Count > PutCollectionProperties.MaximumCount
-            ? Step.Refuse(new ReachedLimit(LimitKind.Properties, collection.Stored.Properties?.Properties.Count ?? 0, PutCollectionProperties.MaximumCount))
+        return PropertyLimit.FindForCollection(collection.Id, collection.Stored.Properties, after) is { } limit
+            ? Step.Refuse(limit)
             : Step.Do(new Mutation { CollectionPropertiesSet = mutation }, created: false);
     }
 

@@ -35,6 +35,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         if (isDeletion)
             CallContext.RaisePurpose(CallPurpose.Deletion);
         var ledger = await changes.OpenAsync(arrivedAt, cancellationToken);
+        ChangeRules.CheckHiding(request, subscriber.Settings.Regions.RequiresReader6);
         if (!isDeletion && subscriber.Residency is { } residency)
             await residency.ReserveAsync(request.Changes.Sum(change => BytesPerChange + ((change as PutItem)?.Body?.Length ?? 0)));
         if (bodies.LengthToMoveOut(ledger, request) is > 0 and var length)

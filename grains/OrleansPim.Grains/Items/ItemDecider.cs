@@ -65,8 +65,8 @@ internal static class ItemDecider
         var mutation = new ItemPropertiesSet { Key = collection.Stored.Key, Name = item.Name };
         mutation.Changes.AddRange(PropertyList.ToChanges(changes));
         var after = PropertyList.Change(present, mutation.Changes);
-        return after?.Properties.Count > PutCollectionProperties.MaximumCount
-            ? Step.Refuse(new ReachedLimit(LimitKind.Properties, present?.Properties.Count ?? 0, PutCollectionProperties.MaximumCount))
+        return PropertyLimit.FindForItem(collection.Id, present, after) is { } limit
+            ? Step.Refuse(limit)
             : Step.Do(new Mutation { ItemPropertiesSet = mutation }, created: false, ItemTag.Of(item));
     }
 

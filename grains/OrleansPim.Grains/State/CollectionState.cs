@@ -25,10 +25,5 @@ internal sealed record CollectionState(StoredCollection Stored, ItemIndex Items)
     public bool MayHaveChangedSince(long sequence) => sequence < Stored.Sequence;
 
     /// <summary>With other items, changed at <paramref name="sequence"/>.</summary>
-    public CollectionState With(ItemIndex items, long sequence)
-    {
-        var stored = Stored.Clone();
-        stored.Sequence = sequence;
-        return new CollectionState(stored, items);
-    }
+    public CollectionState With(ItemIndex items, long sequence) => new(Stored.At(sequence), items);
 }

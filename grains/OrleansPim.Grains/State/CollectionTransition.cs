@@ -15,7 +15,11 @@ internal static class CollectionTransition
         return state.With(new CollectionState(stored, ItemIndex.Empty)) with { Size = state.Size + StateSize.Of(stored) };
     }
 
-    public static SubscriberState Delete(SubscriberState state, CollectionDeleted mutation) => Delete(state, StoredShape.Check(mutation.Key).ToId());
+    public static SubscriberState Delete(SubscriberState state, CollectionDeleted mutation)
+    {
+        var id = StoredShape.Check(mutation.Key).ToId();
+        return Delete(state, id) with { Copies = state.Copies.Remove(FolderTree.Of(state, id)) };
+    }
 
     private static SubscriberState Delete(SubscriberState state, CollectionId id)
     {
@@ -43,7 +47,7 @@ internal static class CollectionTransition
             state = FolderTombstone.Bury(Delete(state, source.Id), source.Id, stamp);
         foreach (var collection in tree)
             state = Place(state, collection, FolderTree.Renamed(collection.Id, source.Id, target), mutation.Copy, stamp);
-        return StoredShape.Check(state);
+        return StoredShape.Check(mutation.Copy ? state with { Copies = state.Copies.Add(tree) } : state);
     }
 
     private static SubscriberState Place(SubscriberState state, CollectionState collection, CollectionId id, bool isCopy, EntryStamp stamp)

@@ -149,11 +149,23 @@ internal static class ItemTransition
         return Replace(state, collection, replaced, item, stamp);
     }
 
-    private static SubscriberState Replace(SubscriberState state, CollectionState collection, StoredItem? replaced, StoredItem item, EntryStamp stamp) =>
-        state.With(collection.With(collection.Items.Put(item), stamp.Sequence)) with { Size = state.Size + StateSize.Of(item) - StateSize.Of(replaced) };
+    private static SubscriberState Replace(SubscriberState state, CollectionState collection, StoredItem? replaced, StoredItem item, EntryStamp stamp)
+    {
+        state = state.With(collection.With(collection.Items.Put(item), stamp.Sequence));
+        return state with
+        {
+            Size = state.Size + StateSize.Of(item) - StateSize.Of(replaced),
+            Copies = state.Copies.Replace(collection.Id, replaced, item),
+            Records = collection.Id.Kind == CollectionKind.Photos ? state.Records.Follow(replaced, item, state.Collections.Values) : state.Records,
+        };
+    }
 
     private static SubscriberState Bury(SubscriberState state, CollectionState collection, StoredItem item, EntryStamp stamp) =>
-        state.With(collection.With(collection.Items.Bury(item.Name, stamp.Sequence), stamp.Sequence)) with { Size = state.Size - StateSize.Of(item) };
+        state.With(collection.With(collection.Items.Bury(item.Name, stamp.Sequence), stamp.Sequence)) with
+        {
+            Size = state.Size - StateSize.Of(item),
+            Copies = state.Copies.Replace(collection.Id, item, after: null),
+        };
 
     private static StoredItem Find(CollectionState collection, string name, EntryStamp stamp) => collection.Items.Find(name)
         ?? throw new CorruptReplicasException($"Entry {stamp.Sequence} refers to an item that does not exist.");

@@ -30,6 +30,9 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     /// <summary>The items whose body is stored as content. Such items are never packed, so a partial state has them all.</summary>
     public IEnumerable<StoredItem> WithContent => trees.Items.Where(item => item.Content is not null);
 
+    /// <summary>The items that have properties. They are never packed either.</summary>
+    public IEnumerable<StoredItem> WithProperties => trees.Items.Where(item => item.Properties is not null);
+
     /// <summary>Names of deleted items, with the sequences that deleted them.</summary>
     public IReadOnlyDictionary<string, long> Tombstones => trees.Tombstones;
 

@@ -9,7 +9,8 @@ namespace OrleansPim.Grains.State;
 /// <summary>Projects a state onto the summary that the head carries, and reads a summary back as a state without items. Pure.</summary>
 /// <remarks>
 /// The first form that fits is used: the plain summary, which version 0.4.0 reads too; the compressed summary, in which equal time zones take their
-/// space once; and the <em>outline</em>, a compressed summary without the properties of collections.
+/// space once; and the <em>outline</em>, a compressed summary without the properties of collections. Only the compressed forms have
+/// the bytes of copied photos.
 /// </remarks>
 internal static class StateSummary
 {
@@ -27,9 +28,9 @@ internal static class StateSummary
         if (state.Collections.Count > MaximumCollections)
             return null;
         var summary = Project(state, Plain);
-        return summary.CalculateSize() <= maximumLength
+        return state.Copies.Bytes == 0 && summary.CalculateSize() <= maximumLength
             ? summary.ToByteString()
-            : Compress(summary, maximumLength) ?? Compress(Project(state, Outline), maximumLength);
+            : Compress(summary, state.Copies, maximumLength) ?? Compress(Project(state, Outline), state.Copies, maximumLength);
     }
 
     /// <summary>The state that a head's summary describes.</summary>
@@ -38,7 +39,7 @@ internal static class StateSummary
     {
         try
         {
-            var state = Parse(head) is { } summary ? ToState(summary, head.Sequence) : null;
+            var state = Parse(head) is var (summary, copyBytes) ? ToState(summary, copyBytes, head.Sequence) : null;
             return state is not null && head.Digest is { } digest && digest.Summary != StateDigests.OfSummary(state) ? null : state;
         }
         catch (CorruptReplicasException)
@@ -49,15 +50,15 @@ internal static class StateSummary
 
     /// <summary>Whether a head has a valid summary that differs from the state which its entries add up to.</summary>
     public static bool Contradicts(LedgerHead head, SubscriberState state) =>
-        Parse(head) is { } summary && (!summary.Equals(Project(state, summary.Version)) || summary.Collections.Count != state.Collections.Count);
+        Parse(head) is var (summary, _) && (!summary.Equals(Project(state, summary.Version)) || summary.Collections.Count != state.Collections.Count);
 
-    private static ByteString? Compress(StoredSummary summary, int maximumLength)
+    private static ByteString? Compress(StoredSummary summary, PhotoCopies copies, int maximumLength)
     {
         var length = summary.CalculateSize();
         if (length > MaximumUncompressedLength)
             return null;
         var bytes = UnsafeByteOperations.UnsafeWrap(Brotli.Compress(summary.ToByteArray(), Brotli.Fast, headerLength: 0));
-        var compressed = new StoredSummary { Version = Compressed, Brotli = bytes, Length = length };
+        var compressed = new StoredSummary { Version = Compressed, Brotli = bytes, Length = length, CopyBytes = copies.Bytes };
         return compressed.CalculateSize() <= maximumLength ? compressed.ToByteString() : null;
     }
 
@@ -87,14 +88,15 @@ internal static class StateSummary
         return summary;
     }
 
-    private static StoredSummary? Parse(LedgerHead head)
+    private static (StoredSummary Summary, long CopyBytes)? Parse(LedgerHead head)
     {
         try
         {
             var summary = head.Summary is { } content ? StoredSummary.Parser.ParseFrom(content) : null;
+            var copyBytes = summary?.CopyBytes ?? 0;
             if (summary is { Version: Compressed })
                 summary = StoredSummary.Parser.ParseFrom(Brotli.Inflate(summary.Brotli.Span, summary.Length, MaximumUncompressedLength));
-            return summary is { Version: Plain or Outline } ? summary : null;
+            return summary is { Version: Plain or Outline } ? (summary, copyBytes) : null;
         }
         catch (Exception exception) when (exception is InvalidProtocolBufferException or CorruptReplicasException)
         {
@@ -102,7 +104,7 @@ internal static class StateSummary
         }
     }
 
-    private static SubscriberState ToState(StoredSummary summary, long sequence)
+    private static SubscriberState ToState(StoredSummary summary, long copyBytes, long sequence)
     {
         var (collections, devices) = (SubscriberState.Empty.Collections.ToBuilder(), SubscriberState.Empty.Devices.ToBuilder());
         long items = 0;
@@ -124,6 +126,7 @@ internal static class StateSummary
             Collections = collections.ToImmutable(),
             Devices = devices.ToImmutable(),
             Size = new StateSize((int)items, summary.Bytes, summary.PropertyBytes, summary.InlineBytes),
+            Copies = PhotoCopies.OfSummary(copyBytes),
             SchedulingSummary = summary.Scheduling,
             SummarizedDeletions = [.. summary.MassDeletions.Select(ToContract)],
         };

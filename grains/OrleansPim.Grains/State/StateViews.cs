@@ -41,6 +41,7 @@ internal static class StateViews
         Properties = PropertyList.ToDictionary(item.Properties),
         TakenAt = item.TakenAt.Length == 0 ? null : item.TakenAt,
         FileModifiedAt = item.HasFileModifiedUnixMs ? ToTime(item.FileModifiedUnixMs) : null,
+        UploadedAt = item.UploadedUnixMs == 0 ? null : ToTime(item.UploadedUnixMs),
         ScheduleTag = item.HasOrganizer ? ItemTag.OfVersion(item).ToETag() : null,
         ResyncStamp = resyncStamp,
     };

@@ -60,6 +60,7 @@ internal static class StoredShape
             && IsTime(item.CreatedUnixMs)
             && IsTime(item.ModifiedUnixMs)
             && IsTime(item.FileModifiedUnixMs)
+            && IsTime(item.UploadedUnixMs)
             && AreDistinct(item.Properties)
             && item.TakenAt.Length <= MaximumTimeLength
             && (item.Content is null || item.Content.Chunks.Append(item.Content.Sha256).All(hash => hash.Length == BlobHash.Length));

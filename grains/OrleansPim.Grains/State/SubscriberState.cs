@@ -43,8 +43,14 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>Items in all collections.</summary>
     public int ItemCount => Size.Items;
 
-    /// <summary>Bytes of all item bodies.</summary>
-    public long Bytes => Size.Bytes;
+    /// <summary>Bytes of all item bodies, with the content of equal photos counted once.</summary>
+    public long Bytes => Size.Bytes - Copies.Bytes;
+
+    /// <summary>Which photos have equal content.</summary>
+    public PhotoCopies Copies { get; init; } = PhotoCopies.None;
+
+    /// <summary>The records of the photos, by their bytes.</summary>
+    public PhotoRecords Records { get; init; } = PhotoRecords.None;
 
     /// <summary>Bytes of the client-settable properties of all items and collections.</summary>
     public long PropertyBytes => Size.PropertyBytes;
@@ -69,7 +75,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
 
     /// <summary>The heap that a state with items keeps, in bytes, to within about 30 %.</summary>
     public long EstimatedMemory => Bodies.EstimatedMemory + Requests.EstimatedMemory + (sizeof(char) * PropertyBytes)
-        + SchedulingState.EstimateMemory(Scheduling)
+        + SchedulingState.EstimateMemory(Scheduling) + Copies.EstimatedMemory + Records.EstimatedMemory
         + Collections.Values.Sum(collection => 700 + collection.Items.EstimatedMemory);
 
     /// <inheritdoc/>

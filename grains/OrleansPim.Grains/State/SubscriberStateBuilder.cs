@@ -108,6 +108,8 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
         return _state with
         {
             Collections = collections.ToImmutable(),
+            Copies = PhotoCopies.None.Add(collections.Values),
+            Records = PhotoRecords.Of(collections.Values),
             Requests = _requests.Build(),
             Bodies = bodies,
             UnknownRecords = _unknown.ToImmutable(),

@@ -8,8 +8,8 @@ namespace OrleansPim.Grains.Verification;
 /// <summary>Adds up, entry by entry, how much of what is stored for a subscriber is there for going back in time only.</summary>
 /// <param name="limit">How much there may be, in bytes, unless a plan of the account has ever had a higher quota.</param>
 /// <remarks>
-/// Every body counts from the entry on that replaces or deletes it, beside what entries take themselves. A body that lies under several names counts as
-/// often, though it is stored once. Not thread-safe.
+/// Every body counts from the entry on that replaces or deletes it, beside what entries take themselves. A copy of a photo counts from its upload on instead,
+/// because the state's bytes leave it out. Not thread-safe.
 /// </remarks>
 internal sealed class HistoryLength(long limit)
 {

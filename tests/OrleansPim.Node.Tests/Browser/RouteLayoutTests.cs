@@ -68,6 +68,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         new("/import/preview", "/import/preview{file}"),
         new("/invitations"),
         new("/photos/{**folder}", "/photos"),
+        new("/photos/{**folder}", "/photos?view=albums"),
         new("/photos/{**folder}", "/photos?photo=lake.jpg"),
         new("/settings"),
         new("/shares"),

@@ -14,6 +14,7 @@ public sealed class RouteLimitTests(GatewayHost host)
         0 KiB, or streamed files
           POST /api/v1/subscribers/{id}/import
         1024 KiB
+          PATCH /api/v1/subscribers/{id}/photos
           POST /agenda/new
           POST /agenda/{collection}/{item}/answer
           POST /agenda/{collection}/{item}/delete
@@ -76,9 +77,11 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /import
           POST /photos/{**folder}
         16 KiB
+          PATCH /api/v1/subscribers/{id}/albums/{album}
           PATCH /api/v1/subscribers/{id}/feeds/calendars/{collection}
           PATCH /api/v1/subscribers/{id}/invitations
           PATCH /api/v1/subscribers/{id}/profile
+          POST /api/v1/subscribers/{id}/albums
           POST /api/v1/subscribers/{id}/devices
           POST /api/v1/subscribers/{id}/feeds/calendars
           POST /api/v1/subscribers/{id}/feeds/links
@@ -114,6 +117,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           * /api/{**path}
           * /feed/{**path}
           DELETE /api/v1/subscribers/{id}/account
+          DELETE /api/v1/subscribers/{id}/albums/{album}
           DELETE /api/v1/subscribers/{id}/devices/{device}
           DELETE /api/v1/subscribers/{id}/feeds/calendars/{collection}
           DELETE /api/v1/subscribers/{id}/feeds/links/{link}
@@ -133,6 +137,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /agenda/{collection}/{item}/edit
           GET /api/v1/openapi.json
           GET /api/v1/subscribers/{id}/account
+          GET /api/v1/subscribers/{id}/albums
           GET /api/v1/subscribers/{id}/busy-time
           GET /api/v1/subscribers/{id}/changes
           GET /api/v1/subscribers/{id}/collections
@@ -149,6 +154,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /api/v1/subscribers/{id}/multiget
           GET /api/v1/subscribers/{id}/occurrences
           GET /api/v1/subscribers/{id}/orders
+          GET /api/v1/subscribers/{id}/photos
           GET /api/v1/subscribers/{id}/profile
           GET /api/v1/subscribers/{id}/push
           GET /api/v1/subscribers/{id}/search

@@ -22,12 +22,17 @@ public sealed class QuotaTests(GatewayHost host)
         var small = await PutAsync(phone, "small.jpg", new byte[available + 1]);
         var copy = await phone.SendAsync("COPY", phone.Photos + "0.jpg", (string?)null, ("Destination", phone.Photos + "copy.jpg"));
 
-        Assert.All([large, small, copy], answer =>
+        Assert.All([large, small], answer =>
         {
             Assert.Equal(507, answer.Code);
             Assert.Contains("quota-not-exceeded", answer.Preconditions);
         });
+
+        // A copy takes no room, and deleting one of two makes none.
+        Assert.Equal((201, (used, available)), (copy.Code, await ReadAsync(phone)));
         Assert.Equal(204, (await phone.SendAsync("DELETE", phone.Photos + "0.jpg")).Code);
+        Assert.Equal(507, (await PutAsync(phone, "large.jpg", new byte[GatewayHost.MaximumItemLength])).Code);
+        Assert.Equal(204, (await phone.SendAsync("DELETE", phone.Photos + "copy.jpg")).Code);
         Assert.Equal(201, (await PutAsync(phone, "large.jpg", new byte[GatewayHost.MaximumItemLength])).Code);
     }
 
@@ -45,6 +50,16 @@ public sealed class QuotaTests(GatewayHost host)
         Assert.Equal(204, (await PutAsync(phone, "1.jpg", new byte[10])).Code);
         Assert.Equal(200, (await phone.GetAsync(phone.Photos + "moved.jpg")).Code);
         Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
+    }
+
+    [Fact]
+    public async Task Replacing_one_of_two_copies_needs_room_for_the_new_content()
+    {
+        var phone = await host.NewPhoneAsync();
+        await FillAsync(phone);
+        await phone.SendAsync("COPY", phone.Photos + "0.jpg", (string?)null, ("Destination", phone.Photos + "copy.jpg"));
+
+        Assert.Equal(507, (await PutAsync(phone, "copy.jpg", [99, .. new byte[100_000]])).Code);
     }
 
     [Fact]

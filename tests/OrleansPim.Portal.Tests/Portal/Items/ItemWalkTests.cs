@@ -73,6 +73,7 @@ public sealed class ItemWalkTests(GatewayHost host, SharedChromium chromium) : I
         var person = await host.SignInAsync(owner.Phone, chromium);
 
         await person.FollowAsync("Photos");
+        await person.ToggleAsync("Add");
         await person.ChooseFileAsync("Add photos", "räv \"1\".svg", "<svg xmlns='http://www.w3.org/2000/svg'/>"u8.ToArray());
         await person.FollowAsync("Upload");
         await person.InspectAsync("photos");

@@ -67,6 +67,60 @@ public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium)
         }
     }
 
+    [Theory, InlineData(1280), InlineData(390)]
+    [Trait("Category", "Integration")]
+    public async Task Page_begins_with_photos_and_a_day_becomes_an_album_with_a_cover(int width)
+    {
+        using var owner = await FillAsync();
+        var screen = Screen.Of(width);
+        var page = await chromium.OpenAsync(screen);
+        await new Person(page).SignInAsync(host.Address, owner.Phone.Subscriber.Value, owner.Phone.Password!);
+        await page.GotoAsync(new Uri(host.Address, "/photos").AbsoluteUri);
+        Assert.InRange((await page.Locator(".photos img").First.BoundingBoxAsync())!.Y, 0, screen.Height / 3);
+        await InspectAsync("timeline");
+
+        await PointAsync(AriaRole.Link, "Sunday, 14 July 2024");
+        await FollowAsync(AriaRole.Button, "Album…");
+        await page.GetByLabel("Album title").FillAsync("Mia’s birthday");
+        await InspectAsync("to-album");
+        await FollowAsync(AriaRole.Button, "Add 6 photos");
+        await FollowAsync(AriaRole.Link, "Albums");
+        await FollowAsync(AriaRole.Link, "Mia’s birthday");
+        await FollowAsync(AriaRole.Link, "IMG_4122.jpg");
+        await FollowAsync(AriaRole.Button, "Edit…");
+        await page.GetByLabel("Caption").FillAsync("Eight candles");
+        await InspectAsync("edit");
+        await FollowAsync(AriaRole.Button, "Save");
+        await FollowAsync(AriaRole.Button, "Favourite");
+        await FollowAsync(AriaRole.Button, "Use as cover");
+        await InspectAsync("caption");
+        await FollowAsync(AriaRole.Link, "Back to Mia’s birthday");
+        await InspectAsync("album");
+        await PointAtAsync(page.Locator(".opener > summary"));
+        await page.GetByLabel("Album title").FillAsync("Mia is eight");
+        await FollowAsync(AriaRole.Button, "Rename");
+        await FollowAsync(AriaRole.Link, "Albums");
+        Assert.Contains("IMG_4122.jpg", await page.Locator(".covers a:has-text('Mia is eight') img").GetAttributeAsync("src"), StringComparison.Ordinal);
+        await InspectAsync("albums");
+        await FollowAsync(AriaRole.Link, "Folders");
+        await InspectAsync("folders");
+        await FollowAsync(AriaRole.Link, "School");
+        await InspectAsync("folder");
+
+        Task PointAtAsync(ILocator element) => screen.HasTouch ? element.TapAsync() : element.ClickAsync();
+
+        Task PointAsync(AriaRole role, string name) => PointAtAsync(page.Locator("main").GetByRole(role, new() { Name = name }).First);
+
+        Task FollowAsync(AriaRole role, string name) => page.NavigateByAsync(() => PointAsync(role, name));
+
+        async Task InspectAsync(string name)
+        {
+            await page.UntilAsync(AllLoaded);
+            if (!screen.HasTouch)
+                Assert.Equal(string.Empty, string.Join('\n', await page.InspectAsync($"photos-{name}")));
+        }
+    }
+
     [Fact]
     [Trait("Category", "Integration")]
     public async Task Tile_of_a_video_shows_its_first_frame_also_after_one_that_cannot_be_played()

@@ -87,7 +87,7 @@ public sealed class PhotoPagesTests(GatewayHost host)
     public async Task Photos_are_moved_beside_those_of_their_name_and_back_by_undo()
     {
         using var owner = await Owner.NewAsync(host);
-        await owner.PressAsync("/photos", "Create folder", ("name", "Lucia 2021"));
+        await owner.PressAsync("/photos?view=folders", "Create folder", ("name", "Lucia 2021"));
         var folder = $"{owner.Phone.Photos}Lucia%202021/";
         await owner.PutAsync($"{folder}a.jpg", "there");
         await owner.PutAsync($"{owner.Phone.Photos}a.jpg", "moved");

@@ -1,0 +1,110 @@
+using System.Globalization;
+using OrleansPim.Contracts.Photos;
+using OrleansPim.Formats.Search;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Photos;
+
+/// <summary>The photos that a page shows. Parameters select them, because any path below <c>/photos</c> may be a folder's.</summary>
+/// <param name="Folder">The folder, with those below it.</param>
+/// <param name="Kind">Which of its photos, or which overview.</param>
+internal sealed record PhotoScope(CollectionId Folder, PhotoScopeKind Kind = PhotoScopeKind.All)
+{
+    private const int MaximumTextLength = 200;
+
+    public static PhotoScope Root { get; } = new(CollectionId.Photos);
+
+    public static PhotoScope Albums { get; } = new(CollectionId.Photos, PhotoScopeKind.Albums);
+
+    /// <summary>The album of <see cref="PhotoScopeKind.Album"/>.</summary>
+    public Album? Album { get; init; }
+
+    /// <summary>The album for which photos are being selected.</summary>
+    public Album? Into { get; init; }
+
+    /// <summary>The words of <see cref="PhotoScopeKind.Search"/>.</summary>
+    public string Text { get; init; } = string.Empty;
+
+    /// <summary>The parameter that its address needs, if any.</summary>
+    public (string Name, string Value)? Parameter => Kind switch
+    {
+        PhotoScopeKind.All => Into is null ? null : ("for", Into.Id.Value),
+        PhotoScopeKind.Album => ("album", Album!.Id.Value),
+        PhotoScopeKind.Search when Text.Length > 0 => ("q", Text),
+        _ => ("view", Kind.ToString().ToLowerInvariant()),
+    };
+
+    public string Address => ItemAddress.OfFolder(Folder) + (Parameter is var (name, value) ? $"?{name}={Uri.EscapeDataString(value)}" : null);
+
+    public static PhotoScope Of(Album album) => new(CollectionId.Photos, PhotoScopeKind.Album) { Album = album };
+
+    /// <returns><see langword="null"/> if the address names an album or a view that does not exist.</returns>
+    public static PhotoScope? Read(Visit visit, CollectionId folder)
+    {
+        if (visit.Query("album") is { Length: > 0 } album)
+            return FindAlbum(visit, album) is { } shown ? Of(shown) : null;
+        if (visit.Query("for") is { Length: > 0 } into)
+            return FindAlbum(visit, into) is { } filled ? new PhotoScope(folder) { Into = filled } : null;
+        if (visit.Http.Request.Query.ContainsKey("q"))
+            return new PhotoScope(folder, PhotoScopeKind.Search) { Text = PhotoText.Clean(visit.Query("q"), MaximumTextLength) };
+        return visit.Query("view") switch
+        {
+            "" => new PhotoScope(folder),
+            "albums" => Albums,
+            "folders" => new PhotoScope(folder, PhotoScopeKind.Folders),
+            "favorites" => new PhotoScope(folder, PhotoScopeKind.Favorites),
+            "hidden" => new PhotoScope(folder, PhotoScopeKind.Hidden),
+            "search" => new PhotoScope(folder, PhotoScopeKind.Search),
+            _ => null,
+        };
+    }
+
+    public static Album? FindAlbum(Visit visit, string id) => Album.ListOf(visit.Info.Collections).FirstOrDefault(album => album.Id.Value == id);
+
+    /// <summary>The address with a further parameter.</summary>
+    public string With(string name, string value) => $"{Address}{(Parameter is null ? '?' : '&')}{name}={Uri.EscapeDataString(value)}";
+
+    /// <summary>The address of the page that begins after some photos.</summary>
+    public string AddressAt(int skip) => skip > 0 ? With("skip", skip.ToString(CultureInfo.InvariantCulture)) : Address;
+
+    /// <summary>The address of the viewer, which leafs through these photos.</summary>
+    public string AddressOf(PhotoDigest photo) => With("photo", photo.Path.From(Folder));
+
+    public string TitleFor(Visit visit) => Kind switch
+    {
+        PhotoScopeKind.Album => Album!.Title,
+        PhotoScopeKind.All => Into is null ? visit.NameOf(Folder) : visit.Words["photo.add-to", Into.Title],
+        PhotoScopeKind.Folders when Folder != CollectionId.Photos => visit.NameOf(Folder),
+        _ => visit.Words[$"photo.view.{Kind}"],
+    };
+
+    /// <summary>Whether a photo belongs here, apart from being hidden, which <see cref="PhotoList"/> decides.</summary>
+    public Func<PhotoDigest, bool> ToFilter()
+    {
+        var query = new SearchQuery(Text);
+        return photo => PhotoPath.Contains(Folder, photo.Collection) && Kind switch
+        {
+            PhotoScopeKind.Favorites => photo.IsFavorite,
+            PhotoScopeKind.Album => photo.Albums.Contains(Album!.Id),
+            PhotoScopeKind.Search => query.Words.Length > 0 && new SearchText($"{photo.Caption} {photo.Name} {photo.Collection.Name}").Matches(query),
+            _ => true,
+        };
+    }
+}
+
+/// <summary>The pages of the photos.</summary>
+internal enum PhotoScopeKind
+{
+    All,
+    Favorites,
+    Hidden,
+    Album,
+    Search,
+
+    /// <summary>The covers of the albums.</summary>
+    Albums,
+
+    /// <summary>The covers of the subfolders.</summary>
+    Folders,
+}

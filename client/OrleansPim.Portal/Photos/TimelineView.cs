@@ -1,0 +1,27 @@
+using System.Globalization;
+using NodaTime;
+
+namespace OrleansPim.Portal.Photos;
+
+/// <summary>One page of a timeline.</summary>
+/// <param name="Scope">Which photos.</param>
+/// <param name="Timeline">All of them.</param>
+/// <param name="Skip">How many come before this page.</param>
+internal sealed record TimelineView(PhotoScope Scope, Timeline Timeline, int Skip)
+{
+    /// <summary>One commit can move or delete a whole page, even of Live Photos, which have two files each.</summary>
+    public const int PageSize = ChangeRequest.MaximumChanges / 2;
+
+    /// <summary>The id of a day on its page.</summary>
+    public static string IdOf(LocalDate day) => day.ToString("'d'uuuu-MM-dd", CultureInfo.InvariantCulture);
+}
+
+/// <summary>One photo of a timeline, by its index.</summary>
+internal sealed record PhotoView(PhotoScope Scope, IReadOnlyList<PhotoDigest> Photos, int Index)
+{
+    /// <summary>Whether the video of a Live Photo is shown instead of its picture.</summary>
+    public bool ShowsMotion { get; init; }
+
+    /// <summary>Whether the server has libheif.</summary>
+    public bool DecodesHeif { get; init; }
+}

@@ -1,0 +1,47 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Items;
+
+/// <summary>Keeps a photo's date and record when an app uploads it again, under its own name or under another. Pure.</summary>
+/// <remarks>It only adds what every version applies alike, and what <see cref="RequestEffects"/> allows for a put.</remarks>
+internal static class PhotoPuts
+{
+    /// <summary>Completes the step of a change that is otherwise decided.</summary>
+    /// <param name="state">The state before the change.</param>
+    /// <param name="request">Its request. A batch may have no room for further mutations, and its author knows the records.</param>
+    /// <param name="step">The step, whose messages nobody else has yet.</param>
+    /// <param name="stamp">The entry's sequence and time.</param>
+    public static Step Complete(SubscriberState state, ChangeRequest request, Step step, EntryStamp stamp)
+    {
+        if (step.Mutations is not [{ ItemPut: { Key: { Kind: (int)CollectionKind.Photos } key, Item: var photo } } put, ..] || step.Outcome?.Tag is null)
+            return step;
+        var existing = state.FindCollection(key.ToId())!.Items.Find(photo.Name);
+        KeepDates(photo, existing, stamp);
+        if (request.Changes.Count > 1 || PhotoRecords.In(existing?.Properties).Any())
+            return step;
+
+        var set = new ItemPropertiesSet { Key = key, Name = photo.Name };
+        set.Changes.AddRange(state.Records.Find(ItemTag.Of(photo)).Select(property => new PropertyChange { Name = property.Name, Value = property.Value }));
+
+        // The upload matters more than the record. The request's own properties come last, and so win.
+        var fits = step.Mutations.Sum(mutation => mutation.CalculateSize()) + set.CalculateSize() <= ChangeRequest.MaximumStoredBytes
+            && state.PropertyBytes + set.CalculateSize() <= SubscriberLimits.PropertyBytes;
+        return set.Changes.Count > 0 && fits ? step with { Mutations = [put, new Mutation { ItemPropertiesSet = set }, .. step.Mutations.Skip(1)] } : step;
+    }
+
+    private static void KeepDates(StoredItem photo, StoredItem? existing, EntryStamp stamp)
+    {
+        if (existing is not null && ItemTag.Of(existing) == ItemTag.Of(photo))
+        {
+            // Versions before 0.6.0 stored the date of a sidecar here.
+            photo.TakenAt = photo.TakenAt.Length > 0 ? photo.TakenAt : existing.TakenAt;
+            if (!photo.HasFileModifiedUnixMs && existing.HasFileModifiedUnixMs)
+                photo.FileModifiedUnixMs = existing.FileModifiedUnixMs;
+        }
+
+        // A further field would keep an inline item out of a snapshot's packed blocks.
+        if (photo is { TakenAt: "", Content: not null })
+            photo.UploadedUnixMs = existing is { UploadedUnixMs: not 0 } ? existing.UploadedUnixMs : existing?.CreatedUnixMs ?? stamp.UnixMilliseconds;
+    }
+}

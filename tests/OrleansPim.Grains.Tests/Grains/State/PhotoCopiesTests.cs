@@ -1,0 +1,89 @@
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Content;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Photos;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Blobs;
+
+namespace OrleansPim.Tests.Grains.State;
+
+/// <summary>Goal: equal photos count once, however they came about, and albums have their own limit. Method: random changes against a plain count.</summary>
+public sealed class PhotoCopiesTests
+{
+    [Theory, InlineData(1), InlineData(2), InlineData(3)]
+    public void Bytes_are_those_of_the_distinct_contents_after_every_change_and_after_a_snapshot(int seed)
+    {
+        var (world, random, copied) = (new StateWorld(seed), new Random(seed), 0);
+        for (var step = 0; step < 300; step++)
+        {
+            world.Change(random.Next(8) switch
+            {
+                < 3 => Put(Folder(), Name(), random.Next(4)),
+                3 => new DeleteItem { Collection = Folder(), Name = Name() },
+                4 => new MoveItem { Collection = Folder(), Name = Name(), Destination = Folder(), DestinationName = Name(), Overwrite = true, Copy = Coin() },
+                5 => new TransferCollection { Collection = Folder(), Destination = Folder(), Overwrite = true, Copy = Coin() },
+                6 => new CreateCollection { Collection = Folder() },
+                _ => new DeleteCollection { Collection = Folder() },
+            });
+
+            var lengths = world.State.Collections.Values.SelectMany(collection => collection.Items.Items).Select(item => item.Length).ToList();
+            Assert.Equal((lengths.Distinct().Sum(), lengths.Distinct().Sum()), (world.State.Bytes, StateWorld.Reload(world.State).Bytes));
+            copied += lengths.Sum() > world.State.Bytes ? 1 : 0;
+        }
+
+        Assert.InRange(copied, 100, 300);
+
+        CollectionId Folder() => CollectionId.Photos with { Name = ((string[])["", "a", "b", "a/c"])[random.Next(4)] };
+
+        ItemName Name() => new($"{random.Next(3)}.jpg");
+
+        bool Coin() => random.Next(2) == 0;
+    }
+
+    [Fact]
+    public void Content_that_only_claims_the_hash_of_another_counts_in_full()
+    {
+        var (world, honest) = (new StateWorld(seed: 4), Put(CollectionId.Photos, new ItemName("a.jpg"), 1));
+
+        world.Change(honest, honest with { Name = new ItemName("b.jpg"), Content = honest.Content! with { Chunks = [new ChunkId(new string('f', 64))] } });
+
+        Assert.Equal(2 * honest.Content.Length, world.State.Bytes);
+    }
+
+    [Fact]
+    public void Summary_has_the_copies_only_where_version_5_does_not_compare_it()
+    {
+        var world = new StateWorld(seed: 5);
+        world.Change(Put(CollectionId.Photos, new ItemName("a.jpg"), 0), Put(CollectionId.Photos, new ItemName("b.jpg"), 0));
+
+        var outer = StoredSummary.Parser.ParseFrom(world.State.Summarize(8 * 1024));
+        var inner = StoredSummary.Parser.ParseFrom(Brotli.Inflate(outer.Brotli.Span, outer.Length, 64 * 1024));
+
+        Assert.Equal((10_000L, 20_000L, 0L), (outer.CopyBytes, inner.Bytes, inner.CopyBytes));
+    }
+
+    [Fact]
+    public void Albums_end_at_their_limit_and_leave_room_for_other_properties()
+    {
+        var world = new StateWorld(seed: 6);
+        foreach (var numbers in Enumerable.Range(0, PhotoPropertyNames.MaximumForAlbums).Chunk(1_000))
+        {
+            var titles = numbers.SelectMany(number => Album.SetTitle(AlbumId.Derive($"{number}"), "A").Properties).ToDictionary();
+            foreach (var some in titles.Chunk(PutCollectionProperties.MaximumCount))
+                Assert.True(world.Change(new PutCollectionProperties { Collection = CollectionId.Photos, Properties = some.ToDictionary() }).IsCommitted);
+        }
+
+        var name = new PutCollectionProperties { Collection = CollectionId.Photos, Properties = new Dictionary<string, string?> { ["{DAV:}x"] = "y" } };
+        Assert.Equal(LimitKind.Properties, world.Change(Album.SetTitle(AlbumId.Derive("more"), "B")).Refusal?.Limit?.Kind);
+        Assert.All([Album.SetTitle(AlbumId.Derive("7"), "Renamed"), name], change => Assert.True(world.Change(change).IsCommitted));
+        Assert.Equal(StateWorld.RecordsOf(world.State), StateWorld.RecordsOf(StateWorld.Reload(world.State)));
+    }
+
+    private static PutItem Put(CollectionId folder, ItemName name, int content) => new()
+    {
+        Collection = folder,
+        Name = name,
+        ContentType = "image/jpeg",
+        Content = new ContentReference { Sha256 = new string((char)('0' + content), 64), Length = 10_000 << content, Chunks = [new($"{content:x64}")] },
+    };
+}
