@@ -1,5 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using OrleansPim.Client.Photos;
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Photos;
@@ -111,7 +114,8 @@ public sealed partial class PhotoRecordPagesTests : IClassFixture<GatewayHost>
 
         await owner.PressAsync(Viewer, "Hide");
         await owner.PutAsync($"{owner.Phone.Photos}secret-again.jpg", Photo(3));
-        await owner.Phone.BatchAsync(Copy("secret-1.jpg"), Copy("secret-2.jpg"));
+        var (subscriber, stop) = (_host.Client.Subscriber(owner.Phone.Subscriber), TestContext.Current.CancellationToken);
+        await subscriber.ChangeAsync(new DeviceId("phone"), [Copy("secret-1.jpg"), Copy("secret-2.jpg")], stop);
 
         foreach (var address in pages)
             Assert.DoesNotMatch(@"/photo/[^""]*secret", (await owner.Browser.GetAsync(address)).Html);
@@ -123,9 +127,9 @@ public sealed partial class PhotoRecordPagesTests : IClassFixture<GatewayHost>
         Assert.Equal((1, 404), (NamesOn(hidden).Count, (await owner.Browser.GetAsync(Viewer)).Status));
         await owner.Browser.PressAsync(await owner.Browser.FollowAsync(hidden, "Select all"), "Unhide");
         Assert.Single(NamesOn(await owner.Browser.GetAsync(album)));
-        Assert.Empty((await owner.Phone.ReadJsonAsync("photos?hidden=true")).All("photos"));
+        Assert.Empty((await subscriber.Photos.FindAsync(new PhotoQuery { OnlyHidden = true }, stop)).Photos);
 
-        static object Copy(string name) => new { op = "put", kind = "photos", collection = "", name, bodyBase64 = Convert.ToBase64String(Photo(3)) };
+        static PutItem Copy(string name) => new() { Collection = CollectionId.Photos, Name = new ItemName(name), ContentType = "image/jpeg", Body = Photo(3) };
     }
 
     [Fact]
