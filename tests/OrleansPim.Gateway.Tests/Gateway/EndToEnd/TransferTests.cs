@@ -82,7 +82,7 @@ public sealed class TransferTests(GatewayHost host)
         var phone = await host.NewPhoneAsync();
         await phone.SendAsync("MKCOL", phone.Photos + "a/");
         for (var index = 0; index < 30; index++)
-            await phone.SendAsync("PUT", $"{phone.Photos}a/{index}", new ByteArrayContent(new byte[GatewayHost.SubscriberQuota / 40]));
+            await phone.SendAsync("PUT", $"{phone.Photos}a/{index}", new ByteArrayContent(new byte[(GatewayHost.SubscriberQuota / 40) + index]));
 
         var moved = await phone.SendAsync("MOVE", phone.Photos + "a/", (string?)null, ("Destination", phone.Photos + "b/"));
 

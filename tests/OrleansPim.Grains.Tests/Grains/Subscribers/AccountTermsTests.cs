@@ -237,10 +237,11 @@ public sealed class AccountTermsTests
     // The caller's default quota is 1 MiB, as a gateway would send it.
     private async Task<ReachedLimit?> PutPhotoAsync(string name, int mebibytes)
     {
-        var chunk = await Ann.WriteChunkAsync(new Immutable<byte[]>(new byte[MiB]), Stop);
+        var bytes = Enumerable.Repeat((byte)name[0], mebibytes * MiB).ToArray();
+        var chunk = await Ann.WriteChunkAsync(new Immutable<byte[]>(bytes[..MiB]), Stop);
         var content = new ContentReference
         {
-            Sha256 = Convert.ToHexStringLower(SHA256.HashData(new byte[mebibytes * MiB])),
+            Sha256 = Convert.ToHexStringLower(SHA256.HashData(bytes)),
             Length = mebibytes * MiB,
             Chunks = [.. Enumerable.Repeat(chunk, mebibytes)],
         };
