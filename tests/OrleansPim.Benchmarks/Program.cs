@@ -47,6 +47,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["subscriber"] = SubscriberBenchmark.RunAsync,
     ["uploads"] = stop => UploadsBenchmark.RunAsync(UploadsBenchmark.Mebibytes, stop),
     ["pages"] = PagesBenchmark.RunAsync,
+    ["photo-pages"] = PhotoPagesBenchmark.RunAsync,
     ["going-back"] = GoingBackBenchmark.RunAsync,
     ["rebuild"] = RebuildBenchmark.RunAsync,
     ["provision"] = ProvisionBenchmark.RunAsync,

@@ -29,7 +29,7 @@ internal static class StorageNotices
             yield return NoticeState.End(NoticeKind.PhotosRefused);
 
         bool IsAboveLevel(Change change) =>
-            change is not (DeleteItem or DeleteCollection) && (state.Bytes > level || StorageQuota.IsExceeded(state, change, level));
+            change is not (DeleteItem or DeleteCollection) && state.Bytes + (change is PutItem put ? put.Content?.Length ?? put.Body!.Length : 0) > level;
     }
 
     /// <summary>The mutations that go with a refused file.</summary>

@@ -15,6 +15,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           PATCH /api/v1/subscribers/{id}/uploads/{key}
           POST /api/v1/subscribers/{id}/import
         1024 KiB
+          PATCH /api/v1/subscribers/{id}/photos
           POST /agenda/new
           POST /agenda/{collection}/{item}/answer
           POST /agenda/{collection}/{item}/delete
@@ -78,9 +79,11 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /import
           POST /photos/{**folder}
         16 KiB
+          PATCH /api/v1/subscribers/{id}/albums/{album}
           PATCH /api/v1/subscribers/{id}/feeds/calendars/{collection}
           PATCH /api/v1/subscribers/{id}/invitations
           PATCH /api/v1/subscribers/{id}/profile
+          POST /api/v1/subscribers/{id}/albums
           POST /api/v1/subscribers/{id}/devices
           POST /api/v1/subscribers/{id}/feeds/calendars
           POST /api/v1/subscribers/{id}/feeds/links
@@ -117,6 +120,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           * /api/{**path}
           * /feed/{**path}
           DELETE /api/v1/subscribers/{id}/account
+          DELETE /api/v1/subscribers/{id}/albums/{album}
           DELETE /api/v1/subscribers/{id}/devices/{device}
           DELETE /api/v1/subscribers/{id}/feeds/calendars/{collection}
           DELETE /api/v1/subscribers/{id}/feeds/links/{link}
@@ -137,6 +141,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /agenda/{collection}/{item}/edit
           GET /api/v1/openapi.json
           GET /api/v1/subscribers/{id}/account
+          GET /api/v1/subscribers/{id}/albums
           GET /api/v1/subscribers/{id}/busy-time
           GET /api/v1/subscribers/{id}/changes
           GET /api/v1/subscribers/{id}/collections
@@ -154,6 +159,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /api/v1/subscribers/{id}/occurrences
           GET /api/v1/subscribers/{id}/orders
           GET /api/v1/subscribers/{id}/photo-backups
+          GET /api/v1/subscribers/{id}/photos
           GET /api/v1/subscribers/{id}/profile
           GET /api/v1/subscribers/{id}/push
           GET /api/v1/subscribers/{id}/search

@@ -53,6 +53,7 @@ public sealed class CheckCoverageTests(GatewayHost host)
             "DELETE /invitations/waiting/{invitation}", "PUT /invitations/blocked", "DELETE /invitations/blocked", "GET /profile", "PATCH /profile",
             "GET /devices", "POST /devices", "DELETE /devices/{device}", "POST /devices/{device}/reinstate", "GET /push", "PUT /push",
             "GET /photo-backups", "POST /photo-backups/{device}/dismiss",
+            "GET /photos", "PATCH /photos", "GET /albums", "POST /albums", "PATCH /albums/{album}", "DELETE /albums/{album}",
             "DELETE /push/{registration}", "GET /feeds", "POST /feeds/links", "DELETE /feeds/links/{link}",
             "GET /uploads", "GET /uploads/{key}", "PUT /uploads/{key}", "DELETE /uploads/{key}",
         ],
