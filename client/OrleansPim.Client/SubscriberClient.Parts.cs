@@ -28,7 +28,7 @@ public partial class SubscriberClient
 
     /// <inheritdoc/>
     public Task ExportAsync(Stream destination, CancellationToken cancellationToken) =>
-        new ArchiveExport(_policy.Time).WriteAsync(Own, destination, cancellationToken);
+        ArchiveExport.WriteAsync(Own, destination, cancellationToken);
 
     /// <summary>Returns a client with the service's own rights. Its caller decides what this subscriber may learn from it.</summary>
     internal SubscriberClient AsService(SubscriberId id) => Entry!.Operator.Subscriber(id);

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
-using OrleansPim.Client.Archive;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Dav.Resources;
@@ -131,7 +130,6 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<UploadEndpoint>();
         services.TryAddSingleton<HistoryEndpoints>();
         services.TryAddSingleton<ShareEndpoints>();
-        services.TryAddSingleton<ArchiveExport>();
         services.TryAddSingleton<FileImport>();
         services.TryAddSingleton<ArchiveSpools>();
         services.TryAddSingleton<ExportEndpoint>();

@@ -1,109 +1,118 @@
-using System.IO.Compression;
-using System.Text.Json;
+using OrleansPim.Contracts.History;
 
 namespace OrleansPim.Client.Archive;
 
 /// <summary>Everything a subscriber has, as one archive: the copy of their own.</summary>
-/// <remarks>
-/// Streams, one chunk in memory. If anything cannot be read, the export ends before the archive's directory is written, so
-/// that nobody keeps an incomplete archive for a whole one. Whatever the subscriber had from the beginning to the end is in it, wherever it
-/// was moved meanwhile, as it was at some moment of that time; what was moved may be in it twice.
-/// </remarks>
-internal sealed class ArchiveExport(TimeProvider time)
+/// <remarks>All items are listed before the first byte is written. Chunks are immutable and outlive their items, so later changes do not affect it.</remarks>
+internal static class ArchiveExport
 {
-    /// <summary>How often everything is gone over again because something left its place meanwhile.</summary>
-    private const int MaximumPasses = 100;
+    /// <summary>How often everything is listed again because something changed meanwhile, and because something left its place.</summary>
+    private const int ExactPasses = 3, MaximumPasses = 100;
 
-    // What an archive can say of a year.
-    private const int FirstYear = 1980;
-    private const int LastYear = 2107;
+    /// <summary>How many pages of the history are read to find an earlier archive again.</summary>
+    private const int MaximumHistoryPages = 50;
 
-    /// <summary>Writes the archive of the collections that the subscriber has now.</summary>
-    public async Task WriteAsync(SubscriberClient client, Stream destination, CancellationToken cancellationToken)
+    /// <summary>Writes the whole archive.</summary>
+    public static async Task WriteAsync(SubscriberClient client, Stream destination, CancellationToken cancellationToken)
     {
-        var info = await client.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
-        await WriteAsync(client, info.DeletedAt is null ? info : throw AccountDeletion.Refusal(), destination, cancellationToken).ConfigureAwait(false);
+        var layout = await PlanAsync(client, _ => { }, cancellationToken).ConfigureAwait(false);
+        await new ExportWriter(client, layout, destination, (0, layout.Length), checksums: null).WriteAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Writes the archive.</summary>
+    /// <summary>Lists what the subscriber has now.</summary>
     /// <param name="client">The subscriber's client.</param>
-    /// <param name="subscriber">The subscriber's collections when the export starts.</param>
-    /// <param name="destination">Receives the archive.</param>
+    /// <param name="reserve">Gets the memory that the list has so far, in bytes.</param>
     /// <param name="cancellationToken">Cancels the export.</param>
-    public async Task WriteAsync(SubscriberClient client, SubscriberInfo subscriber, Stream destination, CancellationToken cancellationToken)
+    public static async Task<ExportLayout> PlanAsync(SubscriberClient client, Action<long> reserve, CancellationToken cancellationToken)
     {
-        using var output = new ArchiveOutput(destination);
-        var archive = await ZipArchive.CreateAsync(output, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, cancellationToken)
-            .ConfigureAwait(false);
-
-        // Disposing the archive writes its directory, so a failure must not do that. The archive holds nothing but memory.
-        await WriteAsync(client, archive, subscriber, cancellationToken).ConfigureAwait(false);
-        await archive.DisposeAsync().ConfigureAwait(false);
-        await output.FlushAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private async Task WriteAsync(SubscriberClient client, ZipArchive archive, SubscriberInfo subscriber, CancellationToken cancellationToken)
-    {
-        var startedAt = time.GetUtcNow();
-        var entries = new Dictionary<string, ManifestEntry>(StringComparer.Ordinal);
-        for (var pass = 1; ; pass++)
+        var before = await ReadInfoAsync(client, cancellationToken).ConfigureAwait(false);
+        for (var pass = 1; pass <= MaximumPasses; pass++)
         {
-            foreach (var collection in subscriber.Collections)
-                await WriteAsync(client, archive, collection.Id, entries, cancellationToken).ConfigureAwait(false);
-            if (!await Departures.AnyAsync(client, subscriber, cancellationToken).ConfigureAwait(false))
-                break;
-
-            // What left a place that was still to be listed may have come to one that was listed before.
-            if (pass == MaximumPasses)
-                throw new UnavailableException("The export could not be completed because too many items were moved or deleted while it ran.");
-            subscriber = await client.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
-        }
-
-        var manifest = new Manifest(client.Id.Value, startedAt, [.. subscriber.Collections.Select(ManifestCollection.Of)], [.. entries.Values]);
-        var output = await archive.CreateEntry(Manifest.Path).OpenAsync(cancellationToken).ConfigureAwait(false);
-        await using (output.ConfigureAwait(false))
-            await JsonSerializer.SerializeAsync(output, manifest, JsonSerializerOptions.Web, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Writes those items of a collection that were not written in an earlier pass.</summary>
-    private static async Task WriteAsync(
-        SubscriberClient client, ZipArchive archive, CollectionId collection, Dictionary<string, ManifestEntry> entries, CancellationToken cancellationToken)
-    {
-        var request = new ListRequest { Collection = collection, WithBodies = true };
-        await foreach (var item in client.ListExistingAsync(request, cancellationToken).ConfigureAwait(false))
-        {
-            var path = ArchivePath.Write(item.Info.Collection, item.Info.Name);
-            if (!entries.ContainsKey(path))
-                entries.Add(path, await WriteAsync(client, archive, path, item, cancellationToken).ConfigureAwait(false));
-        }
-    }
-
-    private static async Task<ManifestEntry> WriteAsync(
-        SubscriberClient client, ZipArchive archive, string path, Item item, CancellationToken cancellationToken)
-    {
-        // Photos as well: programs that read an archive as a stream find the end of a file only if it is compressed.
-        var entry = archive.CreateEntry(path, CompressionLevel.Fastest);
-        if (item.Info.ModifiedAt.Year is >= FirstYear and <= LastYear)
-            entry.LastWriteTime = item.Info.ModifiedAt;
-        var output = await entry.OpenAsync(cancellationToken).ConfigureAwait(false);
-        await using (output.ConfigureAwait(false))
-        {
-            if (item.Body is { } body)
+            var (files, memory) = (new List<ExportFile>(), 0L);
+            foreach (var collection in before.Collections)
             {
-                await output.WriteAsync(body, cancellationToken).ConfigureAwait(false);
+                var request = new ListRequest { Collection = collection.Id, WithBodies = true };
+                await foreach (var item in client.ListExistingAsync(request, cancellationToken).ConfigureAwait(false))
+                {
+                    files.Add(ExportFile.Of(item, collection.Id));
+                    reserve(memory += files[^1].Memory);
+                }
             }
-            else
-            {
-                var content = item.Info.Content ?? throw new CorruptException($"Item {item.Info.Name} has neither body nor content.");
-                await foreach (var chunk in client.ReadContentAsync(content, cancellationToken).ConfigureAwait(false))
-                    await output.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
-            }
+
+            // What left a place that was still to be listed may have come to one that was listed before. Other changes only keep a download from resuming.
+            var after = await ReadInfoAsync(client, cancellationToken).ConfigureAwait(false);
+            if (after.Sequence == before.Sequence || (pass >= ExactPasses && !await Departures.AnyAsync(client, before, cancellationToken).ConfigureAwait(false)))
+                return new ExportLayout(client.Id, before.Sequence, before.Collections, files);
+            before = after;
         }
 
-        return new ManifestEntry(path, item.Info.ContentType, item.Info.ETag.Value, item.Info.Properties.Count == 0 ? null : item.Info.Properties)
+        throw new UnavailableException("The export could not be completed because too many items were moved or deleted while it ran.");
+    }
+
+    /// <summary>Finds an earlier archive again, by reverting the later changes in the list.</summary>
+    /// <param name="client">The subscriber's client.</param>
+    /// <param name="now">The present archive.</param>
+    /// <param name="tag">The <see cref="ExportLayout.Tag"/> of the earlier one.</param>
+    /// <param name="reserve">Gets the further memory that this takes, in bytes.</param>
+    /// <param name="cancellationToken">Cancels the export.</param>
+    /// <returns><see langword="null"/> if the history does not yield the same bytes, as after a change of a collection's properties.</returns>
+    public static async Task<ExportLayout?> FindAsync(
+        SubscriberClient client, ExportLayout now, string tag, Action<long> reserve, CancellationToken cancellationToken)
+    {
+        if (now.Matches(tag))
+            return now;
+        if (ExportLayout.SequenceOf(tag) is not { } sequence || sequence >= now.Sequence)
+            return null;
+        var collections = now.Collections.Where(collection => collection.CreatedSequence <= sequence).ToList();
+        if (collections.Count == 0)
+            return null;
+
+        // New items are the usual change, and need no history.
+        var unchanged = now.Items.Where(file => file.Sequence <= sequence);
+        if (new ExportLayout(client.Id, sequence, collections, unchanged) is var layout && layout.Matches(tag))
+            return layout;
+        if (await ReadPastAsync(client, new ChangeSpan(sequence + 1, now.Sequence, null), reserve, cancellationToken).ConfigureAwait(false) is not { } past)
+            return null;
+        layout = new ExportLayout(
+            client.Id, sequence, collections, now.Items.Where(file => !past.ContainsKey(file.Path)).Concat(past.Values.OfType<ExportFile>()));
+        return layout.Matches(tag) ? layout : null;
+    }
+
+    private static async Task<SubscriberInfo> ReadInfoAsync(SubscriberClient client, CancellationToken cancellationToken) =>
+        await client.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false) is { DeletedAt: null } info
+            ? info
+            : throw AccountDeletion.Refusal();
+
+    /// <summary>What each path that some entries changed held before them; <see langword="null"/> if the history is too long or gone.</summary>
+    private static async Task<Dictionary<string, ExportFile?>?> ReadPastAsync(
+        SubscriberClient client, ChangeSpan span, Action<long> reserve, CancellationToken cancellationToken)
+    {
+        var (past, memory) = (new Dictionary<string, ExportFile?>(StringComparer.Ordinal), 0L);
+        var pages = Paging.ReadAsync(
+            (ChangeId? from) => client.History.GetDetailsAsync(new DetailsRequest(span, from ?? default, OnlyRemovals: false), cancellationToken),
+            page => page.Next);
+        try
         {
-            TakenAt = item.Info.TakenAt,
-        };
+            await foreach (var page in pages.Take(MaximumHistoryPages).ConfigureAwait(false))
+            {
+                foreach (var change in page.Changes)
+                {
+                    if (change.Before is { } before && ExportFile.Of(before, before.Info.Collection) is var file && past.TryAdd(file.Path, file))
+                        reserve(memory += file.Memory);
+                    if (change.After is { Info: var after })
+                        past.TryAdd(ArchivePath.Write(after.Collection, after.Name), null);
+                }
+
+                if (page.Next is null)
+                    return past;
+            }
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.HistoryLost)
+        {
+            // The download starts again.
+        }
+
+        return null;
     }
 }
 

@@ -21,6 +21,9 @@ internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowan
     public async Task<string> TagAsync(CancellationToken cancellationToken) => _tag ??= Convert.ToHexStringLower(await ReadAsync(
         ImportLimits.ArchiveBytes, null, bytes => SHA256.HashDataAsync(bytes, cancellationToken).AsTask(), cancellationToken))[..ETag.Length];
 
+    /// <summary>Reserves the memory for what the import keeps of it until its end.</summary>
+    public void Keep(long bytes) => memory.Keep(bytes);
+
     /// <summary>Its first bytes, which are not verified.</summary>
     public Task<byte[]> ReadStartAsync(int length, CancellationToken cancellationToken) => ReadAsync(length, null, async bytes =>
     {

@@ -10,8 +10,8 @@ namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Stores what an archive holds: our own, or one with the files of other programs.</summary>
 internal sealed class ArchiveImport(
-    ImportCall call, ImportCollections collections, ImportBatch batch, ForeignImport foreign, ImportTally tally, ImportAllowance allowance,
-    ImportMemory memory, GatewayOptions options)
+    ImportCall call, ImportCollections collections, ImportBatch batch, ForeignImport foreign, ArchiveParts parts, ImportTally tally,
+    ImportAllowance allowance, ImportMemory memory, GatewayOptions options)
 {
     private const string Damaged = "The file is damaged or is compressed in an unsupported format.";
     private const int LoginHeaderLength = 64;
@@ -44,7 +44,7 @@ internal sealed class ArchiveImport(
         /// <summary>The task lists of Google Takeout.</summary>
         GoogleTasks,
 
-        /// <summary>Google's description of a photo or album.</summary>
+        /// <summary>A service's description of photos or an album.</summary>
         Metadata,
 
         /// <summary>Task lists among the files of another Google product.</summary>
@@ -61,6 +61,7 @@ internal sealed class ArchiveImport(
         await using var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes, KeepDirectory);
         await using var archive = await TryOpenAsync(limited);
         limited.IsLifted = true;
+        tally.Report?.IsArchive = true;
         if (archive?.Entries.Count > ImportLimits.ArchiveEntries)
             throw HttpRefusal.BadRequest($"An archive is limited to {ImportLimits.ArchiveEntries} files.");
         await ImportAsync(new ArchiveFiles(archive is null ? await SalvageAsync(file) : [.. archive.Entries.Select(ArchiveEntry.Of)]));
@@ -121,13 +122,16 @@ internal sealed class ArchiveImport(
         var others = files.FindAll(file => !listed.ContainsKey(file.Path) && !ArchivePath.IsOfExport(file.Path) && products.IsOfOtherProduct(file.Path));
         others.ForEach(file => tally.Skip(file.Path, SkipReason.OtherProduct));
         files = [.. files.Except(others)];
-        var contactPhotos = await foreign.FindContactPhotosAsync(files);
+        var apple = new ApplePhotos(files, memory, call.Cancellation);
+        var contactPhotos = await foreign.FindContactPhotosAsync(files.Where(file => !apple.IsTable(file.Path)));
         files.RemoveAll(file => contactPhotos.Contains(file.Path));
-        var photos = await ArchivePhotos.ReadAsync(call, _items, tally, options, sidecars, products, files);
+        var sources = new ArchiveSources(products, new TakeoutPhotos(files, sidecars, products, call.Cancellation), apple);
+        var photos = new ArchivePhotos(call, _items, batch, tally, memory, sources);
+        await photos.ReadAsync(files, parts);
         call.Progress.Expect(files);
 
         // Contacts and calendars come first: they take seconds, and photos may take an hour or fill the quota.
-        foreach (var file in files.OrderBy(file => !UploadReader.IsPhoto(file.Path) ? 0 : TakeoutLayout.IsInYearFolder(file.Path) ? 2 : 1))
+        foreach (var file in files.OrderBy(file => !UploadReader.IsPhoto(file.Path) && !photos.Contains(file) ? 0 : TakeoutLayout.IsInYearFolder(file.Path) ? 2 : 1))
         {
             await tally.CheckpointAsync();
             await ImportAsync(file, listed.GetValueOrDefault(file.Path), photos);
@@ -135,7 +139,7 @@ internal sealed class ArchiveImport(
             call.Progress.Finish(file);
         }
 
-        await photos.CompleteAsync(batch, files);
+        await photos.CompleteAsync(files, parts);
 
         // Not refused: whoever splits a long archive has the list in one part only.
         if (missing.Count > 0)
@@ -167,7 +171,7 @@ internal sealed class ArchiveImport(
         var path when ForeignImport.KindOf(path) is { } kind && !await IsItemAsync(file, kind) => FileKind.Foreign,
         var path when ArchivePath.IsOfExport(path) => FileKind.Own,
         var path when path.Split('/').Contains("..") => FileKind.Outside,
-        var path when UploadReader.IsPhoto(path) => FileKind.Photo,
+        _ when photos.Contains(file) => FileKind.Photo,
         var path when photos.IsMetadata(path) => FileKind.Metadata,
         var path when await IsGoogleTasksAsync(file) => TakeoutProducts.MaySupplyTasks(path) ? FileKind.GoogleTasks : FileKind.OtherProduct,
         _ when await MayBeContactTableAsync(file) => FileKind.Table,

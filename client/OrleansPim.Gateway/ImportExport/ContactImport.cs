@@ -30,18 +30,25 @@ internal sealed class ContactImport(
         // Takeout repeats a contact in the folder of each of its labels.
         if (!_seen.Add((book, XxHash128.HashToUInt128(body))))
         {
-            tally.Repeat();
+            if (tally.Products.IsChosen(ImportProduct.Contacts))
+                tally.Repeat();
             return;
         }
 
+        if (!tally.Products.Admit(ImportProduct.Contacts, body.Length))
+            return;
         var (picture, fields) = (ContactPhotoReader.HasPhoto(card) ? null : Photos.Take(card.Uid), ContactFields.Of(card));
         var key = ContactKey.Of(fields, (DifferentPeople.MarkOf(card.Uid), string.Empty));
         if (_uids.IsOfAnother(book, card, key))
             card = VCard.Read(body = ForeignUid.Put(ComponentReader.Read(body), ForeignUid.Of(body)));
         if (fields.Categories.Any(GoogleGroups.Contains))
             card = VCard.Read(body = GroupEdit.SetCategories(body, [], GoogleGroups));
+        var keys = KeysOf(path, book, card.Uid, key);
+        if (batch.Log.IsKept && await WasDeletedAsync(path, book, body, card.Uid, key, keys))
+            return;
         if (picture is not null)
         {
+            keys = [.. keys, KeyOf(picture)];
             if (batch.Compares && !batch.Replaces && await _known.FindByUidAsync(book, card.Uid) is { } name)
             {
                 if (!await TryAddPhotoAsync(book, name, picture))
@@ -52,19 +59,21 @@ internal sealed class ContactImport(
             card = VCard.Read(body = await photoReader.TryEmbedAsync(body, picture) ?? body);
         }
 
-        if (batch.Compares && choices.Merges && await TryMergeAsync(path, book, body, card, key))
+        if (batch.Compares && choices.Merges && await TryMergeAsync(path, book, body, card, key, keys))
             return;
         var (uid, component, type) = UploadReader.IdentifyOwn(body, book.Kind);
         await collections.EnsureAsync(book, []);
         await batch.AddAsync(
             path,
             new PutItem { Collection = book, Name = ForeignImport.NameOf(uid, book.Kind), Body = body, ContentType = type, Uid = uid, Component = component },
-            null);
+            null, keys: keys);
     }
 
     /// <summary>Gives the remaining pictures to existing contacts of their names, and reports the others.</summary>
     public async Task FinishAsync()
     {
+        if (!tally.Products.IsChosen(ImportProduct.Contacts))
+            return;
         var used = new HashSet<ItemName>();
         foreach (var picture in Photos.Unmatched)
         {
@@ -100,22 +109,39 @@ internal sealed class ContactImport(
         }
     }
 
-    /// <summary>Adds a picture to a stored contact that has none.</summary>
+    /// <summary>The first key is that of the UID. Takeout has no UIDs, so a contact that was edited at Google is known only by its name and numbers.</summary>
+    private static ulong[] KeysOf(string path, CollectionId book, string uid, ContactKey contact) =>
+    [
+        ImportLog.KeyOf("contact", book.Name, uid),
+        .. (TakeoutLayout.FoldersOf(path) is null ? [] : Duplicates.StrictKeysOf(contact)).Select(key => ImportLog.KeyOf("person", book.Name, key)),
+    ];
+
+    private static ulong KeyOf(ArchiveFile picture) => ImportLog.KeyOf("portrait", ContactPhotos.KeyOf(picture), $"{PhotoCopies.KeyOf(picture)}");
+
+    private async Task<bool> WasDeletedAsync(string path, CollectionId book, byte[] body, string uid, ContactKey contact, ulong[] keys)
+    {
+        if (await _known.FindByUidAsync(book, uid) is null)
+            return await _known.FindAsync(book, uid, contact) is null && batch.Log.SkipsDeleted(() => $"{path}: {ItemTitle.Of(body)}", keys);
+        batch.Log.Add(keys);
+        return false;
+    }
+
+    /// <summary>Adds a picture to a stored contact that has none, unless the subscriber has removed it.</summary>
     private async Task<bool> TryAddPhotoAsync(CollectionId book, ItemName name, ArchiveFile picture)
     {
-        if (await ReadAsync(book, name, 0) is not var (there, body, own) || ContactPhotoReader.HasPhoto(own)
+        if (batch.Log.StaysDeleted(KeyOf(picture)) || await ReadAsync(book, name, 0) is not var (there, body, own) || ContactPhotoReader.HasPhoto(own)
             || await photoReader.TryEmbedAsync(BodyReader.ToArray(body), picture) is not { } updated)
         {
             return false;
         }
 
-        await UpdateAsync(picture.Path, there, own, body, updated);
+        await UpdateAsync(picture.Path, there, own, body, updated, [KeyOf(picture)]);
         return true;
     }
 
     /// <summary>Merges a contact into that of the same person with another UID.</summary>
     /// <returns><see langword="false"/> if there is none.</returns>
-    private async ValueTask<bool> TryMergeAsync(string path, CollectionId book, byte[] source, VCard card, ContactKey key)
+    private async ValueTask<bool> TryMergeAsync(string path, CollectionId book, byte[] source, VCard card, ContactKey key, ulong[] keys)
     {
         if (await _known.FindAsync(book, card.Uid, key) is not { } name || await ReadAsync(book, name, source.Length) is not var (there, body, own)
             || !Duplicates.AreSame(ContactKey.Of(ContactFields.Of(own), DifferentPeople.Of(there)), key))
@@ -126,7 +152,8 @@ internal sealed class ContactImport(
         byte[]? merged;
         try
         {
-            merged = ContactMerge.Add(body, own, source, options.MaximumItemLength);
+            // What an earlier import merged and the contact lacks, the subscriber has removed.
+            merged = batch.Log.StaysDeleted(keys[0]) ? null : ContactMerge.Add(body, own, source, options.MaximumItemLength);
         }
         catch (ItemTooLargeException)
         {
@@ -135,10 +162,14 @@ internal sealed class ContactImport(
         }
 
         References.Add(card.Uid, own.Uid);
-        if (merged is null)
-            tally.Keep(VCard.ComponentName, source);
-        else
-            await UpdateAsync(path, there, own, body, merged);
+        if (merged is not null)
+        {
+            await UpdateAsync(path, there, own, body, merged, keys);
+            return true;
+        }
+
+        batch.Log.Add(keys);
+        tally.Keep(VCard.ComponentName, source);
         return true;
     }
 
@@ -153,7 +184,7 @@ internal sealed class ContactImport(
             : null;
     }
 
-    private Task UpdateAsync(string path, ItemInfo there, VCard own, ReadOnlyMemory<byte> before, byte[] after)
+    private Task UpdateAsync(string path, ItemInfo there, VCard own, ReadOnlyMemory<byte> before, byte[] after, ulong[] keys)
     {
         var put = new PutItem
         {
@@ -165,6 +196,6 @@ internal sealed class ContactImport(
             Component = VCard.ComponentName,
             IfMatch = there.ETag,
         };
-        return batch.AddAsync(path, put, null, BodyReader.ToArray(before));
+        return batch.AddAsync(path, put, null, BodyReader.ToArray(before), keys);
     }
 }

@@ -1,3 +1,4 @@
+using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;
@@ -24,6 +25,8 @@ internal sealed class EventImport(
     public async Task AddAsync(string path, CollectionId? target, ForeignObject read, byte[] body)
     {
         var (uid, component, type) = UploadReader.IdentifyOwn(body, CollectionKind.Calendar);
+        if (!tally.Products.Admit(ImportProducts.OfComponent(component), body.Length))
+            return;
         var isTask = component == "VTODO";
         var chosen = target ?? choices.Calendar;
         var named = chosen is null && read.CalendarName is { } name ? collections.FindNamed(name, component) : null;
@@ -37,6 +40,11 @@ internal sealed class EventImport(
             Uid = uid,
             Component = component,
         };
+
+        // A scheduling message is not an export: whoever imports one wants it applied.
+        ulong[] keys = read.Method is null ? [ImportLog.KeyOf("event", uid), ImportLog.KeyOf("event", uid, collection.Name)] : [];
+        if (batch.Log.IsKept && keys is [var anywhere, var here] && await WasRemovedAsync(path, put, anywhere, here))
+            return;
         if (batch.Compares && read.Method is null && await _events.FindElsewhereAsync(collection, uid) is var (other, otherName))
         {
             // A calendar that the caller chose gets its copy. Otherwise the event stays where the subscriber has it.
@@ -47,7 +55,7 @@ internal sealed class EventImport(
 
         await collections.EnsureAsync(put.Collection, []);
         if (!batch.Compares || !await TryUpdateAsync(path, put, read.Method))
-            await batch.AddAsync(path, put, null);
+            await batch.AddAsync(path, put, null, keys: keys);
     }
 
     /// <summary>Reports what concerns the whole import.</summary>
@@ -65,6 +73,21 @@ internal sealed class EventImport(
             tally.Note(
                 $"The file has newer versions of existing events (at least {_newer}), which were not imported. "
                 + "To import them, use existing=replace.", new ImportRemark("newer", _newer));
+    }
+
+    /// <summary>Whether the subscriber deleted an event after an earlier import, or moved it to another calendar.</summary>
+    private async Task<bool> WasRemovedAsync(string path, PutItem put, ulong anywhere, ulong here)
+    {
+        if (await _events.ListCalendarsAsync(put.Uid!) is not { } calendars)
+            return false;
+        if (calendars.Count == 0)
+            return batch.Log.SkipsDeleted(() => $"{path}: {ItemTitle.Of(put.Body!)}", anywhere);
+        var isHere = calendars.Contains(put.Collection);
+        batch.Log.Add(anywhere, isHere ? here : anywhere);
+        if (isHere || !batch.Log.StaysDeleted(here))
+            return false;
+        tally.Keep(put.Component!, put.Body!);
+        return true;
     }
 
     /// <summary>Applies a scheduling message to the stored event. An export changes no stored event, but its newer versions are counted.</summary>

@@ -29,10 +29,16 @@ internal sealed record ImportChoices(bool Replaces, bool IsPreview, Encoding? Ch
 
     /// <summary>Whether a contact is put together with the same person who is there under another UID.</summary>
     public bool Merges { get; init; } = true;
+
+    /// <summary>The products that are left out.</summary>
+    public IReadOnlyCollection<ImportProduct> Without { get; init; } = [];
+
+    /// <summary>Whether items are imported again that the subscriber deleted after an earlier import.</summary>
+    public bool RestoresDeleted { get; init; }
 }
 
 /// <summary>Stores what is in one file: an archive, or what another program made. Deletes nothing; what is there already stays, unless the caller asks to replace it.</summary>
-internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, GatewayLimits limits, IOptions<GatewayOptions> options)
+internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, GatewayLimits limits, TimeProvider time, IOptions<GatewayOptions> options)
 {
     /// <param name="call">Whose file.</param>
     /// <param name="file">The file.</param>
@@ -41,28 +47,39 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
     /// <exception cref="HttpRefusal">The file is none of what is taken; or 429 or 503: there is no memory for it.</exception>
     public async Task<ImportResultModel> ImportAsync(ImportCall call, FileStream file, ImportChoices choices, ImportReport? report = null)
     {
-        var tally = new ImportTally(report, call.Progress);
-        var batch = new ImportBatch(call, tally, locks, options.Value.SubscriberQuota, choices.Replaces, choices.IsPreview);
-        var collections = new ImportCollections(call, tally, choices);
-        await collections.ReadAsync();
-        var (allowance, rereads) = (new ImportAllowance(), new RereadBudget());
+        var (allowance, rereads, room) = (new ImportAllowance(), new RereadBudget(), new ImportRoom(call));
+        var tally = new ImportTally(report, call.Progress, room, new ImportProducts(choices.Without));
         using var memory = new ImportMemory(limits, call.Subscriber.Id);
+        var logFiles = new ImportLogFiles(call, tally, (await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation)).ImportLogFiles);
+        var log = new ImportLog(logFiles, tally, memory, choices);
+        await log.ReadAsync();
+        var batch = new ImportBatch(call, tally, log, locks, options.Value.SubscriberQuota, choices.Replaces, choices.IsPreview);
+        var collections = new ImportCollections(call, tally, log, choices);
+        await collections.ReadAsync();
         var photoReader = new ContactPhotoReader(call, tally, thumbnails, options.Value);
         var contacts = new ContactImport(call, collections, batch, tally, rereads, photoReader, options.Value, choices);
         var foreign = new ForeignImport(
             call, new ForeignReader(call, tally, memory, options.Value, choices.Zone), contacts,
             new EventImport(call, collections, batch, tally, rereads, choices), tally, allowance, memory, options.Value, choices);
         var start = await ReadStartAsync(file, call.Cancellation);
-        if (start is [(byte)'P', (byte)'K', ..])
-            await new ArchiveImport(call, collections, batch, foreign, tally, allowance, memory, options.Value).ImportAsync(file);
+        var parts = new ArchiveParts(logFiles, memory, time);
+        if (IsArchive(start))
+            await new ArchiveImport(call, collections, batch, foreign, parts, tally, allowance, memory, options.Value).ImportAsync(file);
         else
             await ImportTextAsync(foreign, file, start, call.Cancellation);
 
         // An import of one commit cannot be left incomplete.
         call.Progress.Marker = null;
         await batch.FlushAsync();
+        await log.SaveAsync();
+        await room.MeasureAsync(options.Value.SubscriberQuota);
         return tally.Result;
     }
+
+    /// <summary>Whether a file is an archive. Its position is 0 afterwards.</summary>
+    public static async Task<bool> IsArchiveAsync(FileStream file, CancellationToken cancellationToken) => IsArchive(await ReadStartAsync(file, cancellationToken));
+
+    private static bool IsArchive(byte[] start) => start is [(byte)'P', (byte)'K', ..];
 
     private static async Task ImportTextAsync(ForeignImport foreign, FileStream file, byte[] start, CancellationToken cancellationToken)
     {

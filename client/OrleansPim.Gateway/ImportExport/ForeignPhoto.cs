@@ -1,25 +1,19 @@
-using OrleansPim.Gateway.Dav.Resources;
-
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Finds the place of a photo that another service exported: the folder that it lies in there, without those into which the service packs everything.</summary>
 internal static class ForeignPhoto
 {
-    private const string Apple = "iCloud Photos";
-
-    /// <returns><see langword="null"/> if it is no photo or video, or if its folders or its name cannot be kept.</returns>
+    /// <returns><see langword="null"/> if its folders or its name cannot be kept.</returns>
     public static (CollectionId Folder, ItemName Name)? Find(string path)
     {
         var parts = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (parts.Length == 0 || parts.Contains("..") || !UploadReader.IsPhoto(parts[^1]))
+        if (parts.Length == 0 || parts.Contains(".."))
             return null;
         ReadOnlySpan<string> folders = parts.AsSpan(0, parts.Length - 1);
 
         // Google's second folder is the name of the product, in the language of the owner.
         if (TakeoutLayout.FoldersOf(path) is { } ofGoogle)
             folders = ofGoogle.AsSpan(Math.Min(1, ofGoogle.Length));
-        else if (folders is [var first, ..] && first.StartsWith(Apple, StringComparison.OrdinalIgnoreCase))
-            folders = folders[(folders is [_, "Photos", ..] ? 2 : 1)..];
         var folder = new CollectionId(CollectionKind.Photos, string.Join('/', folders.ToArray()));
         return folder.IsValid && ItemName.IsValidForNew(parts[^1]) ? (folder, new ItemName(parts[^1])) : null;
     }

@@ -31,20 +31,20 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
     /// <returns><see langword="null"/> for a photo that may be shown.</returns>
     public SkipReason? Find(ArchiveFile photo) => _photos.TryGetValue(photo, out var reason) ? reason : null;
 
-    /// <summary>Whether the archive shows that a stored photo is hidden. The name of its folder alone does not, as the photo may have another source.</summary>
+    /// <summary>Why the archive shows that a stored photo is hidden. The name of its folder alone does not, as the photo may have another source.</summary>
     /// <param name="paths">The paths that the photo would have in the archive.</param>
     /// <param name="length">Its length.</param>
-    public async Task<bool> HidesStoredAsync(IReadOnlyList<string> paths, long length)
+    public async Task<SkipReason?> FindStoredAsync(IReadOnlyList<string> paths, long length)
     {
         if (paths.Select(path => _byPath.GetValueOrDefault(path)).OfType<ArchiveFile>().ToList() is [_, ..] files)
-            return files.Exists(file => file.Length == length && _photos.ContainsKey(file));
+            return files.Where(file => file.Length == length).Min(Find);
         foreach (var path in paths.Where(path => SidecarOf(path) is not null))
         {
-            if (await FindOwnAsync(path) is not null)
-                return true;
+            if (await FindOwnAsync(path) is { } reason)
+                return reason;
         }
 
-        return false;
+        return null;
     }
 
     // Long names that begin alike get sidecars whose counters the photos lack. Only the title then tells them apart.
@@ -57,15 +57,15 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
 
     private static string StemOf(string path) => TakeoutLayout.OriginalPathOf(path)[..^Path.GetExtension(path).Length];
 
-    private ArchiveFile? SidecarOf(string path) =>
+    private SidecarFile? SidecarOf(string path) =>
         sidecars.Find(path) ?? (TakeoutLayout.WithoutEditSuffix(path) is var original && original != path ? sidecars.Find(original) : null);
 
     /// <summary>What the folder and the sidecars say about a path, whose photo may be in another part of the archive.</summary>
-    private async Task<SkipReason?> FindOwnAsync(string path)
+    public async Task<SkipReason?> FindOwnAsync(string path)
     {
         if (TakeoutLayout.FindHiding(path) is { } ofFolder)
             return ofFolder;
-        if (SidecarOf(path) is { } file && await sidecars.ReadAsync(file, cancellationToken) is { Hiding: { } ofSidecar })
+        if (SidecarOf(path) is { } file && await file.ReadAsync(cancellationToken) is { Hiding: { } ofSidecar })
             return ofSidecar;
         var directory = DirectoryOf(path);
         return _directories.TryGetValue(directory, out var reason)
@@ -74,12 +74,12 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
             : null;
     }
 
-    private async Task ReadAsync(string directory, IEnumerable<ArchiveFile> files)
+    private async Task ReadAsync(string directory, IEnumerable<SidecarFile> files)
     {
         var reasons = new HashSet<SkipReason?>();
         foreach (var file in files)
         {
-            var sidecar = await sidecars.ReadAsync(file, cancellationToken);
+            var sidecar = await file.ReadAsync(cancellationToken);
             if (sidecar is not { Hiding: null, TakenAt: null })
                 reasons.Add(sidecar.Hiding);
             if (sidecar.Hiding is { } reason && LongKeyOf(directory, sidecar.Title) is { } key)

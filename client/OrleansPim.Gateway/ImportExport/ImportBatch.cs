@@ -11,11 +11,12 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <remarks>Whatever stands in the way of one item is told of that item, and the others are stored without it.</remarks>
 /// <param name="call">Whose request.</param>
 /// <param name="tally">Counts what is done.</param>
+/// <param name="log">Gets the keys of what is stored.</param>
 /// <param name="locks">Of phones; what is locked is refused.</param>
 /// <param name="quota">How much the subscriber may store, in bytes.</param>
 /// <param name="replaces">Whether what is there already is replaced, or kept.</param>
 /// <param name="isPreview">Whether it is only told what would be stored.</param>
-internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard locks, long quota, bool replaces, bool isPreview)
+internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog log, LockGuard locks, long quota, bool replaces, bool isPreview)
 {
     /// <summary>The most items of one commit.</summary>
     public const int MaximumItems = 64;
@@ -35,6 +36,8 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
     /// <summary>Whether what is there already is replaced.</summary>
     public bool Replaces => replaces;
 
+    public ImportLog Log => log;
+
     private readonly List<Waiting> _waiting = [];
     private int _bytes;
     private long _allocated;
@@ -44,9 +47,10 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
     /// <param name="put">Checked; its body may be longer than one that is stored inline.</param>
     /// <param name="properties">What the archive says about it beside its body; <see langword="null"/> if nothing.</param>
     /// <param name="before">The body that it takes the place of, for a preview.</param>
+    /// <param name="keys">What the log gets once it is stored.</param>
     /// <remarks>With a tag it takes the place of the item that has it: what was there and what came were put together.</remarks>
     /// <exception cref="HttpRefusal">It is locked, or there is no room for it.</exception>
-    public async Task AddAsync(string path, PutItem put, IReadOnlyDictionary<string, string>? properties, byte[]? before = null)
+    public async Task AddAsync(string path, PutItem put, IReadOnlyDictionary<string, string>? properties, byte[]? before = null, ulong[]? keys = null)
     {
         locks.Check(call.Subscriber.Id, [put]);
         if (isPreview)
@@ -65,14 +69,18 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
             put = await UploadAsync(put, put.Body);
         }
         put = put with { MustNotExist = !replaces && put.IfMatch is null };
-        var length = put.Body?.Length ?? 0;
+        var length = (put.Body?.Length ?? 0) + LengthOf(put.Properties);
         if (_waiting.Count == MaximumItems || _bytes + length > MaximumBytes)
             await FlushAsync();
-        _waiting.Add(new Waiting(path, put, properties));
+        _waiting.Add(new Waiting(path, put, properties, keys ?? []));
         _bytes += length;
         if (put.Content is not null && _waiting.Sum(item => item.Put.Content?.Length ?? 0) >= MaximumUploadedBytes)
             await FlushAsync();
     }
+
+    /// <summary>The bytes that properties take in a commit.</summary>
+    public static int LengthOf(IReadOnlyDictionary<string, string?>? properties) =>
+        properties?.Sum(property => property.Key.Length + Encoding.UTF8.GetByteCount(property.Value ?? string.Empty)) ?? 0;
 
     /// <summary>Whether an item of that name waits to be stored: whoever asks the subscriber does not see it yet.</summary>
     public bool Holds(CollectionId collection, ItemName name) => _waiting.Exists(item => item.Put.Collection == collection && item.Put.Name == name);
@@ -88,6 +96,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
                 _waiting.RemoveAt(refused);
         }
         _bytes = 0;
+        await log.SaveSomeAsync();
         Tidy();
     }
 
@@ -122,6 +131,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
             if (result.Refusal is not { } refusal)
             {
                 tally.Commit(result.Sequence);
+                log.Add(items.SelectMany(item => item.Keys));
                 foreach (var item in items.Where(item => item.Put.IfMatch is null))
                     tally.Report?.AddStored(item.Put);
                 tally.Count(stored: true, items.Count(item => item.Put.IfMatch is null));
@@ -130,7 +140,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
                     await DescribeAsync(item);
                 return null;
             }
-            var (path, put, _) = items[refusal.Index];
+            var (path, put, _, _) = items[refusal.Index];
 
             if (put.IfMatch is not null)
             {
@@ -221,5 +231,5 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
         }
     }
 
-    private sealed record Waiting(string Path, PutItem Put, IReadOnlyDictionary<string, string>? Properties);
+    private sealed record Waiting(string Path, PutItem Put, IReadOnlyDictionary<string, string>? Properties, ulong[] Keys);
 }

@@ -3,8 +3,8 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>The limits of one import. The limits of the grains apply as well.</summary>
 internal static class ImportLimits
 {
-    /// <summary>The longest archive that can be imported, in bytes.</summary>
-    public const long ArchiveBytes = 2L * 1024 * 1024 * 1024;
+    /// <summary>The longest archive that can be imported, in bytes. It holds the longest video, and a part of Google's 4 GB or Apple's 5 GB.</summary>
+    public const long ArchiveBytes = 5L * 1024 * 1024 * 1024;
 
     /// <summary>The most files in an archive.</summary>
     public const int ArchiveEntries = 200_000;

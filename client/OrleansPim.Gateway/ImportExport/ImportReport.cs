@@ -57,13 +57,11 @@ internal sealed class ReportedList<T>(int maximumNamed = 100)
 
 /// <summary>An import as a person is told of it: by name what is left out, and in a preview what is new, there already, or completed.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
-internal sealed class ImportReport(ImportCall call)
+internal sealed class ImportReport
 {
     /// <summary>The most bytes of bodies that are kept to be shown: 16 MiB.</summary>
     private const int MaximumBytes = 16 * 1024 * 1024;
 
-    // The length of every item by its UID; of photos by their names.
-    private readonly Dictionary<CollectionId, Dictionary<string, long>> _there = [];
     private readonly HashSet<string> _storedPhotos = new(StringComparer.Ordinal);
     private long _bytes;
 
@@ -85,6 +83,15 @@ internal sealed class ImportReport(ImportCall call)
 
     public List<ImportRemark> Warnings { get; } = [];
 
+    /// <summary>How many items an earlier import stored that are gone now, whether they are skipped or not.</summary>
+    public int DeletedBefore { get; set; }
+
+    /// <summary>Whether the file is an archive.</summary>
+    public bool IsArchive { get; set; }
+
+    /// <summary>The titles of the albums that the import creates.</summary>
+    public ReportedList<string> NewAlbums { get; } = new(maximumNamed: 10);
+
     /// <summary>How many contacts the file itself repeats.</summary>
     public int Repeated { get; set; }
 
@@ -102,12 +109,9 @@ internal sealed class ImportReport(ImportCall call)
     /// <summary>Notes down what would be stored.</summary>
     /// <param name="put">The item.</param>
     /// <param name="before">What it would take the place of.</param>
-    /// <param name="length">Of a photo that is stored beside another one of its name, unless that is the same.</param>
-    public async Task AddAsync(PutItem put, byte[]? before, long? length)
+    /// <param name="isNew">Whether the account lacks it.</param>
+    public void Add(PutItem put, byte[]? before, bool isNew)
     {
-        var there = await ReadAsync(put.Collection);
-        var key = put.Uid ?? put.Name.Value;
-        var isNew = there.TryAdd(key, length ?? 0) || (length is not null && there[key] != length);
         var list = before is not null ? Completed : isNew ? New : Known;
         Count(put.Component ?? string.Empty);
         if (list != Known)
@@ -135,14 +139,4 @@ internal sealed class ImportReport(ImportCall call)
     }
 
     private void Count(string component) => Found[component] = Found.GetValueOrDefault(component) + 1;
-
-    private async Task<Dictionary<string, long>> ReadAsync(CollectionId collection)
-    {
-        if (_there.TryGetValue(collection, out var there))
-            return there;
-        there = new(StringComparer.Ordinal);
-        await foreach (var item in call.Subscriber.ListExistingAsync(new ListRequest { Collection = collection }, call.Cancellation))
-            there[item.Info.Uid ?? item.Info.Name.Value] = item.Info.Length;
-        return _there[collection] = there;
-    }
 }

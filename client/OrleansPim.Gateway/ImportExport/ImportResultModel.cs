@@ -20,6 +20,15 @@ internal sealed record ImportResultModel(int Stored, int Kept, int Refused, IRea
     /// <summary>The first of them, as they were understood.</summary>
     public IReadOnlyList<ImportedItemModel> Items { get; init; } = [];
 
+    /// <summary>What the file has of each product, including those that were left out.</summary>
+    public IReadOnlyList<ImportProductModel> Products { get; init; } = [];
+
+    /// <summary>In a preview, how much of the quota the new items take.</summary>
+    public long NeededBytes { get; init; }
+
+    /// <summary>In a preview, how much of that does not fit.</summary>
+    public long MissingBytes { get; init; }
+
     /// <summary>The body of a restore that takes back this import and nothing else; absent if it did nothing.</summary>
     public ImportUndoModel? Undo { get; init; }
 
@@ -32,6 +41,13 @@ internal sealed record ImportResultModel(int Stored, int Kept, int Refused, IRea
     /// <summary>What else is to be said, such as columns of a table that were left out, or an old character set that was guessed.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }
+
+/// <summary>One product of a file.</summary>
+/// <param name="Product">contacts, events, tasks, photos, hiddenPhotos or drive.</param>
+/// <param name="Items">How many items it has, new or not.</param>
+/// <param name="Bytes">Their length.</param>
+/// <param name="IsChosen">Whether it is imported.</param>
+internal sealed record ImportProductModel([property: OneOf<ImportProduct>] string Product, int Items, long Bytes, bool IsChosen);
 
 /// <summary>One item of a preview.</summary>
 /// <param name="Kind">addressBook, calendar or photos.</param>

@@ -5,7 +5,9 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>Counts what an import did.</summary>
 /// <param name="report">Is told as well, where a person is to read it.</param>
 /// <param name="progress">Is told how many items are done.</param>
-internal sealed class ImportTally(ImportReport? report, ImportProgress progress)
+/// <param name="room">Measures a preview.</param>
+/// <param name="products">Counts the items of each product.</param>
+internal sealed class ImportTally(ImportReport? report, ImportProgress progress, ImportRoom room, ImportProducts products)
 {
     /// <summary>The most remarks; a file of many odd events has one for each.</summary>
     private const int MaximumNotes = 50;
@@ -26,12 +28,17 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress)
 
     public ImportReport? Report => report;
 
+    public ImportProducts Products => products;
+
     public ImportResultModel Result => new(
         _stored, _kept, _refused, [.. _refusedRests.Concat(_refusals).Concat(_refusedFiles).Take(ImportLimits.NamedRefusals)])
     {
         Merged = _merged,
         Found = _found,
         Items = _shown,
+        Products = products.Found,
+        NeededBytes = room.NeededBytes,
+        MissingBytes = room.MissingBytes,
         Skipped = _skipped.Count,
         SkippedFiles = [.. _skipped.Groups.SelectMany(group => group.Paths.Select(path => new ImportRefusalModel(path, SkippedFiles.TextOf(group.Reason))))],
         Undo = _entries.Count == 0 ? null : new ImportUndoModel($"{_entries[0] - 1}", _entries),
@@ -90,14 +97,21 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress)
             _entries.AddRange([sequence, sequence]);
     }
 
+    /// <summary>The same for an entry of the import log, which by itself is nothing to undo.</summary>
+    public void CommitLog(long sequence) => Commit(_entries.Count > 0 ? sequence : 0);
+
     /// <summary>Shows how an item was understood that is not stored yet.</summary>
-    /// <inheritdoc cref="ImportReport.AddAsync"/>
-    public Task ShowAsync(PutItem put, byte[]? before = null, long? length = null)
+    /// <param name="put">The item.</param>
+    /// <param name="before">What it would take the place of.</param>
+    /// <param name="photo">The file of a photo.</param>
+    /// <param name="mayRename">Whether the photo is stored beside another one of its name.</param>
+    public async Task ShowAsync(PutItem put, byte[]? before = null, ArchiveFile? photo = null, bool mayRename = false)
     {
         const int MaximumShown = 20;
         if (++_found <= MaximumShown)
             _shown.Add(ImportedItemModel.Of(put));
-        return report?.AddAsync(put, before, length) ?? Task.CompletedTask;
+        var isNew = before is null && await room.AddAsync(put, photo, mayRename);
+        report?.Add(put, before, isNew);
     }
 
     /// <summary>Says something of the whole file, or of what was understood in another way than it is written.</summary>

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using OrleansPim.Client.Archive;
+using OrleansPim.Client.Photos;
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;
@@ -10,35 +12,50 @@ namespace OrleansPim.Gateway.ImportExport;
 internal sealed class ItemImport(ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, GatewayOptions options)
 {
     /// <summary>Stores a file where its path says, as an export of ours has it.</summary>
+    /// <remarks>The log gets only what is stored: an export is also a backup, and must restore what it merely found in the account before.</remarks>
     public async Task ImportOwnAsync(ArchiveFile file, ManifestEntry? listed)
     {
         var path = listed?.Path ?? file.Path;
-        if (batch.IsPreview && ArchivePath.Read(path) is ({ Kind: CollectionKind.Photos } folder, var name))
+        if (ArchivePath.Read(path) is not var (collection, name))
+            throw HttpRefusal.BadRequest(
+                "The path is not under contacts/, calendars/ or photos/, or a name in it is too long, nested too deeply or not UTF-8.");
+        var text = collection.Kind == CollectionKind.Photos ? null : await ReadAsync(file, collection, name, listed);
+        var isHidden = text is null && listed?.Properties?.ContainsKey(PhotoPropertyNames.Hidden) == true;
+        if (isHidden && !batch.Log.IsKept)
         {
-            await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) });
+            tally.Skip(path, SkipReason.Archived);
             return;
         }
 
-        if (await ReadAsync(path, file, listed) is { } put)
-            await batch.AddAsync(path, put, listed?.Properties);
+        var product = text is not null ? ImportProducts.OfComponent(text.Component) : isHidden ? ImportProduct.HiddenPhotos : ImportProduct.Photos;
+        var key = ImportLog.KeyOf("file", path, text?.Uid ?? $"{PhotoCopies.KeyOf(file)}");
+        if (!tally.Products.Admit(product, file.Length)
+            || (batch.Log.WasImported(key) && await FindAsync(collection, name) is null && batch.Log.SkipsDeleted(() => path, key)))
+        {
+            return;
+        }
+
+        await collections.EnsureAsync(collection, []);
+        if (text is not null)
+            await batch.AddAsync(path, text, listed?.Properties, keys: [key]);
         else
-            tally.Count(stored: false);
+            await ImportOwnPhotoAsync(file, collection, name, listed, key);
     }
 
     /// <summary>Stores the photo of another program, beside another one that has its name.</summary>
     /// <param name="file">The photo.</param>
     /// <param name="folder">Its folder.</param>
     /// <param name="name">Its name.</param>
-    /// <param name="isRepeated">Whether another album has it too. A preview counts it once.</param>
-    /// <param name="findDate">Finds the date of a photo that records none.</param>
-    public async Task ImportPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name, bool isRepeated, Func<Task<string?>> findDate)
+    /// <param name="facts">What the archive says about it.</param>
+    /// <returns>The change that waits to be stored; <see langword="null"/> if the folder has the photo, and in a preview.</returns>
+    public async Task<PutItem?> ImportPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name, PhotoFacts facts)
     {
         const int MaximumNames = 1_000;
+        await CheckLengthAsync(file, folder);
         if (batch.IsPreview)
         {
-            if (!isRepeated)
-                await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) }, null, file.Length);
-            return;
+            await tally.ShowAsync(NewPreview(folder, name), photo: file, mayRename: true);
+            return null;
         }
 
         await collections.EnsureAsync(folder, []);
@@ -48,15 +65,24 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             if (there.Info.Length == file.Length && await file.TagAsync(call.Cancellation) == there.Info.ETag.Value)
             {
                 tally.Count(stored: false);
-                return;
+                batch.Log.Add(PhotoRecords.KeysOf(there.Info.ETag.Value, file.Length));
+                return null;
             }
 
             free = number <= MaximumNames ? ForeignPhoto.Rename(name, number) : throw HttpRefusal.BadRequest("Too many items already have this name.");
         }
 
+        // The record is in the photo's commit, so a hidden photo is never visible.
         var put = await NewPutAsync(file, folder, free, contentType: null);
-        await batch.AddAsync(file.Path, put with { TakenAt = put.TakenAt ?? await findDate() }, null);
+        var (tag, properties) = (TagOf(put), facts.ToProperties(put.TakenAt));
+        put = put with { Properties = properties.Count > 0 ? properties : null };
+        await batch.AddAsync(file.Path, put, null, keys: [.. PhotoRecords.KeysOf(tag, file.Length), .. facts.Names.Select(one => PhotoRecords.KeyOf(tag, one))]);
+        return put;
     }
+
+    /// <summary>What a preview shows for a photo, which it does not read.</summary>
+    public static PutItem NewPreview(CollectionId folder, ItemName name) =>
+        new() { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) };
 
     /// <summary>The item that has a name, also if it is of this archive.</summary>
     private async Task<Item?> FindAsync(CollectionId collection, ItemName name)
@@ -66,27 +92,43 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         return await call.Subscriber.GetItemAsync(collection, name, call.Cancellation);
     }
 
-    /// <summary>Reads and checks one file; a photo is uploaded already.</summary>
-    /// <returns><see langword="null"/> for a long photo that is not read, since what is there already is kept.</returns>
-    private async Task<PutItem?> ReadAsync(string path, ArchiveFile file, ManifestEntry? listed)
+    private async Task ImportOwnPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name, ManifestEntry? listed, ulong key)
     {
-        if (ArchivePath.Read(path) is not var (collection, name))
-            throw HttpRefusal.BadRequest(
-                "The path is not under contacts/, calendars/ or photos/, or a name in it is too long, nested too deeply or not UTF-8.");
-        await collections.EnsureAsync(collection, []);
-        if (!batch.Replaces && collection.Kind == CollectionKind.Photos && file.Length > PutItem.MaximumInlineLength
-            && await call.Subscriber.GetItemAsync(collection, name, call.Cancellation) is not null)
+        if (batch.IsPreview)
         {
-            return null;
+            await tally.ShowAsync(NewPreview(folder, name), photo: file);
+            return;
         }
+
+        if (!batch.Replaces && file.Length > PutItem.MaximumInlineLength && await call.Subscriber.GetItemAsync(folder, name, call.Cancellation) is not null)
+        {
+            tally.Count(stored: false);
+            return;
+        }
+
+        // As much of the record as one change takes goes with the photo, the albums last.
+        var all = listed?.Properties ?? new Dictionary<string, string>();
+        var first = all.Where(property => PhotoPropertyNames.Contains(property.Key))
+            .OrderBy(property => property.Key.StartsWith(PhotoPropertyNames.InAlbum, StringComparison.Ordinal)).Take(PhotoEdit.MaximumAlbums).ToDictionary();
+        var record = first.Count > 0 ? ImportedProperties.Read(first, DavPathKind.Item).Values : null;
+        var rest = all.Where(property => record?.ContainsKey(property.Key) != true).ToDictionary();
+        var put = await ReadAsync(file, folder, name, listed);
+        put = put with
+        {
+            TakenAt = put.TakenAt ?? (TakenTime.IsValid(listed?.TakenAt) ? listed!.TakenAt : null),
+            FileModifiedAt = listed?.FileModifiedAt,
+            Properties = record is { Count: > 0 } ? record : null,
+        };
+        await batch.AddAsync(listed?.Path ?? file.Path, put, rest.Count > 0 ? rest : null, keys: [key]);
+    }
+
+    /// <summary>Reads and checks one file; a photo is uploaded already.</summary>
+    private async Task<PutItem> ReadAsync(ArchiveFile file, CollectionId collection, ItemName name, ManifestEntry? listed)
+    {
         var put = await NewPutAsync(file, collection, name, listed?.ContentType);
 
         // The checksum of the archive is that of whoever packed it last.
-        if (listed is not null && listed.ETag != TagOf(put))
-            throw HttpRefusal.BadRequest("The file was damaged or changed after it was exported.");
-        return put.TakenAt is null && collection.Kind == CollectionKind.Photos && TakenTime.IsValid(listed?.TakenAt)
-            ? put with { TakenAt = listed!.TakenAt }
-            : put;
+        return listed is null || listed.ETag == TagOf(put) ? put : throw HttpRefusal.BadRequest("The file was damaged or changed after it was exported.");
     }
 
     /// <summary>The tag that an item will have.</summary>
@@ -94,18 +136,30 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         ? content.Sha256[..ETag.Length]
         : Convert.ToHexStringLower(SHA256.HashData(put.Body!))[..ETag.Length];
 
-    private async Task<PutItem> NewPutAsync(ArchiveFile file, CollectionId collection, ItemName name, string? contentType)
+    /// <summary>The length that a file may have.</summary>
+    /// <exception cref="HttpRefusal">413: the archive's directory already says that it is longer.</exception>
+    private async Task<long> CheckLengthAsync(ArchiveFile file, CollectionId collection)
     {
         var isPhoto = collection.Kind == CollectionKind.Photos;
         var limit = isPhoto
             ? await StorageRoom.FindLargestFileAsync(call.Subscriber, options.MaximumPhotoLength, file.Length, call.Cancellation)
             : options.MaximumItemLength;
+        return isPhoto && file.Length > limit ? throw HttpRefusal.TooLarge(limit) : limit;
+    }
+
+    private async Task<PutItem> NewPutAsync(ArchiveFile file, CollectionId collection, ItemName name, string? contentType)
+    {
+        var (isPhoto, limit) = (collection.Kind == CollectionKind.Photos, await CheckLengthAsync(file, collection));
         var room = file.Length <= PutItem.MaximumInlineLength
             ? new StorageRoom(PutItem.MaximumInlineLength, 0, options.SubscriberQuota)
             : await StorageRoom.FindAsync(call.Subscriber, options.SubscriberQuota, collection, name, file.Length, call.Cancellation);
         Func<HttpRefusal>? refusal = room.Length >= limit ? null
             : file.Length <= PutItem.MaximumInlineLength ? static () => HttpRefusal.BadRequest("The file is larger than the size recorded in the archive.")
             : room.Refuse;
+
+        // Otherwise every video that does not fit would first be uploaded as far as the room goes.
+        if (isPhoto && file.Length > room.Length)
+            throw room.Refuse();
         var allowed = Math.Min(room.Length, limit);
         return isPhoto
             ? await file.ReadAsync(allowed, refusal, bytes => ReadPhotoAsync(bytes, collection, name, contentType), call.Cancellation)

@@ -26,6 +26,14 @@ internal sealed class KnownEvents(ImportCall call)
         return _names.TryGetValue(uid, out var places) && !_added.Contains(places[0]) && !places.Exists(one => one.Calendar == calendar) ? places[0] : null;
     }
 
+    /// <summary>The calendars that had an event before the import.</summary>
+    /// <returns><see langword="null"/> if only this import has stored it.</returns>
+    public async ValueTask<List<CollectionId>?> ListCalendarsAsync(string uid)
+    {
+        _names ??= await ReadAsync();
+        return !_names.TryGetValue(uid, out var places) ? [] : _added.Contains(places[0]) ? null : places.ConvertAll(place => place.Calendar);
+    }
+
     /// <summary>Remembers an event that this import stores.</summary>
     public void Add(PutItem put)
     {

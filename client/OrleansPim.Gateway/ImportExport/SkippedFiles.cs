@@ -17,6 +17,7 @@ internal enum SkipReason
     Metadata,
     Locked,
     Archived,
+    DeletedHere,
 }
 
 /// <summary>The files that are skipped for one reason.</summary>
@@ -47,8 +48,9 @@ internal sealed class SkippedFiles
     {
         SkipReason.OtherProduct =>
             "The file belongs to another Google product. Contacts, events and tasks come only from their own products, and photos from Photos and Drive.",
-        SkipReason.Locked => "The photo is in the locked folder of Google Photos. It would be visible here.",
-        SkipReason.Archived => "The photo is archived in Google Photos. It would be visible here.",
+        SkipReason.Locked => "The photo is in the locked folder of Google Photos. Photos cannot be hidden until the operator finalizes the upgrade.",
+        SkipReason.Archived => "The photo is archived or hidden. Photos cannot be hidden until the operator finalizes the upgrade.",
+        SkipReason.DeletedHere => "The item was imported before, and has been removed since. To import it again, use deleted=restore.",
         SkipReason.UnmatchedContactPhoto => "No contact, or more than one, has the name of this contact photo.",
         SkipReason.UnusableContactPhoto => "The contact photo is damaged, too large or in an unsupported format.",
         SkipReason.UnusedContactPhoto => "The contact of this name already has a photo, or was not imported.",
@@ -56,8 +58,8 @@ internal sealed class SkippedFiles
         SkipReason.Empty => "The file contains no contacts, events or tasks.",
         SkipReason.Deleted => "The item was deleted or in the trash.",
         SkipReason.Hidden => "The file is in a hidden folder.",
-        SkipReason.Duplicate => "The same photo is in another folder of the archive.",
-        SkipReason.Metadata => "The file describes a photo or an album. Only the date is used, for a photo in this archive or an earlier part.",
+        SkipReason.Duplicate => "The same photo is in another folder of the archive. It is stored once, with all its albums.",
+        SkipReason.Metadata => "The file describes photos or an album. It is applied to the photos of all parts of the archive.",
         _ => "The file does not contain contacts, events, tasks or photos in a supported format.",
     };
 

@@ -44,6 +44,13 @@ internal static partial class TakeoutLayout
     /// <summary>Whether a photo is in a folder such as "Photos from 2024". These have all photos, and albums repeat them.</summary>
     public static bool IsInYearFolder(string path) => FoldersOf(path) is [_, var folder] && YearFolder().IsMatch(folder);
 
+    /// <summary>The name of a file's folder, if that may be an album: it is not that of a year, of hidden photos or of failed uploads.</summary>
+    public static string? FindAlbumFolder(string path) =>
+        FoldersOf(path) is [_, var folder] && !IsInYearFolder(path) && FindHiding(path) is null && folder != "Failed Videos" ? folder : null;
+
+    /// <summary>Whether a name may be that of a year's folder in an unknown language.</summary>
+    public static bool HasYear(string name) => Year().IsMatch(name);
+
     /// <summary>Whether a file is in the trash, or in the locked folder or the archive of Google Photos, also if that was packed without the root.</summary>
     public static SkipReason? FindHiding(string path)
     {
@@ -66,6 +73,9 @@ internal static partial class TakeoutLayout
 
     [GeneratedRegex(@"^Takeout(?:[ -]\(?[0-9]+\)?)?$")]
     private static partial Regex Root();
+
+    [GeneratedRegex("(?:19|20)[0-9]{2}")]
+    private static partial Regex Year();
 
     [GeneratedRegex("^takeout-[0-9]")]
     private static partial Regex Download();

@@ -11,19 +11,32 @@ internal sealed partial class TakeoutSidecars(IReadOnlyList<ArchiveFile> files)
     public const int CutLength = 46;
 
     private const string Extension = ".json", Suffix = ".supplemental-metadata";
-    private const int MaximumLength = 256 * 1024;
 
     /// <summary>The latest cut that is tried. A name in an archive may have 65,535 bytes, and trying all its prefixes would take seconds.</summary>
     private const int MaximumCutLength = 64;
 
-    private readonly Dictionary<ArchiveFile, Sidecar> _read = [];
-    private readonly Dictionary<string, ArchiveFile> _descriptions = Index(files, file => file.Path);
-    private readonly Dictionary<string, ArchiveFile> _ofAnyPart = Index(files, file => TakeoutLayout.OriginalPathOf(file.Path));
+    private readonly Dictionary<string, SidecarFile> _descriptions = Index(files.Where(IsJson).Select(file => new SidecarFile(file.Path, file)), path => path);
     private readonly ILookup<string, string> _directories = files.Where(IsJson).DistinctBy(file => TakeoutLayout.DirectoryOf(file.Path))
         .ToLookup(file => TakeoutLayout.DirectoryOf(TakeoutLayout.OriginalPathOf(file.Path)), file => TakeoutLayout.DirectoryOf(file.Path));
 
-    /// <summary>All JSON files, whether their photos are in the archive or not.</summary>
-    public IEnumerable<ArchiveFile> Files => _descriptions.Values;
+    private Dictionary<string, SidecarFile>? _ofAnyPart;
+    private Dictionary<string, SidecarFile> _earlier = [];
+
+    /// <summary>All JSON files, whether their photos are in the archive or not, and then those of earlier parts.</summary>
+    public IEnumerable<SidecarFile> Files => _descriptions.Values.Concat(_earlier.Values);
+
+    private Dictionary<string, SidecarFile> OfAnyPart => _ofAnyPart ??= Index(_descriptions.Values, TakeoutLayout.OriginalPathOf);
+
+    /// <summary>The path of a photo's original without its extension, if the photo is an edited version.</summary>
+    public static string? FindOriginal(string path) => CopyName().Match(Path.GetFileNameWithoutExtension(path)).Groups is var parts && parts["edit"].Success
+        ? TakeoutLayout.DirectoryOf(path) + parts["name"].Value + parts["counter"].Value
+        : null;
+
+    /// <summary>Adds the sidecars of parts that were imported before. Those of the archive outrank them.</summary>
+    public void AddEarlier(IEnumerable<PartSidecar> sidecars) => _earlier = Index(
+        sidecars.Where(one => one.Path.EndsWith(Extension, StringComparison.OrdinalIgnoreCase) && !OfAnyPart.ContainsKey(one.Path[..^Extension.Length]))
+            .Select(one => new SidecarFile(one.Path, null) { Says = one.Says }),
+        path => path);
 
     /// <summary>Whether a photo has a JSON file that is named after it with its extension, as in Google Photos.</summary>
     public bool IsDescribed(string path) =>
@@ -31,38 +44,24 @@ internal sealed partial class TakeoutSidecars(IReadOnlyList<ArchiveFile> files)
 
     /// <summary>Reads a photo's sidecar; <see langword="null"/> if it has none.</summary>
     public async Task<Sidecar?> FindAsync(string path, CancellationToken cancellationToken) =>
-        Find(path) is { } file ? await ReadAsync(file, cancellationToken) : null;
+        Find(path) is { } file ? await file.ReadAsync(cancellationToken) : null;
 
-    /// <summary>Reads a sidecar, once. A damaged one says nothing.</summary>
-    public async Task<Sidecar> ReadAsync(ArchiveFile file, CancellationToken cancellationToken)
-    {
-        if (_read.TryGetValue(file, out var sidecar))
-            return sidecar;
-        try
-        {
-            return _read[file] = Sidecar.Read(await file.ReadAllAsync(MaximumLength, null, cancellationToken));
-        }
-        catch (Exception exception) when (exception is HttpRefusal or InvalidDataException)
-        {
-            // The photo is worth storing without its date.
-            return _read[file] = new Sidecar();
-        }
-    }
-
-    /// <summary>The sidecar of a photo, or of its original: beside it, or else in the same folder of another part in the archive.</summary>
-    public ArchiveFile? Find(string path)
+    /// <summary>The sidecar of a photo, or of its original: beside it, or else in the same folder of another part.</summary>
+    public SidecarFile? Find(string path)
     {
         var (folder, original) = (TakeoutLayout.DirectoryOf(path), TakeoutLayout.DirectoryOf(TakeoutLayout.OriginalPathOf(path)));
-        return Search(_descriptions, folder) ?? (_directories[original].Any(other => other != folder) ? Search(_ofAnyPart, original) : null);
+        return Search(_descriptions, folder) ?? (_directories[original].Any(other => other != folder) ? Search(OfAnyPart, original) : null)
+            ?? (_earlier.Count > 0 ? Search(_earlier, original) : null);
 
-        ArchiveFile? Search(Dictionary<string, ArchiveFile> index, string directory) =>
+        SidecarFile? Search(Dictionary<string, SidecarFile> index, string directory) =>
             NamesOf(path[folder.Length..]).Select(name => index.GetValueOrDefault(directory + name)).FirstOrDefault(found => found is not null);
     }
 
     private static bool IsJson(ArchiveFile file) => file.Path.EndsWith(Extension, StringComparison.OrdinalIgnoreCase);
 
-    private static Dictionary<string, ArchiveFile> Index(IEnumerable<ArchiveFile> files, Func<ArchiveFile, string> pathOf) => files.Where(IsJson)
-        .DistinctBy(pathOf, StringComparer.OrdinalIgnoreCase).ToDictionary(file => pathOf(file)[..^Extension.Length], StringComparer.OrdinalIgnoreCase);
+    private static Dictionary<string, SidecarFile> Index(IEnumerable<SidecarFile> files, Func<string, string> pathOf) => files
+        .DistinctBy(file => pathOf(file.Path), StringComparer.OrdinalIgnoreCase)
+        .ToDictionary(file => pathOf(file.Path)[..^Extension.Length], StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The names that the JSON file of a photo may have, without the extension, the most exact first.</summary>
     private static IEnumerable<string> NamesOf(string photo)
@@ -71,7 +70,12 @@ internal sealed partial class TakeoutSidecars(IReadOnlyList<ArchiveFile> files)
         var parts = CopyName().Match(stem).Groups;
 
         // "a-edited(1).jpg" is described by "a.jpg(1).json", and the video of a live photo by the file of its picture.
-        string[] pictures = extension.ToUpperInvariant() is ".MOV" or ".MP4" ? [".heic", ".jpg", ".jpeg"] : [];
+        string[] pictures = extension.ToUpperInvariant() switch
+        {
+            ".MOV" or ".MP4" => [".heic", ".jpg", ".jpeg"],
+            ".MP" or ".MV" or "" => [$"{extension}.jpg"],
+            _ => [],
+        };
         foreach (var type in (string[])[extension, string.Empty, .. pictures])
         {
             foreach (var (name, counter) in ((string, string)[])[(stem + type, string.Empty), (parts["name"].Value + type, parts["counter"].Value)])
@@ -86,8 +90,39 @@ internal sealed partial class TakeoutSidecars(IReadOnlyList<ArchiveFile> files)
     }
 
     [GeneratedRegex(
-        @"^(?<name>.*?)(?:-(?:edited|bearbeitet|editado|editada|ha editado|modifié|modificato|bewerkt|edytowane|redigerad|redigeret|redigert|muokattu"
-        + @"|upraveno|編集済み))?(?<counter>\(\d+\))?$",
+        @"^(?<name>.*?)(?:-(?<edit>edited|bearbeitet|editado|editada|editat|ha editado|modifié|modificato|bewerkt|edytowane|redigerad|redigeret"
+        + @"|redigert|muokattu|upraveno|измененный|編集済み|已修改)|-effects|-smile|-mix)?(?<counter>\(\d+\))?$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Singleline)]
     private static partial Regex CopyName();
+}
+
+/// <summary>A sidecar of the archive, or of a part that was imported before.</summary>
+internal sealed class SidecarFile(string path, ArchiveFile? file)
+{
+    private const int MaximumLength = 256 * 1024;
+
+    public string Path => path;
+
+    public bool IsOfArchive => file is not null;
+
+    /// <summary>What it says, once it was read.</summary>
+    public Sidecar? Says { get; set; }
+
+    /// <summary>Reads it, once. A damaged one says nothing.</summary>
+    public async Task<Sidecar> ReadAsync(CancellationToken cancellationToken)
+    {
+        if (Says is not null)
+            return Says;
+        try
+        {
+            Says = Sidecar.Read(await file!.ReadAllAsync(MaximumLength, null, cancellationToken));
+            file.Keep(sizeof(char) * (Says.Caption?.Length ?? 0));
+            return Says;
+        }
+        catch (Exception exception) when (exception is HttpRefusal or InvalidDataException && !ImportMemory.IsRefusal(exception))
+        {
+            // The photo is worth storing without its date.
+            return Says = new Sidecar();
+        }
+    }
 }

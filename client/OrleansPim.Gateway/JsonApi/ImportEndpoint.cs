@@ -8,13 +8,15 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Imports the file that comes as the body of a request.</summary>
 internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
 {
-    private const string Keep = "keep", Replace = "replace";
+    private const string Keep = "keep", Replace = "replace", Skip = "skip", Restore = "restore";
 
     public async Task<Ok<ImportResultModel>> ImportAsync(
         HttpContext http,
         [TextParameter("Whether to keep (the default) or replace existing items.", Keep, Replace)] string? existing,
         [TextParameter("The character set of text that is not UTF-8, such as windows-1250. Guessed if omitted.")] string? charset,
-        [TextParameter("Whether to only report what would be imported, without storing anything.", "true", "false")] string? preview)
+        [TextParameter("Whether to only report what would be imported, without storing anything.", "true", "false")] string? preview,
+        [TextParameter("The products to leave out, separated by commas: contacts, events, tasks, photos, hiddenPhotos or drive.")] string? without,
+        [TextParameter("Whether to skip (the default) or restore items that were deleted after an earlier import.", Skip, Restore)] string? deleted)
     {
         var call = JsonCall.Of(http);
         var target = new ImportCall(call.Subscriber.InBatch(fileName: null), call.Device, call.Cancellation);
@@ -31,6 +33,13 @@ internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
             "true" => true,
             _ => throw HttpRefusal.BadRequest("The preview parameter must be true or false."),
         };
+        var restores = deleted switch
+        {
+            null or Skip => false,
+            Restore => true,
+            _ => throw HttpRefusal.BadRequest("The deleted parameter must be skip or restore."),
+        };
+        var leftOut = ImportProducts.Parse(without);
         var old = charset is null ? null
             : CodePages.Find(charset) ?? throw HttpRefusal.BadRequest("Unknown character set. Valid examples are windows-1250, iso-8859-2 and shift_jis.");
         if (http.Request.ContentLength > ImportLimits.ArchiveBytes)
@@ -40,7 +49,12 @@ internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
 
         // Callers look for the events of a single calendar file in the default calendar.
         var isCalendar = await ForeignImport.KindOfAsync(spool.File, call.Cancellation) == CollectionKind.Calendar;
-        var choices = new ImportChoices(replaces, isPreview, old) { Calendar = isCalendar ? CollectionId.Calendar : null };
+        var choices = new ImportChoices(replaces, isPreview, old)
+        {
+            Calendar = isCalendar ? CollectionId.Calendar : null,
+            Without = leftOut,
+            RestoresDeleted = restores,
+        };
         return TypedResults.Ok(await import.ImportAsync(target, spool.File, choices));
     }
 }

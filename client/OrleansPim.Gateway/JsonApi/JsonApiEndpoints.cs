@@ -58,7 +58,7 @@ internal static class JsonApiEndpoints
         MapFeatures(group, services);
         MapShares(group, services.GetRequiredService<ShareEndpoints>());
         MapRead(group, "/export", (Delegate)export.ExportAsync).WithName("export").WithTags(Archive)
-            .WithSummary("Exports all data as one archive of .vcf files, .ics files and photos.")
+            .WithSummary("Exports all data as one archive of .vcf files, .ics files and photos. A Range header resumes the download.")
             .Produces<Stream>(StatusCodes.Status200OK, Zip);
         var longestItem = services.GetRequiredService<IOptions<GatewayOptions>>().Value.MaximumItemLength;
         MapWrites(group, services.GetRequiredService<BatchEndpoint>(), services.GetRequiredService<UploadEndpoint>(), longestItem);

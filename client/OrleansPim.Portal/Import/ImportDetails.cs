@@ -20,7 +20,7 @@ internal sealed record ImportDetails(
 {
     public const int MaximumText = 400;
 
-    /// <summary>The locked and archived photos that were skipped. Gateways before 0.6.0 have no texts for these reasons, and ignore this list.</summary>
+    /// <summary>The hidden photos and deleted items that were skipped. Gateways before 0.6.0 have no texts for these reasons, and ignore this list.</summary>
     public IReadOnlyList<SkippedGroup> Withheld { get; init; } = [];
 
     public static ImportDetails Of(ImportReport report, Visit visit, bool isPreview)
@@ -31,10 +31,13 @@ internal sealed record ImportDetails(
         ShownRemark[] existing = isPreview && calendars.Count > 0 ? [new(words["import.targets", words.List([.. calendars])], IsEnglish: false)] : [];
         var created = report.NewCalendars.GroupBy(calendar => calendar.Component, calendar => words["import.quoted", calendar.Name])
             .Select(names => new ShownRemark(words.Count($"import.{tense}-create.{names.Key}", names.Count(), words.List([.. names])), IsEnglish: false));
+        var (albums, titles) = (report.NewAlbums.Count, report.NewAlbums.Named.ConvertAll(title => words["import.quoted", ItemTitle.Shorten(title)]));
+        if (albums > 0)
+            created = created.Append(new(words.Count($"import.{tense}-create.album", albums, words.List(titles, albums - titles.Count)), IsEnglish: false));
         var remarks = report.Remarks.Select(remark => new ShownRemark(
             ItemTitle.Cut(remark.Kind is null ? $"{remark.Values[0]}" : words[$"import.remark.{remark.Kind}", remark.Values], MaximumText),
                 remark.Kind is null));
-        var skipped = report.Skipped.Groups.ToLookup(group => group.Reason is SkipReason.Locked or SkipReason.Archived);
+        var skipped = report.Skipped.Groups.ToLookup(group => group.Reason is SkipReason.Locked or SkipReason.Archived or SkipReason.DeletedHere);
         return new(
             [
                 .. targets.SelectMany(id => WarnOfReaders(visit, id)),

@@ -19,7 +19,8 @@ internal sealed record ImportView(ImportForm Form, ImportDetails? Details);
 /// <param name="File">The file.</param>
 /// <param name="Choices">How it was read.</param>
 /// <param name="Report">What is in it.</param>
-internal sealed record PreviewView(KeptFile File, ImportChoices Choices, ImportReport Report);
+/// <param name="Result">Its products and sizes.</param>
+internal sealed record PreviewView(KeptFile File, ImportChoices Choices, ImportReport Report, ImportResultModel Result);
 
 /// <summary>Previews and imports files, and reports the progress.</summary>
 internal sealed class ImportEndpoints(FileImport import, RunningImports running, ArchiveSpools spools, TimeProvider time, IOptions<GatewayOptions> options)
@@ -60,7 +61,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         if (await parts.ReadFileAsync() is not null || spool.File.Length == 0)
             return Refuse(visit, "import.not-understood");
         var (file, form, length) = (new KeptFile(ItemTitle.Shorten(sent.Name), null, spool.Id), ImportForm.Read(parts.Field), spool.File.Length);
-        if (parts.Field("do") == "import")
+        if (parts.Field("do") == "import" && !await MayNotFitAsync(visit, spool.File))
         {
             var intention = ItemWriter.IntentionOf(parts.Request, spool.Id);
             return await RunAsync(visit, intention, file, call => new ImportRun(visit, call, file, form, time).RunAsync(import, spool));
@@ -70,6 +71,10 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         return ToPreview(visit, spool.IsKept ? file : new KeptFile(file.Name, await visit.Subscriber.WriteContentAsync(spool.File, visit.Cancellation)), form);
     }
 
+    /// <summary>Photos hardly compress, so an archive that is longer than the free room gets the preview, which says how much is missing.</summary>
+    private async Task<bool> MayNotFitAsync(Visit visit, FileStream file) => await FileImport.IsArchiveAsync(file, visit.Cancellation)
+        && file.Length > await ImportRoom.FindFreeAsync(visit.Subscriber, options.Value.SubscriberQuota, CollectionId.Photos, visit.Cancellation);
+
     private async Task<IResult> PreviewAsync(Visit visit)
     {
         var (file, form) = (KeptFile.Open(visit, visit.Query("file")), ImportForm.Read(visit.Query));
@@ -77,9 +82,8 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         if (file is null || spool is null)
             return Tell(visit, FileGone(visit, form));
         var call = new ImportCall(visit.Subscriber, visit.Author, visit.Cancellation);
-        var (choices, report) = (form.ChoicesFor(visit) with { IsPreview = true }, new ImportReport(call));
-        await import.ImportAsync(call, spool.File, choices, report);
-        return visit.Show<PreviewPage>(new PreviewView(file, choices, report));
+        var (choices, report) = (form.ChoicesFor(visit) with { IsPreview = true }, new ImportReport());
+        return visit.Show<PreviewPage>(new PreviewView(file, choices, report, await import.ImportAsync(call, spool.File, choices, report)));
     }
 
     private async Task<IResult> ConfirmAsync(Visit visit)

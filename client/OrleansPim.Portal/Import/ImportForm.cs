@@ -10,9 +10,22 @@ namespace OrleansPim.Portal.Import;
 /// <param name="Fields">Those that are not empty, by name.</param>
 internal sealed record ImportForm(Dictionary<string, string> Fields)
 {
-    private static readonly string[] Names = ["book", "calendar", "charset", "apart"];
+    /// <summary>The preview's field that lists its products, and the start of the name of each one's checkbox.</summary>
+    public const string Listed = "products", With = "with-";
 
-    public static ImportForm Read(Func<string, string> field) => new(Names.Where(name => field(name).Length > 0).ToDictionary(name => name, field));
+    private const string Without = "without";
+
+    private static readonly string[] Names = ["book", "calendar", "charset", "apart", "deleted", Without];
+
+    public static ImportForm Read(Func<string, string> field)
+    {
+        return new(Names.Where(name => ValueOf(name).Length > 0).ToDictionary(name => name, ValueOf));
+
+        // A browser sends only the boxes that are checked.
+        string ValueOf(string name) => name == Without && field(Listed) is { Length: > 0 } listed
+            ? string.Join(',', listed.Split(',').Where(product => field(With + product).Length == 0))
+            : field(name);
+    }
 
     public QueryString ToQuery() => QueryString.Create(Fields.Select(field => KeyValuePair.Create(field.Key, (string?)field.Value)));
 
@@ -25,6 +38,8 @@ internal sealed record ImportForm(Dictionary<string, string> Fields)
             Calendar = Find(CollectionKind.Calendar, "calendar"),
             Zone = visit.Words.Zone,
             Merges = !Fields.ContainsKey("apart"),
+            Without = ImportProducts.Parse(Fields.GetValueOrDefault(Without)),
+            RestoresDeleted = Fields.ContainsKey("deleted"),
             DefaultNameOf = collection => visit.NameOf(collection, properties: null),
         };
 

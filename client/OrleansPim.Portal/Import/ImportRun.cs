@@ -26,7 +26,7 @@ internal sealed class ImportRun(Visit visit, ImportCall call, KeptFile file, Imp
 
     public async Task<ImportOutcome> RunAsync(FileImport import, ArchiveSpool spool)
     {
-        var (choices, report) = (form.ChoicesFor(visit), new ImportReport(call));
+        var (choices, report) = (form.ChoicesFor(visit), new ImportReport());
         call.Progress.Marker = new ImportMarker(() => NewRecord(spool).ToChange(visit), () => _recorded = time.GetUtcNow());
         call.Progress.Checkpoint = tally => RecordAsync(tally, spool);
         var result = await import.ImportAsync(call, spool.File, choices, report);
@@ -70,12 +70,14 @@ internal sealed class ImportRun(Visit visit, ImportCall call, KeptFile file, Imp
     private Notice NoticeOf(ImportResultModel result, ImportReport report)
     {
         var (words, kept) = (visit.Words, result.Kept - report.Repeated);
+        var deleted = report.Skipped.Groups.Where(group => group.Reason == SkipReason.DeletedHere).Sum(group => group.Count);
         var named = report.Refused.Named.Take(MaximumNamed).Select(one => Shorten(visit.TitleOf(one.Title))).ToList();
         string[] more =
         [
             result.Merged == 0 ? string.Empty : words.Count("import.completed", result.Merged),
             kept == 0 ? string.Empty : words.Count("import.kept", kept),
-            result.Skipped == 0 ? string.Empty : words.Count("import.skipped-count", result.Skipped),
+            deleted == 0 ? string.Empty : words.Count("import.stay-deleted", deleted),
+            result.Skipped == deleted ? string.Empty : words.Count("import.skipped-count", result.Skipped - deleted),
             result.Refused == 0 ? string.Empty : words["import.left-out", words.List(named, result.Refused - named.Count)],
         ];
         return new Notice(

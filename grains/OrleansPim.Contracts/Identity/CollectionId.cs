@@ -28,6 +28,9 @@ public readonly record struct CollectionId([property: Id(0)] CollectionKind Kind
     /// <summary>Gets the root photo folder, which every subscriber has.</summary>
     public static CollectionId Photos { get; } = new(CollectionKind.Photos, string.Empty);
 
+    /// <summary>Gets the folder in which imports record what they have stored. It is not among the listed collections, and not in the history.</summary>
+    public static CollectionId ImportLog { get; } = new(CollectionKind.Photos, ".orleanspim-imports");
+
     /// <summary>Gets a value indicating whether the kind and the name are valid.</summary>
     public bool IsValid => Kind switch
     {

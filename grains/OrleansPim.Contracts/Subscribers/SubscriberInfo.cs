@@ -84,6 +84,11 @@ public sealed record SubscriberInfo
     [Id(123)]
     public bool IsRecycled { get; init; }
 
+    /// <summary>Gets the number of files in <see cref="CollectionId.ImportLog"/>: 0 if nothing was imported, or all imports were undone.</summary>
+    /// <remarks>It is <see langword="null"/> until the upgrade to version 0.6.0 is finalized. Imports then keep no log, and cannot hide photos.</remarks>
+    [Id(250)]
+    public int? ImportLogFiles { get; init; }
+
     /// <summary>Gets the status.</summary>
     public AccountStatus Status => DeletedAt is not null ? AccountStatus.Deleted : Suspension is not null ? AccountStatus.Suspended : AccountStatus.Active;
 

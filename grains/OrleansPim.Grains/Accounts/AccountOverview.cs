@@ -28,6 +28,7 @@ internal static class AccountOverview
             PushDevices = StoredPush.Devices(state, subscriber.Settings.Time.GetUtcNow()),
             Feeds = links.Describe(state),
             Scheduling = scheduling.IsEnabled ? AddressLookup.Describe(scheduling, state) : null,
+            ImportLogFiles = subscriber.Settings.Regions.RequiresReader6 ? state.FindCollection(CollectionId.ImportLog)?.ItemCount ?? 0 : null,
             AwaitsData = state.Stored.AwaitsData,
             Rollback = RollbackNotice.Find(state, subscriber.Settings.Time.GetUtcNow()),
             SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()) with

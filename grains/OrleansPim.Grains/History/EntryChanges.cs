@@ -66,6 +66,10 @@ internal sealed class EntryChanges
         return [.. changes.Select((change, index) => change with { Id = new ChangeId(Entry.Sequence, index), At = Entry.Time })];
     }
 
+    /// <summary>Its changes of the import log's files. The history omits them, but an undo reverts them, so that the import can be repeated.</summary>
+    public IEnumerable<StoredChange> ListImportLog() => Compare(CollectionId.ImportLog).Where(change => change.Newest.Item is not null)
+        .Select(change => change with { Id = new ChangeId(Entry.Sequence, -1), At = Entry.Time });
+
     private static int ItemsOnlyIn(SubscriberState state, SubscriberState other) => state.Collections.Values
         .Where(collection => collection.Stored.CreatedSequence != other.FindCollection(collection.Id)?.Stored.CreatedSequence)
         .Sum(collection => collection.Items.Items.Count);
@@ -74,7 +78,7 @@ internal sealed class EntryChanges
     {
         var keys = _content.Mutations.Select(mutation => mutation.ItemPut?.Key ?? mutation.ItemDeleted?.Key).ToList();
         var all = keys.Contains(null) ? Before.Collections.Keys.Concat(After.Collections.Keys) : keys.Select(key => key!.ToId());
-        return all.Distinct().Order(CollectionOrder.Instance);
+        return all.Where(id => id != CollectionId.ImportLog).Distinct().Order(CollectionOrder.Instance);
     }
 
     private IEnumerable<StoredChange> Compare(CollectionId id)

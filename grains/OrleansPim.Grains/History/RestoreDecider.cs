@@ -160,7 +160,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         var isWhole = length <= ItemReturn.MaximumBytes;
         if (isWhole || existing is null || !RestoreComparison.IsSameVersion(existing, item) || scope.TakesBackAnswers(existing, item))
         {
-            _restored++;
+            _restored += Counted(then.Id, 1);
             var put = item.Clone();
             put.Properties = isWhole ? put.Properties : null;
             Do(new Mutation { ItemPut = new ItemPut { Key = then.Stored.Key, Item = put } });
@@ -204,17 +204,19 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     private void Remove(CollectionId id, string name)
     {
         var step = ItemDecider.Decide(_state.FindCollection(id)!, new DeleteItem { Collection = id, Name = new ItemName(name) });
-        _removed++;
+        _removed += Counted(id, 1);
         foreach (var mutation in step.Mutations)
             Do(mutation);
     }
 
     private void Remove(CollectionState collection)
     {
-        _removed += collection.Items.Items.Count;
+        _removed += Counted(collection.Id, collection.Items.Items.Count);
         foreach (var mutation in CollectionDecider.Remove(_state, collection))
             Do(mutation);
     }
+
+    private static int Counted(CollectionId id, int items) => id == CollectionId.ImportLog ? 0 : items;
 
     private void Do(Mutation mutation)
     {

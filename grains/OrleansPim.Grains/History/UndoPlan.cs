@@ -47,7 +47,8 @@ internal sealed class UndoPlan
 
     /// <summary>What steps would change, with moves paired.</summary>
     public static List<StoredChange> ChangesOf(SubscriberState now, IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps) =>
-        Moves.Pair(PlacesOf(steps).Select(place => new StoredChange(StoredVersion.At(now, place), steps[place])));
+        Moves.Pair(PlacesOf(steps).Where(place => place.Collection != CollectionId.ImportLog)
+            .Select(place => new StoredChange(StoredVersion.At(now, place), steps[place])));
 
     public UndoResult ToResult(bool withContents) => new(StoredChange.Sum(Changes.Select(change => change.ToCount())), Kept, Span: null)
     {

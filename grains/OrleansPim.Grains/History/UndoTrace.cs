@@ -45,7 +45,8 @@ internal sealed class UndoTrace(UndoRequest request)
         if (request.Deletions?.Any(deletion => IsDuring(deletion, entry)) == false || (request.SkipsMerges && entry.Batch is { IsMerge: true }))
             return;
         Spend(entry);
-        foreach (var change in entry.List().Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
+        var changes = entry.List().Concat(entry.ListImportLog());
+        foreach (var change in changes.Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
         {
             var isMove = change.Kind == ChangeKind.Moved;
             if (change.Before is { Place: var from })
@@ -87,7 +88,8 @@ internal sealed class UndoTrace(UndoRequest request)
         var steps = open.Where(note => request.Overwrites || Holds(note.Key, note.Value.After))
             .ToDictionary(note => note.Key, note => note.Value.Before);
         LeaveOutRivals(now, steps);
-        var left = open.Select(note => note.Key).Where(place => place.Item is not null && !steps.ContainsKey(place)).ToHashSet();
+        var left = open.Select(note => note.Key).Where(place => place.Item is not null && !steps.ContainsKey(place))
+            .Where(place => place.Collection != CollectionId.ImportLog).ToHashSet();
 
         // What stays where it was moved is one item, not one more for the place that it left empty.
         var kept = left.Count - Moved.Count(move => left.Contains(move.Key) && left.Contains(move.Value.Place) && At(now, move.Value.Place) is null);

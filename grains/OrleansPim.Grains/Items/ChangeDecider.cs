@@ -69,6 +69,8 @@ internal static class ChangeDecider
     // Called only for a change that is otherwise valid.
     private static ReachedLimit? FindLimit(SubscriberState state, ChangeRequest request, Change change, Step step, EntryStamp stamp, bool mayStore)
     {
+        if (ImportLogRoom.Admits(state, change))
+            return null;
         if (!mayStore && change is not (DeleteItem or DeleteCollection))
             return new ReachedLimit(LimitKind.DeviceBytes, state.Bytes, state.HighestQuotaOr(request.Quota ?? 0));
         if (change is PutItem { Collection.Kind: CollectionKind.Photos, Content.Length: var length }

@@ -31,7 +31,7 @@ internal static class MemberChanges
         if (item is null && FolderTombstone.Read(collection.Id, change.Name) is { } folder)
         {
             // One that was made again is told of as what it is now.
-            return state.FindCollection(folder) is null
+            return state.FindCollection(folder) is null && folder != CollectionId.ImportLog
                 ? new MemberChange(change.Sequence, null, new FolderChange(folder, null, change.Sequence))
                 : null;
         }
@@ -48,7 +48,7 @@ internal static class MemberChanges
         // Of all at once: one by one, each folder would look through all collections again.
         var sequences = FolderTree.Sequences(state);
         return state.Collections.Values
-            .Where(folder => sequences[folder.Id] > sequence && FolderTree.ParentOf(folder.Id) == parent)
+            .Where(folder => sequences[folder.Id] > sequence && FolderTree.ParentOf(folder.Id) == parent && folder.Id != CollectionId.ImportLog)
             .OrderBy(folder => sequences[folder.Id])
             .Select(folder => new FolderChange(folder.Id, folder.ToInfo(sequences[folder.Id]), sequences[folder.Id]));
     }

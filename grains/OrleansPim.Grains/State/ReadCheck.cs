@@ -13,7 +13,8 @@ internal static class ReadCheck
 
     /// <summary>Checks a list of all collections.</summary>
     public static string? FindFault(SubscriberState state, IReadOnlyList<CollectionInfo> collections) =>
-        collections.Count == state.Collections.Count && collections.Zip(state.Collections.Values).All(pair => Agrees(pair.First, pair.Second))
+        state.Collections.Remove(CollectionId.ImportLog) is var listed && collections.Count == listed.Count
+        && collections.Zip(listed.Values).All(pair => Agrees(pair.First, pair.Second))
             ? null
             : "lists other collections than the subscriber has";
 
@@ -125,7 +126,7 @@ internal static class ReadCheck
         if (request.Collection.Kind != CollectionKind.Photos)
             return null;
         var exists = (page.Folders ?? []).ToLookup(folder => folder.Id, folder => folder.Info is not null);
-        foreach (var (id, folder) in state.Collections)
+        foreach (var (id, folder) in state.Collections.Remove(CollectionId.ImportLog))
         {
             if (exists[id].Contains(false))
                 return "removes a folder that was not deleted";

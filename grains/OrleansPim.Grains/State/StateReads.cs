@@ -115,11 +115,11 @@ internal static class StateReads
         IsRecycled = state.Stored.Terms is { IsRecycled: true },
     };
 
-    /// <summary>All collections, in the order of kind and name.</summary>
+    /// <summary>All collections but the import log, in the order of kind and name.</summary>
     public static IReadOnlyList<CollectionInfo> Collections(SubscriberState state)
     {
         var sequences = state.IsOutline ? throw SubscriberState.NotLoaded() : FolderTree.Sequences(state);
-        return [.. state.Collections.Values.Select(collection => collection.ToInfo(sequences[collection.Id]))];
+        return [.. state.Collections.Values.Where(one => one.Id != CollectionId.ImportLog).Select(collection => collection.ToInfo(sequences[collection.Id]))];
     }
 
     private static CollectionInfo InfoOf(SubscriberState state, CollectionState collection) => collection.ToInfo(FolderTree.SequenceOf(state, collection));

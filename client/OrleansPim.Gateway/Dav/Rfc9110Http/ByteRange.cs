@@ -21,18 +21,20 @@ internal readonly record struct ByteRange(long Start, long Length)
     /// <see langword="null"/> when the whole body is to be sent: no range, a malformed one, a changed item, or parts that together are no less than it.
     /// Empty when the body has none of the parts.
     /// </returns>
-    public static IReadOnlyList<ByteRange>? Parse(HttpRequest request, ItemInfo info)
+    public static IReadOnlyList<ByteRange>? Parse(HttpRequest request, ItemInfo info) =>
+        request.Headers.Range.Count > 0 && IsUnchanged(request, info) ? Parse(request, info.Length) : null;
+
+    /// <summary>Reads the header for a body of some length, without the request's conditions.</summary>
+    /// <inheritdoc cref="Parse(HttpRequest, ItemInfo)"/>
+    public static IReadOnlyList<ByteRange>? Parse(HttpRequest request, long length)
     {
         string? header = request.Headers.Range;
-        if (header is null || !IsUnchanged(request, info)
-            || !RangeHeaderValue.TryParse(header, out var value) || value.Unit != "bytes" || value.Ranges.Count > MaximumParts)
-        {
+        if (!RangeHeaderValue.TryParse(header, out var value) || value.Unit != "bytes" || value.Ranges.Count > MaximumParts)
             return null;
-        }
-        var parts = value.Ranges.Select(range => Of(range, info.Length)).Where(part => part.Length > 0).ToList();
+        var parts = value.Ranges.Select(range => Of(range, length)).Where(part => part.Length > 0).ToList();
 
         // Parts that overlap are a way to ask for a photo many times at once.
-        return parts.Count > 1 && parts.Sum(part => part.Length) >= info.Length ? null : parts;
+        return parts.Count > 1 && parts.Sum(part => part.Length) >= length ? null : parts;
     }
 
     private static ByteRange Of(RangeItemHeaderValue range, long whole)
