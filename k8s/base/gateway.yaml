@@ -117,7 +117,7 @@ spec:
             - name: temporary
               mountPath: /tmp
       volumes:
-        # Buffers archives during an import: up to 2 GiB each, and 6 GiB together.
+        # Buffers archives during an import: up to 5 GiB each, and 6 GiB together.
         - name: temporary
           emptyDir:
             sizeLimit: 8Gi

@@ -28,8 +28,9 @@ internal static class LivePhotos
         return all;
     }
 
-    /// <summary>What the two files have in common.</summary>
-    public static (CollectionId, string) KeyOf(CollectionId folder, ItemName name) => (folder, Path.GetFileNameWithoutExtension(name.Value));
+    /// <summary>What the two files have in common. A Pixel calls them <c>a.MP.jpg</c> and <c>a.MP</c>.</summary>
+    public static (CollectionId, string) KeyOf(CollectionId folder, ItemName name) =>
+        (folder, name.Value.EndsWith(".MP", StringComparison.Ordinal) ? name.Value : Path.GetFileNameWithoutExtension(name.Value));
 
     // A correction may have reached only the picture.
     private static bool AreOfOneTime(PhotoDigest picture, PhotoDigest video) => (picture.Time.Value - video.Time.Value).Duration() <= LongestGap

@@ -82,7 +82,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         return new HistoryPage([.. shown], oldest - 1 > floor ? oldest : null);
 
         bool IsWanted(StoredEvent one) => one.Span.Last <= last && one.Span.Last > request.After && (share is null || one.ShareView == share.View)
-            && (request.Author is null || one.Span.Author == request.Author) && (!request.OnlyRemovals || !one.Removed.IsEmpty);
+            && one.Counts.Count > 0 && (request.Author is null || one.Span.Author == request.Author) && (!request.OnlyRemovals || !one.Removed.IsEmpty);
     }
 
     public async Task<DetailsPage> ReadAsync(DetailsRequest request, ShareScope? share, CancellationToken cancellationToken)
@@ -169,7 +169,9 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
 
     private static void Add(EntryChanges entry, List<StoredEvent> events)
     {
-        if (entry.List() is { Count: > 0 } changes)
+        // An entry that changes only the import log is part of its import's event, so that an undo includes it. By itself it is not shown.
+        var changes = entry.List();
+        if (changes.Count > 0 || ((entry.Batch is not null || entry.IsRestore) && entry.ListImportLog().Any()))
             StoredEvent.Of(entry, changes).AddTo(events);
     }
 

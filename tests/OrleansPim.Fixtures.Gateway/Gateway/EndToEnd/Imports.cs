@@ -29,15 +29,18 @@ internal static class Imports
         return [.. items.Select(item => (string)item!["body"]!)];
     }
 
-    public static byte[] Archive(params (string Path, string Text)[] files)
+    public static byte[] Archive(params (string Path, string Text)[] files) => Pack(files.Select(file => (file.Path, (object)file.Text)));
+
+    /// <summary>An archive of texts and byte arrays.</summary>
+    public static byte[] Pack(params IEnumerable<(string Path, object Content)> files)
     {
         using var bytes = new MemoryStream();
         using (var archive = new ZipArchive(bytes, ZipArchiveMode.Create, leaveOpen: true))
         {
-            foreach (var (path, text) in files)
+            foreach (var (path, content) in files)
             {
                 using var output = archive.CreateEntry(path).Open();
-                output.Write(Encoding.UTF8.GetBytes(text));
+                output.Write(content as byte[] ?? Encoding.UTF8.GetBytes((string)content));
             }
         }
 

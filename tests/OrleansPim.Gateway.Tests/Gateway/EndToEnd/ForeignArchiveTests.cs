@@ -51,7 +51,7 @@ public sealed class ForeignArchiveTests(GatewayHost host)
         var answer = await phone.ImportAsync(Imports.Archive(
             ("iCloud Photos Part 1 of 3/Photos/IMG_1.jpg", "one"), ("iCloud Photos Part 2 of 3/Photos/IMG_1.jpg", "two"), ("iCloud Photos Part 3 of 3/Photos/IMG_1.jpg", "one")), query);
 
-        Assert.Equal((2, 1, 0), answer.Tally());
+        Assert.Equal(((2, 0, 0), 1), (answer.Tally(), (int)answer["skipped"]!));
         Assert.Equal("one", (await phone.GetAsync(phone.Photos + "IMG_1.jpg")).Text);
         Assert.Equal("two", (await phone.GetAsync(phone.Photos + "IMG_1%20(2).jpg")).Text);
     }

@@ -147,7 +147,7 @@ public sealed class JsonAccountTests(GatewayHost host)
 
         using var file = new ByteArrayContent(whole.ToArray());
         Assert.Equal(2, (int)(await other.SendAsync("POST", other.Api("import"), file, ("Content-Type", "application/zip"))).Ok()["stored"]!);
-        Assert.NotEqual(0, broken.Length);
+        Assert.Equal(0, broken.Length);
         Assert.Throws<InvalidDataException>(() => new ZipArchive(broken));
     }
 

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Nodes;
+using OrleansPim.Client.Photos;
 using OrleansPim.Contracts.Collections;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Formats.Fields;
@@ -58,7 +59,7 @@ public sealed class TakeoutTests(GatewayHost host)
         var people = (await phone.BodiesAsync()).Select(card => ContactFields.Read(Encoding.UTF8.GetBytes(card))).OrderBy(person => person.Name).ToList();
         Assert.Equal([("Ben", "", null), ("Ida O'Brien", "Choir", Convert.ToBase64String(Lake))], people.Select(Describe));
         var album = await host.Client.Subscriber(phone.Subscriber).GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName("1.jpg"), Stop);
-        Assert.StartsWith("2019-06-08", album!.Info.TakenAt, StringComparison.Ordinal);
+        Assert.StartsWith("2019-06-08", PhotoRecord.Of(album!.Info).Date, StringComparison.Ordinal);
         (string Path, string Reason)[] skipped =
         [
             ("archive_browser.html", "supported format"), ("Profile/Me.jpg", "another Google product"), ($"{contacts}/All/Nobody.jpg", "No contact"),
@@ -127,7 +128,7 @@ public sealed class TakeoutTests(GatewayHost host)
         foreach (var name in (string[])["a.jpg", "b.jpg"])
         {
             var item = await host.Client.Subscriber(phone.Subscriber).GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName(name), Stop);
-            Assert.StartsWith("2019-06-08", item!.Info.TakenAt, StringComparison.Ordinal);
+            Assert.StartsWith("2019-06-08", PhotoRecord.Of(item!.Info).Date, StringComparison.Ordinal);
         }
 
         Assert.Equal(photo, (await phone.GetAsync(phone.Photos + "Lake/a.jpg")).Text);

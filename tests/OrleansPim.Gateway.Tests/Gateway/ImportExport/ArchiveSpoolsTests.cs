@@ -12,6 +12,9 @@ namespace OrleansPim.Tests.Gateway.ImportExport;
 /// <summary>Goal: a file that waits for its import stays within the limits and never stands in an upload's way. Method: reservations of empty files.</summary>
 public sealed class ArchiveSpoolsTests : IDisposable
 {
+    /// <summary>A third of the space for temporary files.</summary>
+    private const long Share = 2L * 1024 * 1024 * 1024;
+
     private static readonly SubscriberId Ann = SubscriberId.Parse("ann"), Bob = SubscriberId.Parse("bob");
 
     private readonly TestClock _clock = new();
@@ -41,9 +44,9 @@ public sealed class ArchiveSpoolsTests : IDisposable
     [Fact]
     public async Task Idle_file_gives_way_to_its_owners_next_upload_and_to_others_only_when_the_total_is_reached()
     {
-        var (first, second) = (Keep(Ann, ImportLimits.ArchiveBytes), Keep(Ann, ImportLimits.ArchiveBytes));
-        using var bob = _spools.Open(Bob, ImportLimits.ArchiveBytes);
-        using var cyd = _spools.Open(SubscriberId.Parse("cyd"), ImportLimits.ArchiveBytes);
+        var (first, second) = (Keep(Ann, Share), Keep(Ann, Share));
+        using var bob = _spools.Open(Bob, Share);
+        using var cyd = _spools.Open(SubscriberId.Parse("cyd"), Share);
         Assert.Equal((false, true), (_spools.Has(Ann, first), _spools.Has(Ann, second)));
 
         using var dee = _spools.Open(SubscriberId.Parse("dee"), 1);
@@ -53,10 +56,10 @@ public sealed class ArchiveSpoolsTests : IDisposable
     }
 
     [Theory]
-    [InlineData(2, 1L, "imports"), InlineData(1, ImportLimits.ArchiveBytes, "temporary_files")]
+    [InlineData(2, 1L, "imports"), InlineData(1, Share, "temporary_files")]
     public void Upload_beyond_its_share_deletes_no_file_of_another_subscriber(int running, long length, string limit)
     {
-        var id = Keep(Ann, ImportLimits.ArchiveBytes);
+        var id = Keep(Ann, Share);
         var uploads = Enumerable.Range(0, running).Select(_ => _spools.Open(Bob, 1)).ToList();
         using var others = Fill();
 

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Gateway.Photos;
 using OrleansPim.Portal.Import;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
@@ -150,8 +151,8 @@ public sealed class ImportPagesTests(GatewayHost host)
         Assert.Contains("Updated 1 existing item.", second.Notice, StringComparison.Ordinal);
         Assert.Equal(("2019-06-08T12:00:00-00:00", null), (dated, await TakenAtAsync()));
 
-        async Task<string?> TakenAtAsync() => (await host.Client.Subscriber(owner.Phone.Subscriber)
-            .GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName("a.jpg"), TestContext.Current.CancellationToken))!.Info.TakenAt;
+        async Task<string?> TakenAtAsync() => PhotoDate.Of((await host.Client.Subscriber(owner.Phone.Subscriber)
+            .GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName("a.jpg"), TestContext.Current.CancellationToken))!.Info);
     }
 
     [Fact]
