@@ -41,8 +41,12 @@ internal static class ArchiveExport
 
             // What left a place that was still to be listed may have come to one that was listed before. Other changes only keep a download from resuming.
             var after = await ReadInfoAsync(client, cancellationToken).ConfigureAwait(false);
-            if (after.Sequence == before.Sequence || (pass >= ExactPasses && !await Departures.AnyAsync(client, before, cancellationToken).ConfigureAwait(false)))
+            if (after.Sequence == before.Sequence
+                || (pass >= ExactPasses && !await Departures.AnyAsync(client, before, cancellationToken).ConfigureAwait(false)))
+            {
                 return new ExportLayout(client.Id, before.Sequence, before.Collections, files);
+            }
+
             before = after;
         }
 

@@ -63,7 +63,8 @@ internal sealed record ExportFile(string Path, long Length, ZipTime Time)
     }
 
     /// <summary>Whether another item's file has the same header and data.</summary>
-    public bool IsWrittenLike(ExportFile other) => (Path, Length, Time) == (other.Path, other.Length, other.Time) && Hashes.AsSpan().SequenceEqual(other.Hashes);
+    public bool IsWrittenLike(ExportFile other) =>
+        (Path, Length, Time) == (other.Path, other.Length, other.Time) && Hashes.AsSpan().SequenceEqual(other.Hashes);
 
     /// <summary>Reads and verifies the chunk that begins at an offset.</summary>
     /// <exception cref="CorruptException">The chunk is missing.</exception>

@@ -19,8 +19,8 @@ internal sealed class ExportLayout
     /// <param name="items">Their items.</param>
     public ExportLayout(SubscriberId subscriber, long sequence, IReadOnlyList<CollectionInfo> collections, IEnumerable<ExportFile> items)
     {
-        List<ExportFile> files =
-            [.. items.OrderBy(file => file.Collection.Kind != CollectionKind.Photos).ThenBy(file => file.CreatedTicks).ThenBy(file => file.Path, StringComparer.Ordinal)];
+        var files = items.OrderBy(file => file.Collection.Kind != CollectionKind.Photos).ThenBy(file => file.CreatedTicks)
+            .ThenBy(file => file.Path, StringComparer.Ordinal).ToList();
         (Sequence, Collections, Items, Files) = (sequence, collections, files, [.. files, ManifestOf(subscriber, collections, files)]);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         _offsets = new long[Files.Count + 1];

@@ -41,7 +41,8 @@ internal sealed partial class ApplePhotos : IPhotoSource
     public bool IsDamaged(string path) => _damaged.Contains(path);
 
     /// <summary>The path of a photo without the folders into which Apple packs all.</summary>
-    public string PlaceOf(string path) => Below(path) is not { } rest ? path : rest.StartsWith("Photos/", StringComparison.Ordinal) ? rest["Photos/".Length..] : rest;
+    public string PlaceOf(string path) =>
+        Below(path) is not { } rest ? path : rest.StartsWith("Photos/", StringComparison.Ordinal) ? rest["Photos/".Length..] : rest;
 
     public string PartPathOf(string path) => PartRoot + path[TakeoutLayout.DirectoryOf(path).Length..];
 
@@ -132,7 +133,7 @@ internal sealed partial class ApplePhotos : IPhotoSource
         _memory.EndFile();
     }
 
-    /// <summary>The path below the root of its part, such as "iCloud Photos Part 1 of 3" or "Fotos de iCloud"; <see langword="null"/> if it is in none.</summary>
+    /// <summary>The path below the root of its part, such as "iCloud Photos Part 1 of 3" in any language; <see langword="null"/> if it is in none.</summary>
     private string? Below(string path)
     {
         const int MaximumDepth = 4;

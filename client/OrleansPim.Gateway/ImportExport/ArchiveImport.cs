@@ -131,7 +131,8 @@ internal sealed class ArchiveImport(
         call.Progress.Expect(files);
 
         // Contacts and calendars come first: they take seconds, and photos may take an hour or fill the quota.
-        foreach (var file in files.OrderBy(file => !UploadReader.IsPhoto(file.Path) && !photos.Contains(file) ? 0 : TakeoutLayout.IsInYearFolder(file.Path) ? 2 : 1))
+        bool IsPhoto(ArchiveFile file) => UploadReader.IsPhoto(file.Path) || photos.Contains(file);
+        foreach (var file in files.OrderBy(file => !IsPhoto(file) ? 0 : TakeoutLayout.IsInYearFolder(file.Path) ? 2 : 1))
         {
             await tally.CheckpointAsync();
             await ImportAsync(file, listed.GetValueOrDefault(file.Path), photos);

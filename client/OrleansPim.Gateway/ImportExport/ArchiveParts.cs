@@ -26,7 +26,8 @@ internal sealed class ArchiveParts(ImportLogFiles files, ImportMemory memory, Ti
     public async Task<ArchivePart> ReadAsync(Func<string, bool> isWanted, CancellationToken cancellationToken)
     {
         var (all, bytes) = (new ArchivePart(), 0L);
-        foreach (var file in Enumerable.Reverse(await files.ListAsync(Prefix)).Where(IsCurrent).TakeWhile(file => (bytes += file.Info.Length) <= 4 * MaximumBytes))
+        var current = Enumerable.Reverse(await files.ListAsync(Prefix)).Where(IsCurrent);
+        foreach (var file in current.TakeWhile(file => (bytes += file.Info.Length) <= 4 * MaximumBytes))
         {
             var part = await ParseAsync(await files.ReadAsync(file, MaximumBytes), cancellationToken);
             Take(all.Photos, part.Photos, photo => photo.Tag is { Length: ETag.Length } ? photo.Path : null, _ => 0);
@@ -57,7 +58,9 @@ internal sealed class ArchiveParts(ImportLogFiles files, ImportMemory memory, Ti
             await JsonSerializer.SerializeAsync(json, part, Options, cancellationToken);
         var body = packed.ToArray();
         if (body.Length <= MaximumBytes && !(await files.ListAsync(Prefix)).Exists(file => IsCurrent(file) && BodyDigest.HasTag(body, file.Info.ETag)))
-            await files.WriteAsync(Prefix, all => all is [var first, ..] && (all.Count >= Files || !IsCurrent(first)) ? first : null, _ => Task.FromResult(body));
+            await files.WriteAsync(Prefix, Choose, _ => Task.FromResult(body));
+
+        Item? Choose(List<Item> all) => all is [var first, ..] && (all.Count >= Files || !IsCurrent(first)) ? first : null;
     }
 
     private bool IsCurrent(Item file) => time.GetUtcNow() - file.Info.ModifiedAt < Lifetime;

@@ -77,7 +77,8 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
     }
 
     /// <summary>Whether a file is an archive. Its position is 0 afterwards.</summary>
-    public static async Task<bool> IsArchiveAsync(FileStream file, CancellationToken cancellationToken) => IsArchive(await ReadStartAsync(file, cancellationToken));
+    public static async Task<bool> IsArchiveAsync(FileStream file, CancellationToken cancellationToken) =>
+        IsArchive(await ReadStartAsync(file, cancellationToken));
 
     private static bool IsArchive(byte[] start) => start is [(byte)'P', (byte)'K', ..];
 

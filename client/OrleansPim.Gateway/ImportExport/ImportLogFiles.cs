@@ -68,7 +68,8 @@ internal sealed class ImportLogFiles(ImportCall call, ImportTally tally, int? co
 
     private async Task<PutItem> NewPutAsync(ItemName name, ETag? old, byte[] body)
     {
-        var put = new PutItem { Collection = CollectionId.ImportLog, Name = name, ContentType = ItemUpload.UnknownType, IfMatch = old, MustNotExist = old is null };
+        var put = new PutItem { Collection = CollectionId.ImportLog, Name = name, ContentType = ItemUpload.UnknownType };
+        put = put with { IfMatch = old, MustNotExist = old is null };
         using var stream = new MemoryStream(body, writable: false);
         return body.Length <= PutItem.MaximumInlineLength
             ? put with { Body = body }

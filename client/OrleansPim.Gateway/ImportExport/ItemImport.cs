@@ -76,7 +76,8 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         var put = await NewPutAsync(file, folder, free, contentType: null);
         var (tag, properties) = (TagOf(put), facts.ToProperties(put.TakenAt));
         put = put with { Properties = properties.Count > 0 ? properties : null };
-        await batch.AddAsync(file.Path, put, null, keys: [.. PhotoRecords.KeysOf(tag, file.Length), .. facts.Names.Select(one => PhotoRecords.KeyOf(tag, one))]);
+        ulong[] keys = [.. PhotoRecords.KeysOf(tag, file.Length), .. facts.Names.Select(one => PhotoRecords.KeyOf(tag, one))];
+        await batch.AddAsync(file.Path, put, null, keys: keys);
         return put;
     }
 

@@ -67,8 +67,9 @@ internal sealed class StoredPhotos(ImportCall call, ImportBatch batch, ImportTal
         await records.FlushAsync();
         foreach (var folder in (await call.Subscriber.GetCollectionsAsync(call.Cancellation)).Where(folder => directories.Contains(folder.Id)))
         {
+            var places = directories[folder.Id].Take(MaximumDirectories).ToList();
             await foreach (var item in call.Subscriber.ListExistingAsync(new ListRequest { Collection = folder.Id }, call.Cancellation))
-                await CompleteAsync(item.Info, [.. directories[folder.Id].Take(MaximumDirectories).Select(directory => directory + item.Info.Name.Value)], known);
+                await CompleteAsync(item.Info, places.ConvertAll(directory => directory + item.Info.Name.Value), known);
         }
     }
 

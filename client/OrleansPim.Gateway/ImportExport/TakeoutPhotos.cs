@@ -29,8 +29,8 @@ internal sealed class TakeoutPhotos(IEnumerable<ArchiveFile> files, TakeoutSidec
             var (says, path) = (await file.ReadAsync(cancellationToken), PartPathOf(file.Path));
 
             // An album's file is called "metadata" in the account's language. A photo's has a date, and its name has the photo's extension or was cut.
-            if (says is { Title: { } title, TakenAt: null, Hiding: null } && Path.GetFileNameWithoutExtension(path) is { Length: < TakeoutSidecars.CutLength } name
-                && !name.Contains('.', StringComparison.Ordinal))
+            if (says is { Title: { } title, TakenAt: null, Hiding: null }
+                && Path.GetFileNameWithoutExtension(path) is { Length: < TakeoutSidecars.CutLength } name && !name.Contains('.', StringComparison.Ordinal))
             {
                 _titles.TryAdd(TakeoutLayout.DirectoryOf(path), title);
             }

@@ -45,7 +45,8 @@ public sealed class ExportResumeTests(GatewayHost host) : IClassFixture<GatewayH
         var account = await FillAsync();
         var whole = await account.Phone.GetAsync(account.Export);
         var skipped = (await account.Client.GetItemAsync(CollectionId.Photos, new ItemName("a.mp4"), Stop))!.Info.Content!.Chunks[0];
-        var keys = host.Cluster.Stores.SelectMany(store => store.TakeSnapshot()!.Keys).Where(key => key.Value.Contains(skipped.Value, StringComparison.Ordinal));
+        var keys = host.Cluster.Stores.SelectMany(store => store.TakeSnapshot()!.Keys)
+            .Where(key => key.Value.Contains(skipped.Value, StringComparison.Ordinal));
         foreach (var (key, region) in keys.Distinct().SelectMany(key => Enumerable.Range(0, 3).Select(region => (key, region))).ToList())
             host.Cluster.Delete(region, key.Value);
 
@@ -64,7 +65,8 @@ public sealed class ExportResumeTests(GatewayHost host) : IClassFixture<GatewayH
         var account = await FillAsync();
         var (phone, range) = (account.Phone, ("Range", $"bytes={Received}-"));
         var whole = await phone.GetAsync(account.Export, ("User-Agent", "curl"));
-        var caption = new PutItemProperties { Collection = CollectionId.Photos, Name = new("a.mp4"), Properties = new PhotoEdit { Caption = "A" }.ToProperties() };
+        var edit = new PhotoEdit { Caption = "A" };
+        var caption = new PutItemProperties { Collection = CollectionId.Photos, Name = new("a.mp4"), Properties = edit.ToProperties() };
         Task changed = change switch
         {
             "add" => phone.SendAsync("PUT", phone.Photos + "0.jpg", "new"),
@@ -72,7 +74,8 @@ public sealed class ExportResumeTests(GatewayHost host) : IClassFixture<GatewayH
             "caption" => account.Client.ChangeAsync(new DeviceId("phone"), [caption], Stop),
             "delete" => phone.SendAsync("DELETE", phone.Photos + "a.mp4"),
             "move" => phone.SendAsync("MOVE", phone.Photos + "a.mp4", (string?)null, ("Destination", phone.Photos + "z.mp4")),
-            _ => phone.SendAsync("PROPPATCH", phone.Contacts, "<propertyupdate xmlns='DAV:'><set><prop><displayname>B</displayname></prop></set></propertyupdate>"),
+            _ => phone.SendAsync(
+                "PROPPATCH", phone.Contacts, "<propertyupdate xmlns='DAV:'><set><prop><displayname>B</displayname></prop></set></propertyupdate>"),
         };
         await changed;
 
@@ -91,7 +94,8 @@ public sealed class ExportResumeTests(GatewayHost host) : IClassFixture<GatewayH
     {
         var (account, zeros) = (await NewAsync(host), new byte[Chunk]);
         var video = new ExportFile("photos/!.mp4", 4096L * Chunk, ZipTime.Of(DateTime.UnixEpoch, null)) { Parts = Enumerable.Repeat(zeros, 4096) };
-        var photos = Enumerable.Range(0, 70_000).Select(number => new ExportFile($"photos/{number}.jpg", 4, video.Time) { Parts = [BitConverter.GetBytes(number)] });
+        var photos = Enumerable.Range(0, 70_000)
+            .Select(number => new ExportFile($"photos/{number}.jpg", 4, video.Time) { Parts = [BitConverter.GetBytes(number)] });
         var layout = new ExportLayout(account.Phone.Subscriber, 1, await account.Client.GetCollectionsAsync(Stop), photos.Append(video));
         await using var file = File.Create(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), 4096, FileOptions.DeleteOnClose);
 

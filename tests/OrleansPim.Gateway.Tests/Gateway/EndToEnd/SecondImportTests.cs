@@ -125,7 +125,8 @@ public sealed class SecondImportTests(GatewayHost host) : IClassFixture<GatewayH
         string[] seen =
         [
             (await phone.PropfindAsync(phone.Photos, 1, "<getetag/>")).Text, (await phone.SyncAsync(phone.Photos, token)).EnsureSuccess().Text,
-            (await phone.GetAsync(phone.Api("collections"))).Text, (await phone.GetAsync(account.Export)).Text, (await phone.GetAsync(phone.Api("history"))).Text,
+            (await phone.GetAsync(phone.Api("collections"))).Text, (await phone.GetAsync(account.Export)).Text,
+            (await phone.GetAsync(phone.Api("history"))).Text,
         ];
         var removed = isFromHistory
             ? (await account.Client.History.UndoAsync(new UndoRequest { Order = new(Guid.NewGuid()), Spans = [import.Span] }, Stop))
@@ -158,5 +159,6 @@ public sealed class SecondImportTests(GatewayHost host) : IClassFixture<GatewayH
     private static int Deleted(JsonNode answer) =>
         answer["skippedFiles"]!.AsArray().Count(file => $"{file!["reason"]}".Contains("imported before", StringComparison.Ordinal));
 
-    private static string Card(string name, params string[] lines) => string.Join("\r\n", ["BEGIN:VCARD", "VERSION:3.0", $"FN:{name}", .. lines, "END:VCARD", ""]);
+    private static string Card(string name, params string[] lines) =>
+        string.Join("\r\n", ["BEGIN:VCARD", "VERSION:3.0", $"FN:{name}", .. lines, "END:VCARD", ""]);
 }
