@@ -86,7 +86,7 @@ public sealed class ExportResumeTests(GatewayHost host) : IClassFixture<GatewayH
         Assert.Equal((withValidator, withValidator == 206 ? 206 : 412, without), (browser.Code, script.Code, curl.Code));
         Assert.Equal(withValidator == 206, browser.ETag == whole.ETag && whole.Body.AsSpan(Received).SequenceEqual(browser.Body));
         if (curl.Code == 206)
-            Assert.Equal((await phone.GetAsync(account.Export)).Body, [.. whole.Body.AsSpan(0, Received), .. curl.Body]);
+            Assert.True((await phone.GetAsync(account.Export)).Body.SequenceEqual(whole.Body.Take(Received).Concat(curl.Body)));
     }
 
     [Fact, Trait("Category", "Slow")]

@@ -119,7 +119,8 @@ public sealed class PhotoImportTests(GatewayHost host) : IClassFixture<GatewayHo
         using var archive = new ZipArchive(new MemoryStream(export));
         Assert.Equal(new DateTime(2021, 3, 1, 23, 0, 0), archive.Entries.Single(entry => entry.Name == "exif.jpg").LastWriteTime.DateTime);
         Assert.Equal(new DateTime(2021, 3, 1, 12, 0, 0), archive.Entries.Single(entry => entry.Name == "IMG_1.jpg").LastWriteTime.DateTime);
-        Assert.True(export.AsSpan().IndexOf([.. "scan.jpgUT"u8, 5, 0, 1, .. BitConverter.GetBytes(298382400)]) > 0);
+        byte[] before1980 = [.. "scan.jpgUT"u8, 5, 0, 1, .. BitConverter.GetBytes(298382400)];
+        Assert.True(export.AsSpan().IndexOf(before1980) > 0);
 
         static async Task<IEnumerable<string>> DatesAsync(ImportedAccount one) =>
             (await one.ListAsync(CollectionKind.Photos)).Select(photo => PhotoRecord.Of(photo).Date);
