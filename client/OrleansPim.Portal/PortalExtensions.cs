@@ -59,6 +59,7 @@ public static class PortalExtensions
         services.AddSingleton<IPortalArea, DeviceEndpoints>();
         services.AddSingleton<IPortalArea, PhotoBackupEndpoints>();
         services.AddSingleton<IPortalArea, LinkEndpoints>();
+        services.AddSingleton<IPortalArea, AppSignInEndpoints>();
         services.AddSingleton<IPortalArea, SettingsEndpoints>();
         services.AddSingleton<IPortalArea, TodayEndpoints>();
         services.AddSingleton<IPortalArea, SharesEndpoints>();
