@@ -12,7 +12,8 @@ namespace OrleansPim.Grains.Verification;
 /// <summary>The part of rule G5 that needs a subscriber's state: which content is referenced, and which history may be truncated.</summary>
 /// <remarks>
 /// It must share no code and no constant with the collector's decisions. It loads states as a grain does, while the collector walks the whole history. It
-/// demands slightly less than the collector keeps, so that no clock adjustment or writer makes it fail. Create it before the collector reads the clock.
+/// demands slightly less than the collector keeps, so that no writer makes it fail. No clock adjustment does either, because it takes the later of
+/// <see cref="CreatedAt"/> and the present, and the collector the earlier.
 /// </remarks>
 /// <param name="settings">The settings of all ledgers.</param>
 /// <param name="retention">The retention window, if it is not the promised one.</param>
@@ -22,10 +23,11 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
     private static readonly TimeSpan PromisedRetention = TimeSpan.FromDays(30);
     private static readonly TimeSpan ClockMargin = TimeSpan.FromHours(1);
 
-    private readonly DateTimeOffset _createdAt = settings.Time.GetUtcNow();
+    /// <summary>The time at which the run began.</summary>
+    public DateTimeOffset CreatedAt { get; } = settings.Time.GetUtcNow();
 
     private DateTimeOffset WindowStart =>
-        (settings.Time.GetUtcNow() is var now && now > _createdAt ? now : _createdAt) - (retention ?? PromisedRetention) + ClockMargin;
+        (settings.Time.GetUtcNow() is var now && now > CreatedAt ? now : CreatedAt) - (retention ?? PromisedRetention) + ClockMargin;
 
     /// <summary>Creates the search for referenced content for one run of the collector. For a later head, it reads only the new entries.</summary>
     public Func<LedgerBlobs, LedgerHead, CancellationToken, Task<IReadOnlySet<BlobHash>>> NewContentSearch()

@@ -53,7 +53,8 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     {
         try
         {
-            return await FindAsync(id, await LedgerListing.ReadAsync(settings, new LedgerId(id.Value), cancellationToken), 0, null, cancellationToken);
+            var listing = await LedgerListing.ReadAsync(settings, new LedgerId(id.Value), cancellationToken);
+            return await FindAsync(id, listing, seen: 0, history: null, check: null, cancellationToken);
         }
         catch (ReplicationException exception)
         {
@@ -83,8 +84,8 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         try
         {
             // The collector reads the whole history again, so it runs only if there is work.
-            var (history, collector) = (NewHistory(), NewCollector(id, check));
-            var hasWork = await HasWorkAsync(id, seen, history, cancellationToken);
+            var (history, collector) = (NewHistory(check), NewCollector(id, check));
+            var hasWork = await HasWorkAsync(id, seen, history, check, cancellationToken);
 
             // The grace period serves running uploads, and an account that is being erased has had none for a month. With it, a run would delete 100 blobs.
             if (history is { IsGone: true })
@@ -94,12 +95,12 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
             if (!isTruncated && history is { NeedsTruncation: true })
             {
                 // A steady writer leaves garbage for every run. If that were condemned first, the list would never be empty, and the history never truncated.
-                collected = await collector.DrainAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
+                collected = await collector.DrainAsync(LiveOf(id, seen, check), grace, cancellationToken) ?? throw Unknown();
                 hasWork = isTruncated = await TruncateAsync(id, history, check, cancellationToken);
             }
 
             if (isTruncated || hasWork)
-                collected = await collector.RunAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
+                collected = await collector.RunAsync(LiveOf(id, seen, check), grace, cancellationToken) ?? throw Unknown();
             collected.IsTruncationPending = !isTruncated && history is { NeedsTruncation: true };
             collected.IsNearLimit = history is { IsNearLimit: true };
             if (IsInFuture(history?.DeletedAt))
@@ -128,9 +129,10 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <inheritdoc cref="CollectAsync(SubscriberId, long, TimeSpan, CancellationToken)"/>
     public async Task<CollectedGarbage> CollectFoundAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
     {
+        var check = NewCheck();
         try
         {
-            return await NewCollector(id, NewCheck()).RunAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
+            return await NewCollector(id, check).RunAsync(LiveOf(id, seen, check), grace, cancellationToken) ?? throw Unknown();
         }
         catch (WrongDeletionException exception)
         {
@@ -165,8 +167,8 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <exception cref="ReplicationException">No quorum can be listed.</exception>
     public async Task<GarbageFinding> ExamineAsync(SubscriberId id, CancellationToken cancellationToken)
     {
-        var history = NewHistory();
-        var hasWork = await HasWorkAsync(id, seen: 0, history, cancellationToken);
+        var history = NewHistory(check: null);
+        var hasWork = await HasWorkAsync(id, seen: 0, history, check: null, cancellationToken);
         var finding = history is { NeedsTruncation: true } or { IsLeaving: true } || IsInFuture(history?.DeletedAt) || (hasWork && history is { IsGone: true })
             ? GarbageFinding.Everything
             : new GarbageFinding(hasWork ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
@@ -177,7 +179,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <exception cref="PimException">The live set could be incomplete.</exception>
     /// <exception cref="ReplicationException">The same.</exception>
     public Task<IReadOnlySet<BlobKey>> FindLiveAsync(SubscriberId id, long seen, CancellationToken cancellationToken) =>
-        FindLiveAsync(id, seen, history: null, cancellationToken);
+        FindLiveAsync(id, seen, history: null, check: null, cancellationToken);
 
     // Either clock may be the wrong one, so an operator decides: erasing early cannot be undone.
     private static string DescribeLateErasure(SubscriberId id, DateTimeOffset? deletedAt) => FormattableString.Invariant(
@@ -186,21 +188,28 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     private bool IsInFuture(DateTimeOffset? time) => time - settings.Time.GetUtcNow() > ClockTolerance;
 
-    private HistoryLength? NewHistory() =>
-        HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
+    // A run that deletes has a check, and takes the earlier of its beginning and the present. So a clock that jumps ahead meanwhile shortens no window.
+    private DateTimeOffset WindowStart(GarbageCheck? check)
+    {
+        var now = settings.Time.GetUtcNow();
+        return (check?.CreatedAt < now ? check.CreatedAt : now) - Retention;
+    }
+
+    private HistoryLength? NewHistory(GarbageCheck? check) => HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = WindowStart(check) } : null;
 
     private GarbageCheck NewCheck() => new(settings, _retention, HistoryLimit);
 
     private GarbageCollector<SubscriberState> NewCollector(SubscriberId id, GarbageCheck check) =>
         new(settings, new LedgerId(id.Value)) { NewContentSearch = check.NewContentSearch };
 
-    private Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> LiveOf(SubscriberId id, long seen) => token => FindLiveAsync(id, seen, token);
+    private Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> LiveOf(SubscriberId id, long seen, GarbageCheck check) =>
+        token => FindLiveAsync(id, seen, history: null, check, token);
 
     private async Task<bool> TruncateAtGapAsync(SubscriberId id, GarbageCheck check, CancellationToken cancellationToken)
     {
         try
         {
-            return await LostHistory.TruncateAsync(settings, new LedgerId(id.Value), settings.Time.GetUtcNow() - Retention, check, cancellationToken);
+            return await LostHistory.TruncateAsync(settings, new LedgerId(id.Value), WindowStart(check), check, cancellationToken);
         }
         catch (WrongDeletionException exception)
         {
@@ -223,17 +232,17 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     // The listing comes first. In the other order, a blob that is committed in between would be listed but not live.
     private async Task<Dictionary<BlobKey, long>> FindAsync(
-        SubscriberId id, LedgerListing listing, long seen, HistoryLength? history, CancellationToken cancellationToken)
+        SubscriberId id, LedgerListing listing, long seen, HistoryLength? history, GarbageCheck? check, CancellationToken cancellationToken)
     {
-        var live = await FindLiveAsync(id, seen, history, cancellationToken);
+        var live = await FindLiveAsync(id, seen, history, check, cancellationToken);
         return listing.Blobs.Where(blob => !live.Contains(blob.Key)).ToDictionary();
     }
 
-    private async Task<bool> HasWorkAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
+    private async Task<bool> HasWorkAsync(SubscriberId id, long seen, HistoryLength? history, GarbageCheck? check, CancellationToken cancellationToken)
     {
         // A region that was not listed may have garbage. The collector reports it, so that the subscriber stays due.
         var listing = await LedgerListing.ReadQuorumAsync(settings, new LedgerId(id.Value), cancellationToken);
-        if ((await FindAsync(id, listing, seen, history, cancellationToken)).Count > 0 || listing.Unlisted.Count > 0)
+        if ((await FindAsync(id, listing, seen, history, check, cancellationToken)).Count > 0 || listing.Unlisted.Count > 0)
             return true;
         var keys = new LedgerKeys(new LedgerId(id.Value));
         await using var register = settings.NewRegister(keys.Head);
@@ -246,14 +255,15 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     // 3. The ledger is behind its high-water mark.
     // 4. A referenced blob is unreadable, so its own references are unknown.
     // 5. The entries contradict the head's digest, so the state that is served may name other content.
-    private async Task<IReadOnlySet<BlobKey>> FindLiveAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
+    private async Task<IReadOnlySet<BlobKey>> FindLiveAsync(
+        SubscriberId id, long seen, HistoryLength? history, GarbageCheck? check, CancellationToken cancellationToken)
     {
         if (settings.Regions.Restore is { Cause: RecoveryCause.Restored })
             throw new QuorumUnavailableException("Garbage is not collected during the first phase of a full restore from the vault.");
         var findings = new VerificationFindings();
         var replicas = new ReplicaVerification(settings, findings) { ReadsOneCopy = ReadsOneCopy };
         var content = new HashSet<BlobHash>();
-        var window = new RetainedContent(settings.Time.GetUtcNow() - Retention, content);
+        var window = new RetainedContent(WindowStart(check), content);
         var ledger = new LedgerVerification<SubscriberState>(new LedgerId(id.Value), findings, replicas)
         {
             Watcher = Watch,

@@ -75,6 +75,29 @@ public sealed class GarbageCheckTests : IDisposable
         Assert.Contains(_log.Lines, line => line.Contains("failed a check", StringComparison.Ordinal));
     });
 
+    /// <summary>Seed 412318650. In each run, another one of the clock's readings is ahead, by enough to move the deleted photo out of the window.</summary>
+    [Fact]
+    public Task A_clock_that_is_briefly_ahead_neither_fails_the_check_nor_costs_content() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.PutPhotoAsync();
+        var photo = new LedgerKeys(Id).Content((await _ann.ReadAsync()).Chunks().Single());
+        await _ann.World.ChangeAsync(new DeleteItem { Collection = CollectionId.Photos, Name = new ItemName("a.jpg") });
+        _cluster.Time.Advance(SubscriberGarbage.DefaultRetention - TimeSpan.FromDays(1));
+
+        for (var (wrong, readings) = (1, 1); wrong <= readings; wrong++)
+        {
+            await new ContentChunks(_ann.World.Ledger.Blobs).WriteAsync(BitConverter.GetBytes(wrong), condemnationsSeen: 0, Stop);
+            var clock = new BrieflyAheadClock(_cluster.Time, wrong);
+            var garbage = new SubscriberGarbage(Settings with { Time = clock }) { HistoryLimit = 400_000 };
+
+            await _cluster.DriveAsync(garbage.CollectAsync(Ann, TimeSpan.Zero, Stop));
+
+            Assert.All(_cluster.Stores, store => Assert.Contains(photo, store.TakeSnapshot()!.Keys));
+            readings = clock.Readings;
+        }
+    });
+
     [Theory]
     [InlineData("within the limit", false), InlineData("beyond the limit", true), InlineData("older than the window", true)]
     [InlineData("deleted lately", false), InlineData("deleted long ago", true)]
@@ -177,5 +200,21 @@ public sealed class GarbageCheckTests : IDisposable
         await using var register = Settings.NewRegister(blobs.Keys.Head);
         var heads = new HeadRegister(register, blobs, Settings);
         await heads.WriteAsync((await heads.OpenAsync(forWriting: true, Stop))!.Condemning([key], _cluster.Time.GetUtcNow()));
+    }
+
+    private sealed class BrieflyAheadClock(TimeProvider time, int wrongReading) : TimeProvider
+    {
+        private int _readings;
+
+        public int Readings => _readings;
+
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        public override DateTimeOffset GetUtcNow() => time.GetUtcNow().AddDays(Interlocked.Increment(ref _readings) == wrongReading ? 2 : 0);
+
+        public override long GetTimestamp() => time.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            time.CreateTimer(callback, state, dueTime, period);
     }
 }
