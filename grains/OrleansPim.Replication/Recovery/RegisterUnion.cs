@@ -69,7 +69,7 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
                         + key.DescribeRemedy());
                 if (!isKeyRight)
                 {
-                    Unproven.Add(name, key);
+                    Unproven.Add(name, key, others[0].Member.Name);
                     return;
                 }
             }
@@ -219,14 +219,14 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
 /// </remarks>
 internal sealed class UnprovenRegisters
 {
-    private readonly ConcurrentDictionary<RegisterName, UnknownKey> _unproven = new();
+    private readonly ConcurrentDictionary<RegisterName, (UnknownKey Key, RegionName Region)> _unproven = new();
     private long _proven;
 
     /// <summary>A register was found to be sealed as it should.</summary>
     public void Prove() => Interlocked.Increment(ref _proven);
 
     /// <summary>A store holds a record of this register that another key sealed.</summary>
-    public void Add(RegisterName name, UnknownKey key) => _unproven[name] = key;
+    public void Add(RegisterName name, UnknownKey key, RegionName region) => _unproven[name] = (key, region);
 
     /// <summary>Those that may be set aside.</summary>
     /// <exception cref="CorruptReplicasException">They are most of all: the key of this process is the wrong one.</exception>
@@ -235,9 +235,15 @@ internal sealed class UnprovenRegisters
         var proven = Interlocked.Read(ref _proven);
         if (_unproven.Count <= proven)
             return [.. _unproven.Keys.OrderBy(name => name.Key)];
-        var key = _unproven.Values.GroupBy(key => key.Id).MaxBy(same => same.Count())!.First();
+        var key = _unproven.Values.GroupBy(record => record.Key.Id).MaxBy(same => same.Count())!.First().Key;
+
+        // Whoever can write to one region can cause this too, and a key that is declared lost would make those records count.
+        var warning = _unproven.Values.Select(record => record.Region).Distinct().ToList() is [var region]
+            ? $"All of them are in region {region}. If that key was never yours, the region was tampered with: do not declare the key lost, "
+                + "but see docs/disaster-recovery.md, \"Region under an unknown key\". Otherwise: "
+            : null;
         throw new CorruptReplicasException(
             $"Most records ({_unproven.Count:N0} of {_unproven.Count + proven:N0}) are not authenticated with this process's integrity key, "
-            + $"but with key {key.Id}. None of them was changed. {key.DescribeRemedy()}");
+            + $"but with key {key.Id}. None of them was changed. {warning}{key.DescribeRemedy()}");
     }
 }

@@ -60,6 +60,28 @@ public sealed class UnprovenRecordTests
         Assert.Equal(before, trial.Cluster.Stores[0].Peek(new BlobKey("heads/ann"))!.Value.Version);
     }
 
+    /// <summary>Seed 1912310031. To declare that key lost would make the forged records count.</summary>
+    [Fact]
+    public async Task Refusal_names_the_only_region_with_forged_records_and_the_others_recover_without_it()
+    {
+        var trial = new RecoveryTrial();
+        var before = await trial.FormAsync();
+        foreach (var name in (string[])["heads/ann", "heads/bob", "heads/eve"])
+            await trial.WriteAsync(before, name, name);
+        for (var region = 0; region < 3; region++)
+            trial.Cluster.Delete(region, StoreMarker.Key.Value);
+        await ForgeAsync(trial, "heads/ann", region: 1);
+        await ForgeAsync(trial, "heads/bob", region: 1);
+
+        var refusal = (await RecoverAsync(trial)).Recoverer.Work!.Failure;
+        trial.Cluster.Stores[1].Remove();
+        var after = await RecoverAsync(trial);
+
+        Assert.Equal("heads/ann", await trial.ReadAsync(after, "heads/ann"));
+        Assert.Contains("All of them are in region r1.", refusal, StringComparison.Ordinal);
+        Assert.Contains("do not declare the key lost", refusal, StringComparison.Ordinal);
+    }
+
     /// <summary>Keys change one process after the other: one that does not know the next key yet must not take what it sealed for made up.</summary>
     [Fact]
     public async Task Record_that_several_regions_hold_under_another_key_is_kept_and_refuses_the_order()

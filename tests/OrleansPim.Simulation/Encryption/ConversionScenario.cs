@@ -108,10 +108,7 @@ internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits li
         World.NewSeals = () => new RecordSeals(rotates ? [Key, former] : [Key]);
         Checker.IsRecovering = true;
         var survivor = RemoveAllButOneRegion();
-
-        // If most records have a stranger's seal, a recovery concludes that it has the wrong key.
-        foreach (var key in World.Stores[survivor].TakeSnapshot()!.Keys.Where(key => key.Value.Contains("/nobody-", StringComparison.Ordinal)).Skip(1))
-            World.Stores[survivor].Lose(key);
+        RemoveMostStrangers(survivor);
         if (!rotates && Random.Chance(0.3))
         {
             Announce("the ring is lost in all regions", generations: 0);

@@ -151,6 +151,20 @@ internal abstract class EncryptionScenario : Scenario
         });
         Await(() => isOver || process.Gate.IsDead || process.Gate.IsFrozen, "an attempt to recover");
         process.Gate.StopAfter(int.MaxValue, static () => { });
+
+        // The operator cleans the region that a refusal names.
+        foreach (var region in Enumerable.Range(0, World.Stores.Length))
+        {
+            if (process.Recoverer.Work?.Failure?.Contains($"All of them are in region r{region}.", StringComparison.Ordinal) == true)
+                RemoveMostStrangers(region);
+        }
+    }
+
+    /// <summary>Leaves a region one blob of a subscriber who never existed. A recovery is refused if most records have a stranger's seal.</summary>
+    protected void RemoveMostStrangers(int region)
+    {
+        foreach (var key in World.Stores[region].TakeSnapshot()!.Keys.Where(key => key.Value.Contains("/nobody-", StringComparison.Ordinal)).Skip(1))
+            World.Stores[region].Lose(key);
     }
 
     /// <summary>Restores one region from before a rotation. The copy must neither stop the service nor wait for an operator.</summary>
