@@ -25,6 +25,9 @@ public sealed record RegionStanding(bool HasVote, bool IsQuarantined, StoreIncar
     /// </summary>
     internal bool IsForgetful { get; init; }
 
+    /// <summary>Whether the region is neither in the deployment nor part of a running replacement, so that waiting for it is useless.</summary>
+    internal bool IsOutside { get; init; }
+
     /// <summary>Returns the standing of a store whose marker matches the configuration.</summary>
     public static RegionStanding Voting(StoreIncarnation incarnation) => new(true, false, incarnation, string.Empty);
 

@@ -89,7 +89,8 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
 
     // An unreachable region is expected to respond again, at worst without a record. Then the register needs all N responses (rule V2b).
     private static ReplicaAnswer ExpectedResponse(ReplicaAnswer answer, Region region) =>
-        answer is { Kind: AnswerKind.Unavailable, IsArchived: false, IsUnreadable: false, IsKeyOutsideRing: false } && !region.Standing.IsQuarantined
+        answer is { Kind: AnswerKind.Unavailable, IsArchived: false, IsUnreadable: false, IsKeyOutsideRing: false }
+        && region.Standing is { IsQuarantined: false, IsOutside: false }
             ? ReplicaAnswer.Absent with { IsForgetful = region.Standing.IsForgetful }
             : answer;
 }

@@ -118,8 +118,9 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         var reason = configuration.Change?.Old == region.Name
             ? $"It is being replaced by region {configuration.Change.New}."
             : Unlisted;
-        if (seen.HasVote || seen.IsQuarantined || seen.Reason != reason)
-            region.TryJudge(seen, new RegionStanding(false, false, seen.Incarnation, reason));
+        var isOutside = configuration.Change?.Old != region.Name && configuration.Change?.New != region.Name;
+        if (seen.HasVote || seen.IsQuarantined || seen.Reason != reason || seen.IsOutside != isOutside)
+            region.TryJudge(seen, new RegionStanding(false, false, seen.Incarnation, reason) { IsOutside = isOutside });
     }
 
     private void Quarantine(Region region, RegionStanding seen, StoreIncarnation incarnation, MarkerFinding finding)

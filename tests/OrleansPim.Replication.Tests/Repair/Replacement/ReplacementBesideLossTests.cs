@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Regions;
@@ -102,6 +103,27 @@ public sealed class ReplacementBesideLossTests
         Assert.All(later.Regions.Regions, region => Assert.True(region.Standing.HasVote, $"{region.Name}: {region.Standing.Reason}"));
         await trial.Cluster.DriveAsync(early.InspectAsync(Stop));
         Assert.True(early.HasQuorum);
+    }
+
+    /// <summary>Seed 412316049. The process's settings still list the replaced region, without which it cannot decide the damaged register.</summary>
+    [Fact]
+    public async Task Rebuild_does_not_wait_for_a_region_that_was_replaced()
+    {
+        var trial = new Trial(5);
+        var outdated = await trial.FormAsync();
+        Assert.Null(await trial.Cluster.DriveAsync(outdated.Replacer.OrderAsync(trial.Change, Stop)));
+        await trial.Cluster.DriveAsync(outdated.Replacer.WaitAsync());
+        trial.Cluster.Stores[1].Damage(new BlobKey(Head), static bytes => bytes[..^1]);
+        trial.Cluster.Wipe(4);
+        var began = trial.Cluster.Time.GetTimestamp();
+
+        await trial.RebuildAsync(outdated);
+
+        Assert.True(outdated.Regions.Regions[4].Standing.HasVote, outdated.Supervisor.Statuses[4].Reason);
+        Assert.InRange(trial.Cluster.Time.GetElapsedTime(began), TimeSpan.Zero, UndecidableRegisters.MaximumWait / 2);
+        var current = await trial.StartEarlyAsync();
+        await using var register = trial.Cluster.NewRegister(Head, new RegionSet([.. current.Statuses.Select(status => status.Region)]));
+        Assert.Equal("a value"u8.ToArray(), (await trial.Cluster.DriveAsync(register.ReadAsync(Stop).AsTask()))!.Payload.ToArray());
     }
 
     private sealed record Process(RegionSet Regions, RegionSupervisor Supervisor, RegionReplacer Replacer);
