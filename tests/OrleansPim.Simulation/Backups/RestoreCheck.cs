@@ -106,7 +106,7 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
     private async Task CheckHistoryAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger)
     {
         var (first, expected) = (ledger.Head.Beginning?.Sequence ?? 0, account.Replay.Beginning);
-        if (first > account.Beginning)
+        if (first > (account.IsDueForErasure(world.Now) ? account.Chain.Sequence : account.Beginning))
             throw new Violation("history", $"The restored history of {_id} begins after entry {first}, that in the packs after {account.Beginning}.");
         if (expected is { State: var state } && state.Sequence >= first
             && PackReplay.DigestOf(await ledger.ReplayAsync(state.Sequence, CancellationToken.None)) != PackReplay.DigestOf(state))

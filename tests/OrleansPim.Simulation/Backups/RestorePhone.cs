@@ -86,7 +86,8 @@ internal sealed class RestorePhone(BackupWorld world, VaultProcess silo, Restore
     {
         await using var subscriber = SubscriberBook.NewLedger(silo.Host, _id);
         var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, CancellationToken.None);
-        var sequence = Math.Max(1, account.Beginning);
+        var erased = account.IsDueForErasure(world.Now) ? ledger.Head.Beginning?.Sequence : null;
+        var sequence = Math.Max(erased ?? 1, account.Beginning);
         if (ledger.Head.Sequence < sequence || (await ledger.ReplayAsync(sequence, CancellationToken.None)).Sequence != sequence)
             Complain($"got another state than that of entry {sequence}.");
         return "history read";

@@ -41,4 +41,8 @@ internal sealed record RestoredAccount(Account Account, EntryChain Chain, Subscr
 
     /// <summary>Wrong answers to the phone. Only a reported loss excuses them.</summary>
     public List<Violation> Complaints { get; } = [];
+
+    /// <summary>Whether the account is empty, and was deleted over 30 days ago. Rule R3 then lets a repair or a collection drop its pending history.</summary>
+    public bool IsDueForErasure(DateTimeOffset now) =>
+        State is { Stored.Deletion: { } deletion, ItemCount: 0 } && now - DateTimeOffset.FromUnixTimeMilliseconds(deletion.AtUnixMs) > TimeSpan.FromDays(30);
 }

@@ -29,7 +29,10 @@ internal sealed class ReplacementOrders(RegisterWorld world)
 
     private async Task OrderAsync(SimulatedProcess process)
     {
-        if (await process.Replacer.OrderAsync(world.Change, CancellationToken.None) is { } refusal)
+        process.OpenOrders++;
+        var refusal = await process.Replacer.OrderAsync(world.Change, CancellationToken.None);
+        process.OpenOrders--;
+        if (refusal is not null)
         {
             world.Reach("a replacement was refused");
             world.Network.Say($"{process.Gate.Name} does not replace: {refusal}");

@@ -73,6 +73,9 @@ internal sealed class SimulatedProcess
     /// <summary>How many clients still work, or wait for an answer.</summary>
     public int Clients { get; private set; }
 
+    /// <summary>How many orders to replace a region it has neither begun nor refused yet.</summary>
+    public int OpenOrders { get; set; }
+
     public ProcessClock Clock { get; }
 
     public RegionSet Regions { get; }

@@ -74,6 +74,9 @@ internal abstract class Scenario(RegisterWorld world)
         if (world.Profile.Spares > 0 && !world.DeceivesNewcomers)
             world.StartProcess().Watch();
 
+        // A replacement that began later would leave the healer with outdated settings, so that it could not repair the new region.
+        Await(() => world.Living.All(process => process.OpenOrders == 0), "every order to replace a region has its answer");
+
         // Beside a replacement that cannot go on no other store comes back by itself: an operator has to end it.
         Await(() => IsReplacing || IsNoneRolledBack, "the store that was rolled back begins a new incarnation");
         if (IsReplacing)
