@@ -19,7 +19,7 @@ internal sealed record SubscriberBackup(LedgerId Subscriber, long Position, IRea
     public long Length => Runs.Sum(run => (long)run.Length) + (Base?.Record.Length ?? 0);
 
     /// <summary>Adds up the base and the later pieces. It may be called from any thread.</summary>
-    /// <returns><see langword="null"/> if the base has no verified state of the subscriber, whose whole history must then be read.</returns>
+    /// <returns><see langword="null"/> if the base has no verified state of the subscriber, or may be overruled. The whole history must then be read.</returns>
     public VaultHistory? TryLoad()
     {
         var history = new VaultHistory(Subscriber);
@@ -33,8 +33,12 @@ internal sealed record SubscriberBackup(LedgerId Subscriber, long Position, IRea
 
         foreach (var stored in PieceCodec.Read(Subscriber.Value, Runs, Packs.Find).Where(stored => Base is null || stored.Pack.Name.Time > Base.Value.Through))
             history.Add(stored);
-        return history;
+        return history.Base is not null && MayLackAcceptance(history) ? null : history;
     }
+
+    // A piece that follows a fork and does not count may continue an acceptance whose pack is lost. A replay from the base would skip it as old.
+    private static bool MayLackAcceptance(VaultHistory history) =>
+        history.Forks is [var fork, ..] && history.Others.Any(stored => stored.Pack.Name.Time > fork.Pack.Name.Time);
 }
 
 /// <summary>All subscribers of a range that the vault knows, in order.</summary>

@@ -96,6 +96,36 @@ public sealed class LeftOutForkTests : IDisposable
         Assert.StartsWith("ann is missing 1 change from", Assert.Single(regions.Lacks.Distinct()), StringComparison.Ordinal);
     });
 
+    /// <summary>Seed 2192310060. The overruled history is longer than the accepted one, and only the base still has it, as after a pruning.</summary>
+    [Fact]
+    public Task A_base_does_not_revive_an_overruled_history_whose_acceptance_is_lost() => GrainScheduler.RunAsync(async () =>
+    {
+        using var aged = new AgedVault();
+        var forked = new ForkedSubscriber(aged.Cluster, aged.Vault.Store);
+        foreach (var subscriber in aged.Subscribers.Values)
+            await aged.Cluster.DriveAsync(subscriber.World.ProvisionAsync());
+        var rollBack = await forked.CopyRegionsAsync();
+        await aged.PassAsync(days: 4);
+        aged.Cluster.Time.Advance(TimeSpan.FromDays(1));
+        await aged.Subscribers["bob"].ChangeAsync("newest");
+        await aged.Kept.RunAsync();
+        await aged.MergeAsync();
+        await aged.RehearseAsync();
+        Assert.NotEmpty(aged.FilesIn("bases"));
+        var overruled = (await aged.Vault.ReadHistoryAsync()).Pieces;
+        rollBack();
+        var kept = new KeptVault(forked.Ann, aged.Vault);
+        await kept.RunAsync();
+        Assert.True(await kept.AskAsync(writer => writer.AcceptAsync(Id, "checked", Stop)));
+        await forked.Ann.ChangeAsync("tom");
+        await forked.Ann.KeepAsync();
+        foreach (var stored in overruled.Append((await aged.Vault.ReadHistoryAsync()).Pieces[0]))
+            File.Delete(aged.Vault.PathOf(stored.Pack));
+        await forked.Ann.KeepAsync();
+
+        Assert.Equal(["tom=tom"], await ItemsAsync(await new RestoredRegions(aged.Vault.Store).RunAsync()));
+    });
+
     [Theory, InlineData(false), InlineData(true)]
     public Task A_fork_without_changes_of_its_own_or_an_accepted_one_is_not_named(bool isAccepted) => GrainScheduler.RunAsync(async () =>
     {
