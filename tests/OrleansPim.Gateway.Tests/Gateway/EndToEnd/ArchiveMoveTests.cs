@@ -13,7 +13,7 @@ public sealed class ArchiveMoveTests(GatewayHost host)
     /// while a photo and a folder behind it are moved to places before it.
     /// </summary>
     [Fact]
-    public async Task What_is_moved_during_the_export_is_in_it_nevertheless()
+    public async Task What_is_moved_behind_the_export_is_in_it_nevertheless()
     {
         var password = (await host.Client.Subscriber(Contracts.Identity.SubscriberId.Parse("mover"))
             .ProvisionAsync(new Contracts.Identity.DeviceId("phone"), CancellationToken.None)).Credential!.Password;
