@@ -16,7 +16,7 @@ install_debian_packages() {
     local package missing=() packages=(ca-certificates gcc git libc6-dev openssl procps python3)
     if is_beyond_gate; then
         packages+=(bsdutils cadaver chromium dbus dovecot-imapd evolution-data-server gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard
-            libfaketime libheif1 litmus prometheus python3-gi spin sqlite3 vdirsyncer)
+            libfaketime libheif1 litmus nextcloud-desktop-cmd prometheus python3-gi spin sqlite3 vdirsyncer)
     fi
     if among long "${parts[@]}"; then packages+=(thunderbird); fi
     if among kubernetes "${parts[@]}"; then packages+=(curl); fi
@@ -47,6 +47,7 @@ install_other_programs() {
 
     conda_forge s3 seaweedfs=4.18 minio-server=2025.01.20.14.49.07
     if is_beyond_gate; then conda_forge kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd; fi
+    if is_beyond_gate; then conda_forge rclone rclone=1.73.3; fi
     if among kubernetes "${parts[@]}"; then
         apt-get update -q
         tests/kubernetes/install

@@ -141,7 +141,9 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     /// <summary>Gets the admin actions on the account of a client's subscriber. Their grain knows no credentials, so the subscriber's checks it.</summary>
     internal async Task<IReadOnlyList<AccountOrder>> OrdersOfAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
     {
-        await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        if (info.Devices.Any(device => device.Scope != DeviceScope.Everything && device.Id == subscriber.Policy.Binding?.Credential?.Device))
+            throw new InvalidException(InvalidReason.NotAuthorized, "This password is only for photo backup.");
         return await GetOrdersAsync(subscriber.Id, cancellationToken).ConfigureAwait(false);
     }
 
@@ -178,6 +180,23 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
 
         return await policy.ExecuteAsync(directory, (one, token) => one.FindCandidatesAsync(address, token), isChange: false, cancellationToken)
             .ConfigureAwait(false);
+    }
+
+    /// <summary>Calls the grain that keeps the link of an app's sign-in. Both of its calls can be repeated.</summary>
+    internal async Task<T> CallAppSignInAsync<T>(Guid signIn, Func<IAppSignInGrain, CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    {
+        await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
+        IAppSignInGrain grain;
+        try
+        {
+            grain = grains.GetGrain<IAppSignInGrain>(signIn.ToByteArray()[0] % 16);
+        }
+        catch (ArgumentException)
+        {
+            throw new UnavailableException("No silo runs a version that lets apps sign in.");
+        }
+
+        return await policy.ExecuteAsync(grain, call, isChange: false, cancellationToken).ConfigureAwait(false);
     }
 
     private ISubscriberGrain GrainOf(SubscriberId id) =>

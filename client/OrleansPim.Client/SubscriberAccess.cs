@@ -39,8 +39,16 @@ public sealed class SubscriberAccess
         Calls().ExecuteAloneAsync(_grain, static (grain, token) => grain.GetAccessAsync(token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.MakeLinkAsync"/>
-    public Task<LinkResult> MakeLinkAsync(LinkRequest request, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.MakeLinkAsync(request, token), isChange: true, cancellationToken);
+    public async Task<LinkResult> MakeLinkAsync(LinkRequest request, CancellationToken cancellationToken)
+    {
+        var result = await Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.MakeLinkAsync(request, token), isChange: true, cancellationToken)
+            .ConfigureAwait(false);
+
+        // An older silo has made a link to all data. Nobody learns its secret.
+        return result is { Link: not null, Scope: DeviceScope.Everything } && request.Scope != DeviceScope.Everything
+            ? throw LinkRequest.ScopeUnavailable()
+            : result;
+    }
 
     /// <inheritdoc cref="ISubscriberGrain.FindLinkAsync"/>
     public Task<LinkInfo?> FindLinkAsync(string secret, CancellationToken cancellationToken) =>

@@ -3,6 +3,7 @@ using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.JsonApi;
+using OrleansPim.Gateway.Nextcloud;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Xml;
@@ -13,7 +14,8 @@ namespace OrleansPim.Gateway;
 public static class GatewayEndpointRouteBuilderExtensions
 {
     /// <summary>
-    /// Maps <c>/</c>, <c>/principals/</c>, <c>/dav/</c> and <c>/.well-known/carddav|caldav</c> for every method, <c>/api/</c> and <c>/feed/</c>.
+    /// Maps <c>/</c>, <c>/principals/</c>, <c>/dav/</c> and <c>/.well-known/carddav|caldav</c> for every method, <c>/api/</c>, <c>/feed/</c>,
+    /// and for Nextcloud's apps <c>/remote.php/</c>, <c>/ocs/</c>, <c>/status.php</c> and <c>/index.php/204</c>.
     /// The web portal is mapped separately, by <c>MapPimPortal</c> of OrleansPim.Portal.
     /// </summary>
     /// <param name="endpoints">The application, with the services of <see cref="GatewayServiceCollectionExtensions.AddPimGateway"/>.</param>
@@ -33,12 +35,14 @@ public static class GatewayEndpointRouteBuilderExtensions
         group.Map("/dav/{**path}", AnswerAsync).WithMetadata(davLimits);
         group.MapDelete(PushRegistrations.Folder + "{id}", http => instruments.MeasureAsync(http, registrations.DeleteAsync));
         group.Map("/principals/{**path}", AnswerAsync).WithMetadata(davLimits);
+        group.Map("/remote.php/{**path}", AnswerAsync).WithMetadata(davLimits);
         group.Map("/", AnswerAsync).WithMetadata(davLimits);
         group.Map("/.well-known/carddav", RedirectAsync);
         group.Map("/.well-known/caldav", RedirectAsync);
         group.Map("/feed/{**path}", http => instruments.MeasureAsync(http, links.HandleAsync));
         JsonApiEndpoints.Map(group);
         endpoints.ServiceProvider.GetRequiredService<TokenExchangeEndpoint>().Map(group);
+        endpoints.ServiceProvider.GetRequiredService<ServerEndpoints>().Map(group);
         return group;
 
         Task AnswerAsync(HttpContext http) => instruments.MeasureAsync(http, dav.HandleAsync);

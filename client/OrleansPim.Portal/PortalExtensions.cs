@@ -58,6 +58,7 @@ public static class PortalExtensions
         services.AddSingleton<IPortalArea>(provider => provider.GetRequiredService<EmailEndpoints>());
         services.AddSingleton<IPortalArea, DeviceEndpoints>();
         services.AddSingleton<IPortalArea, LinkEndpoints>();
+        services.AddSingleton<IPortalArea, AppSignInEndpoints>();
         services.AddSingleton<IPortalArea, SettingsEndpoints>();
         services.AddSingleton<IPortalArea, TodayEndpoints>();
         services.AddSingleton<IPortalArea, SharesEndpoints>();

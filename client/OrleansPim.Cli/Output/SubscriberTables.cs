@@ -59,7 +59,7 @@ internal static class SubscriberTables
         foreach (var device in devices)
         {
             table.AddRow(
-                new Text(device.Device),
+                new Text(device.PhotosOnly ? $"{device.Device} (photos only)" : device.Device),
                 new Text($"{device.CreatedAt.UtcDateTime:u}"),
                 new Text(device.LastUsedAt is { } last ? $"{last.UtcDateTime:u}" : "-"),
                 new Text(device.ByStaff ? "operator" : "-"));

@@ -26,6 +26,8 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
             // The same words whether that subscriber exists or not.
             if (!device.IsNamed(http.GetRouteValue("id") as string))
                 return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "You do not have access to this URL.");
+            if (device.Scope != DeviceScope.Everything && !ServesPhotos(http.Request))
+                throw HttpRefusal.OnlyPhotos();
             if (device.Address is not null)
                 CheckedRequest.Of(http)?.SetOwner(device.Subscriber);
             var call = new JsonCall(http, credentials.Bind(http, device.ToCredential(), isForPerson).ObservedBy(CheckedRequest.Of(http)), device.Device);
@@ -41,6 +43,9 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
             return problems.Answer(http, exception);
         }
     }
+
+    private static bool ServesPhotos(HttpRequest request) =>
+        request.Path.Value!.Split('/') is [_, _, _, _, _, "collections" or "items" or "content" or "changes" or "uploads", ..];
 
     private static bool IsPhotoUpload(HttpRequest request) =>
         HttpMethods.IsPut(request.Method) && request.Query["kind"] == CollectionAddress.KindText(CollectionKind.Photos);

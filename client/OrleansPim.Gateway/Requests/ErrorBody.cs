@@ -1,3 +1,4 @@
+using System.Security;
 using System.Text;
 using OrleansPim.Gateway.Requests.Xml;
 
@@ -10,7 +11,7 @@ internal static class ErrorBody
     {
         var response = http.Response;
         response.StatusCode = refusal.Status;
-        if (refusal.Precondition is not { } precondition)
+        if (refusal.Precondition is not { } precondition || IsForNextcloud(http))
         {
             await WriteTextAsync(http, refusal.Message);
             return;
@@ -24,14 +25,20 @@ internal static class ErrorBody
 
     public static Task WriteTextAsync(HttpContext http, string message)
     {
-        var body = Encoding.UTF8.GetBytes(message + "\n");
-        http.Response.ContentType = "text/plain; charset=utf-8";
+        var isXml = IsForNextcloud(http);
+        var body = Encoding.UTF8.GetBytes(isXml
+            ? $"<d:error xmlns:d=\"DAV:\" xmlns:s=\"http://sabredav.org/ns\"><s:message>{SecurityElement.Escape(message)}</s:message></d:error>\n"
+            : message + "\n");
+        http.Response.ContentType = isXml ? "application/xml; charset=utf-8" : "text/plain; charset=utf-8";
         http.Response.ContentLength = body.Length;
         return http.Response.Body.WriteAsync(body, http.RequestAborted).AsTask();
     }
 
     /// <summary>Writes the element into a larger answer whose root binds the prefixes.</summary>
     public static void WriteElement(Utf8XmlWriter output, Precondition precondition) => Write(output, precondition, default, message: null);
+
+    // Its apps show the person a message only in this form.
+    private static bool IsForNextcloud(HttpContext http) => http.Response.StatusCode >= 400 && http.Request.Path.StartsWithSegments("/remote.php");
 
     private static void Write(Utf8XmlWriter output, Precondition precondition, ReadOnlySpan<byte> declarations, string? message)
     {

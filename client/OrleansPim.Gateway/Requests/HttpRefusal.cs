@@ -26,6 +26,8 @@ internal sealed class HttpRefusal(int status, string message, Precondition? prec
 
     public static HttpRefusal Forbidden(string message) => new(StatusCodes.Status403Forbidden, message);
 
+    public static HttpRefusal OnlyPhotos() => Forbidden("This password is only for photo backup.");
+
     public static HttpRefusal Refused(Precondition precondition, string message) =>
         new(StatusCodes.Status403Forbidden, message, precondition);
 

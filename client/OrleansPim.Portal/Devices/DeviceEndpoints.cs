@@ -16,7 +16,8 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     {
         routes.Get(List, async visit =>
             visit.Show<DevicesPage>(new DevicesView(await visit.Access().GetAsync(visit.Cancellation), PhoneSetup.SiteOf(visit, mail.Value))));
-        routes.Get("/devices/add", visit => Task.FromResult(visit.Show<NameDevicePage>(new DeviceNameForm(visit.Words["add.usual-name"], null))));
+        routes.Get("/devices/add", visit => Task.FromResult(
+            visit.Show<NameDevicePage>(new DeviceNameForm(visit.Words["add.usual-name"], null) { Scope = ScopeOf(visit.Query("scope")) })));
         routes.Post("/devices/add", Need.Password, AddAsync);
         routes.Get("/devices/add/{token}", ShowCodeAsync);
         routes.PostRevocation(SignOut, SignOutAsync);
@@ -24,6 +25,27 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         routes.PostRevocation("/devices/forget", ForgetBrowserAsync);
         routes.Post("/devices/checked", Need.Owner, DismissRollbackAsync);
     }
+
+    /// <summary>Creates a link. A scope that an older version would ignore is refused with <see cref="RefusalReason.UpgradePending"/>.</summary>
+    public static async Task<LinkResult> MakeLinkAsync(Visit visit, LinkRequest request)
+    {
+        try
+        {
+            return await visit.Access().MakeLinkAsync(request, visit.Cancellation);
+        }
+        catch (InvalidException refusal) when (refusal.Reason == InvalidReason.UpgradeNotFinalized)
+        {
+            return new LinkResult(null, RefusalReason.UpgradePending);
+        }
+    }
+
+    private static DeviceScope ScopeOf(string text) => text switch
+    {
+        "" or nameof(DeviceScope.Everything) => DeviceScope.Everything,
+        nameof(DeviceScope.AddPhotos) => DeviceScope.AddPhotos,
+        nameof(DeviceScope.EditPhotos) => DeviceScope.EditPhotos,
+        _ => throw new BadHttpRequestException("The form specifies an unknown scope."),
+    };
 
     private static async Task<IResult> DismissRollbackAsync(Visit visit)
     {
@@ -47,10 +69,10 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     {
         var name = visit.Field("name").Trim();
         var replaces = visit.Form.ContainsKey("device") ? DeviceOf(visit) : (DeviceId?)null;
-        if (replaces is null && (name.Length == 0 || !LinkRequest.IsName(name)))
-            return visit.Show<NameDevicePage>(new DeviceNameForm(name, visit.Words["add.bad-name", LinkRequest.MaximumNameLength]), StatusCodes.Status422UnprocessableEntity);
-        var request = new LinkRequest(LinkPurpose.Phone, visit.Device) { Name = name, Replaces = replaces };
-        var result = await visit.Access().MakeLinkAsync(request, visit.Cancellation);
+        var scope = ScopeOf(visit.Field("scope"));
+        if (replaces is null && DeviceNameForm.Refuse(visit, name) is { } form)
+            return visit.Show<NameDevicePage>(form with { Scope = scope }, StatusCodes.Status422UnprocessableEntity);
+        var result = await MakeLinkAsync(visit, new LinkRequest(LinkPurpose.Phone, visit.Device) { Name = name, Replaces = replaces, Scope = scope });
         return result.Link is { } link ? new SeeOther($"/devices/add/{link.Token}") : Refuse(visit, result.Refusal);
     }
 
@@ -123,12 +145,14 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         DeviceId.IsValid(visit.Field("device")) ? new DeviceId(visit.Field("device")) : throw new BadHttpRequestException(
             "The form does not specify a device.");
 
-    private static IResult Refuse(Visit visit, RefusalReason? reason)
+    /// <summary>Says on the page of devices why nothing was done.</summary>
+    public static IResult Refuse(Visit visit, RefusalReason? reason)
     {
         var text = reason switch
         {
             RefusalReason.LimitReached => visit.Words["devices.full"],
             RefusalReason.NotAllowed => visit.Words["devices.not-allowed"],
+            RefusalReason.UpgradePending => visit.Words["devices.upgrade-pending"],
             _ => visit.Words["devices.gone"],
         };
         return visit.Tell(List, new Notice(visit.Words["trouble.refused"], text, null) { Kind = "wrong" });
@@ -136,7 +160,15 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
 }
 
 /// <summary>What the form for a new device shows.</summary>
-internal sealed record DeviceNameForm(string Name, string? Error);
+internal sealed record DeviceNameForm(string Name, string? Error)
+{
+    /// <summary>The data that the device is to reach.</summary>
+    public DeviceScope Scope { get; init; }
+
+    /// <summary>The form with its error; <see langword="null"/> if the name is valid.</summary>
+    public static DeviceNameForm? Refuse(Visit visit, string name) =>
+        name.Length > 0 && LinkRequest.IsName(name) ? null : new DeviceNameForm(name, visit.Words["add.bad-name", LinkRequest.MaximumNameLength]);
+}
 
 /// <summary>A link for a phone's camera.</summary>
 internal sealed record PhoneCode(LinkInfo Link, Uri Address);

@@ -48,6 +48,8 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
         if (guest.Field("purpose") == nameof(LinkPurpose.Account))
             return await redemptions.ShowAsync(guest, subscriber, credential) ?? Over(guest);
         var setup = new PhoneSetup(PhoneSetup.SiteOf(guest, mail.Value), subscriber.Value, credential.Password, guest.Words.Now + LinkRequest.DefaultLifetime);
+        if (guest.Field("photos").Length > 0)
+            return guest.Show<PhotoSetupPage>(setup);
         return guest.Show<SetupPage>(new SetupChoices(setup, $"{ProfilePath}?{ProfileParameter}={guest.Supplies.Envelope.Close(ProfilePath, setup)}"));
     }
 

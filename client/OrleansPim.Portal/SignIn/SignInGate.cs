@@ -100,6 +100,10 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
         {
             return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.paused"] }, exception.Status);
         }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.NotAuthorized)
+        {
+            return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.only-photos"] }, StatusCodes.Status403Forbidden);
+        }
 
         return who is not null && await sessions.BeginAsync(guest, who.Subscriber, password) is { } visit
             ? await goOn(visit)

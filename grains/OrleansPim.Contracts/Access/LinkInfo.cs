@@ -6,4 +6,9 @@ namespace OrleansPim.Contracts.Access;
 /// <param name="Until">The expiry time.</param>
 /// <param name="By">The creator of the link.</param>
 [GenerateSerializer, Immutable, Alias("pim.LinkInfo")]
-public sealed record LinkInfo([property: Id(0)] LinkPurpose Purpose, [property: Id(1)] string? Name, [property: Id(2)] DateTimeOffset Until, [property: Id(3)] DeviceId By);
+public sealed record LinkInfo([property: Id(0)] LinkPurpose Purpose, [property: Id(1)] string? Name, [property: Id(2)] DateTimeOffset Until, [property: Id(3)] DeviceId By)
+{
+    /// <summary>Gets the data that the link's password reaches.</summary>
+    [Id(220)]
+    public DeviceScope Scope { get; init; }
+}

@@ -41,6 +41,17 @@ public sealed record LinkRequest([property: Id(0)] LinkPurpose Purpose, [propert
     [Id(47)]
     public string? Email { get; init; }
 
+    /// <summary>
+    /// Gets the data that a <see cref="LinkPurpose.Phone"/> password reaches. With the default, a replaced phone keeps its scope. Any other value needs a
+    /// finalized upgrade to 0.6.0.
+    /// </summary>
+    [Id(220)]
+    public DeviceScope Scope { get; init; }
+
+    /// <summary>Creates the exception for a <see cref="Scope"/> that an older version, which may still run, would ignore.</summary>
+    public static InvalidException ScopeUnavailable() => new(
+        InvalidReason.UpgradeNotFinalized, "Version 0.5.0 would give this password all data. Upgrade all processes, and then run: pim upgrade finalize");
+
     /// <summary>Determines whether a text is a valid device name.</summary>
     public static bool IsName(string text) => text.Length <= MaximumNameLength && !text.Any(char.IsControl);
 }

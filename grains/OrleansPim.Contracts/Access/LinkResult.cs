@@ -7,4 +7,9 @@ namespace OrleansPim.Contracts.Access;
 /// limit is reached or too many mailed links are open; <see cref="RefusalReason.ItemMissing"/> if the phone to replace does not exist.
 /// </param>
 [GenerateSerializer, Immutable, Alias("pim.LinkResult")]
-public sealed record LinkResult([property: Id(0)] OneTimeLink? Link, [property: Id(1)] RefusalReason? Refusal);
+public sealed record LinkResult([property: Id(0)] OneTimeLink? Link, [property: Id(1)] RefusalReason? Refusal)
+{
+    /// <summary>Gets the scope of the link's password. A silo before 0.6.0 ignores <see cref="LinkRequest.Scope"/>, and returns the default.</summary>
+    [Id(220)]
+    public DeviceScope Scope { get; init; }
+}

@@ -25,4 +25,8 @@ public sealed record AuthenticationResult([property: Id(0)] DeviceId? Device)
     /// <summary>Gets the account's confirmed e-mail address. It is <see langword="null"/> if there is none, and from a silo before 0.6.0.</summary>
     [Id(48)]
     public string? ConfirmedEmail { get; init; }
+
+    /// <summary>Gets the data that the device reaches. The grain enforces it in each call that has the device's <see cref="CallerCredential"/>.</summary>
+    [Id(220)]
+    public DeviceScope Scope { get; init; }
 }

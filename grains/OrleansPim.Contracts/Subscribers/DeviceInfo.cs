@@ -42,6 +42,10 @@ public sealed record DeviceInfo(
     [Id(45)]
     public DateTimeOffset? StaffOriginAt { get; init; }
 
+    /// <summary>Gets the data that the device reaches. Only a <see cref="DeviceKind.Phone"/> can be limited.</summary>
+    [Id(220)]
+    public DeviceScope Scope { get; init; }
+
     /// <summary>
     /// Gets a value indicating whether the device may delete the account and set up ways to own it: recovery codes, the account password, and the address to
     /// which links are sent.

@@ -38,6 +38,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     public Task<LinkResult> MakeLinkAsync(LinkRequest request, CancellationToken cancellationToken)
     {
         LinkDecider.Check(request);
+        if (request.Scope != DeviceScope.Everything && !subscriber.Settings.Regions.RequiresReader6)
+            throw LinkRequest.ScopeUnavailable();
         var (link, mailStamp) = (NewLink(subscriber, request.Lifetime), CallerMailStamp);
         return RunAsync(NewRequest(), request.By, (state, time) => LinkDecider.Decide(state, request, link, time, mailStamp), cancellationToken);
     }
@@ -92,10 +94,11 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     }
 
     /// <inheritdoc cref="ISubscriberGrain.SignOutAsync"/>
-    public Task<RefusalReason?> SignOutAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken)
+    public async Task<RefusalReason?> SignOutAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken)
     {
         ChangeRules.Check(requestId, device);
-        return RunAsync(requestId, by, (state, time) => SignOutDecider.Decide(state, requestId, device, by, time), cancellationToken);
+        subscriber.Readers.AllowPhotoDevice(device == by && device == CallContext.Current.Credential?.Device);
+        return await RunAsync(requestId, by, (state, time) => SignOutDecider.Decide(state, requestId, device, by, time), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.LetInAsync"/>

@@ -24,6 +24,8 @@ internal static class LinkDecider
             throw new InvalidException(
                 InvalidReason.Limit,
                 "A one-time link must have a known purpose. Only a phone link can replace a device, and it must name a valid device id.");
+        if (!Enum.IsDefined(request.Scope) || (request.Scope != DeviceScope.Everything && request.Purpose != LinkPurpose.Phone))
+            throw new InvalidException(InvalidReason.Argument, "A one-time link must have a known scope, and only a phone link can be limited to photos.");
     }
 
     /// <summary>Checks for how long a link is to work.</summary>
@@ -54,8 +56,9 @@ internal static class LinkDecider
         var stored = Store(request, link, state.Stored.Epoch);
         (stored.ByStamp, stored.MailStamp) = (state.FindDevice(request.By)?.Stamp ?? 0, mailStamp);
         stored.Name = request.Replaces is { } replaced ? state.Devices[replaced.Value].Name : stored.Name;
+        stored.Scope = request is { Scope: DeviceScope.Everything, Replaces: { } renewed } ? state.Devices[renewed.Value].Scope : (int)request.Scope;
         var open = Open(state, time).Append(stored).GroupBy(IsOfService).SelectMany(links => links.TakeLast(MaximumLinks)).ToList();
-        return AccessEntry.Commit(state, new LinkResult(link, null), access =>
+        return AccessEntry.Commit(state, new LinkResult(link, null) { Scope = StateViews.ToScope(stored.Scope) }, access =>
         {
             access.Links.Clear();
             access.Links.AddRange(PortalLinks.Current(state, time).Concat(open));
@@ -116,7 +119,10 @@ internal static class LinkDecider
         secret.Length == OneTimeLink.SecretLength && Hash(secret) is var hash ? Open(state, time).FirstOrDefault(link => link.Hash == hash) : null;
 
     public static LinkInfo ToInfo(this StoredLink link) =>
-        new((LinkPurpose)link.Purpose, link.Name.Length > 0 ? link.Name : null, StateViews.ToTime(link.UntilUnixMs), CreatorOf(link));
+        new((LinkPurpose)link.Purpose, link.Name.Length > 0 ? link.Name : null, StateViews.ToTime(link.UntilUnixMs), CreatorOf(link))
+        {
+            Scope = StateViews.ToScope(link.Scope),
+        };
 
     /// <summary>Whether it gives the account's own password.</summary>
     public static bool OwnsAccount(this StoredLink link) => link is { Purpose: (int)LinkPurpose.Account, IsSeenByStaff: false };
@@ -148,7 +154,8 @@ internal static class LinkDecider
         return needsRoom && state.Devices.Count >= SubscriberLimits.Devices ? RefusalReason.LimitReached : null;
     }
 
-    private static bool MayAsk(DeviceInfo device, LinkPurpose purpose) => purpose == LinkPurpose.Phone || device.Owns();
+    private static bool MayAsk(DeviceInfo device, LinkPurpose purpose) =>
+        (purpose == LinkPurpose.Phone && device.Scope == DeviceScope.Everything) || device.Owns();
 
     private static DeviceId CreatorOf(StoredLink link) => link.IsOfPortal() ? DeviceId.Administration : new DeviceId(link.By);
 

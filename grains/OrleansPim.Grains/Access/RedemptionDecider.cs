@@ -72,6 +72,7 @@ internal static class RedemptionDecider
         var added = DeviceDecider.Add(new DeviceId(label), password, link.IsSeenByStaff || maker is { IsByStaff: true });
         var device = added.DeviceAdded.Device;
         (device.Kind, device.Name, device.StaffOriginUnixMs) = ((int)DeviceKind.Phone, link.Name, maker?.StaffOrigin() ?? 0);
+        device.Scope = link.Scope;
 
         // A device that renews its own password still descends from the one that added it.
         device.AddedBy = maker?.Id == label ? maker.AddedBy : link.By;

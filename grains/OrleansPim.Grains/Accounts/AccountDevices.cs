@@ -34,6 +34,10 @@ internal sealed class AccountDevices(
             throw AccountSuspension.Refusal();
         if (TotalLossHold.IsSet(state) && !CallContext.Current.IsForPerson)
             throw TotalLossHold.Refusal();
+
+        // A caller that is not bound, such as version 0.5.0, may go on with an operator's rights. And a person's session is for the whole account.
+        if (device.Scope != 0 && CallContext.Current is not { IsBound: true, IsForPerson: false })
+            throw PhotoScope.Refusal();
         var id = new DeviceId(device.Id);
         logins.Note(id);
         _lastUse.Note(device);
@@ -44,6 +48,7 @@ internal sealed class AccountDevices(
         {
             IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, subscriber.Settings.Time.GetUtcNow()),
             Stamp = device.Stamp(),
+            Scope = StateViews.ToScope(device.Scope),
             IsOnHold = TotalLossHold.IsSet(state),
 
             // Every request passes here, so the confirmation is not verified. The password is, and the address only locates the account.

@@ -16,12 +16,13 @@ internal static class AccountOverview
         SubscriberLedger subscriber, DeviceLogins logins, RestoreQueue restores, LinkReaders links, SchedulingContext scheduling, ReadConsistency consistency,
         UploadChanges uploads, CancellationToken cancellationToken)
     {
+        subscriber.Readers.AllowPhotoDevice();
         var (state, head) = await subscriber.TryReadEvenIfDeletedAsync(consistency, needsProperties: true, cancellationToken)
             ?? throw SubscriberLedger.Unknown();
         var info = StateReads.Describe(state, subscriber.Id, head?.Segments.Count ?? 0);
         subscriber.Checks.ThrowIf("A response", ReadCheck.FindFault(state, info.Collections));
         uploads.Expire(state);
-        return info with
+        info = info with
         {
             Devices = logins.Complete(info.Devices),
             HistorySince = head?.Beginning is { } beginning ? StateViews.ToTime(beginning.TimeUnixMs) : null,
@@ -38,5 +39,6 @@ internal static class AccountOverview
                 IsRememberingOff = !subscriber.Settings.Regions.IsUpgradeFinalized,
             },
         };
+        return subscriber.Readers.FindPhotoDevice(state) is { } device ? PhotoScope.Reduce(info, device) : info;
     }
 }

@@ -33,6 +33,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, Amendment? amendment, CancellationToken cancellationToken)
     {
         ChangeRules.Check(request);
+        subscriber.Readers.AllowPhotoDevice(request.Changes.All(PhotoScope.Covers));
         var (original, arrivedAt) = (amendment?.Original ?? request, amendment?.ArrivedAt ?? subscriber.Settings.Time.GetTimestamp());
         var isDeletion = request.Changes.All(change => change is DeleteItem or DeleteCollection);
         if (isDeletion)
@@ -96,6 +97,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     public async Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken)
     {
         CallContext.RaisePurpose(CallPurpose.Change);
+        subscriber.Readers.AllowPhotoDevice();
         subscriber.Readers.AllowRecipient(CallBasis.WritableGrant);
         await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         var ledger = await subscriber.OpenAsync(cancellationToken);

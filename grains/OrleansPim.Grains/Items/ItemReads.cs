@@ -19,16 +19,18 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     /// <inheritdoc cref="ISubscriberGrain.GetCollectionsAsync"/>
     public async Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken)
     {
+        subscriber.Readers.AllowPhotoDevice();
         var state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
         var collections = StateReads.Collections(state);
         subscriber.Checks.ThrowIf("A response", ReadCheck.FindFault(state, collections));
-        return collections;
+        return subscriber.Readers.FindPhotoDevice(state) is null ? collections : PhotoScope.Reduce(collections);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.ListAsync"/>
     public async Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken)
     {
         CheckLimit(request.Limit, ListRequest.MaximumLimit);
+        subscriber.Readers.AllowPhotoDevice(request.Collection.Kind == CollectionKind.Photos);
         return await ListAsync(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), request, cancellationToken);
     }
 
@@ -46,6 +48,7 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     public async Task<IReadOnlyList<Item?>> GetAsync(CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken)
     {
         CheckLimit(Math.Max(1, names.Count), ListRequest.MaximumLimit);
+        subscriber.Readers.AllowPhotoDevice(collection.Kind == CollectionKind.Photos);
         return await GetAsync(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), collection, names, cancellationToken);
     }
 
@@ -61,6 +64,7 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     /// <inheritdoc cref="ISubscriberGrain.ReadChunkAsync"/>
     public async Task<Immutable<byte[]>?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken)
     {
+        subscriber.Readers.AllowPhotoDevice();
         subscriber.Readers.AllowRecipient(CallBasis.Grant);
         await subscriber.Readers.RequireRecipientAsync(cancellationToken);
         await subscriber.OpenAsync(cancellationToken);

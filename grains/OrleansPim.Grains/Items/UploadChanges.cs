@@ -19,6 +19,7 @@ internal sealed class UploadChanges(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="IUploadGrain.GetUploadsAsync"/>
     public async Task<IReadOnlyList<UploadInfo>> ReadAsync(DeviceId device, string? key, CancellationToken cancellationToken)
     {
+        subscriber.Readers.AllowPhotoDevice(device == CallContext.Current.Credential?.Device);
         var state = await subscriber.ReadIndexAsync(ReadConsistency.Linearizable, cancellationToken);
         var now = subscriber.Settings.Time.GetUtcNow();
         var found = state.Uploads.Where(upload => upload.Id.Device == device.Value && (key ?? upload.Id.Key) == upload.Id.Key);
@@ -29,6 +30,7 @@ internal sealed class UploadChanges(SubscriberLedger subscriber, SubscriberChang
     public async Task<UploadResult> RunAsync(UploadChange change, CancellationToken cancellationToken)
     {
         UploadRules.Check(change);
+        subscriber.Readers.AllowPhotoDevice(change.Upload.Device == CallContext.Current.Credential?.Device);
         var (requestId, arrivedAt) = (new RequestId(subscriber.Settings.Ids.NextId()), subscriber.Settings.Time.GetTimestamp());
         ChangeRules.Check(requestId, change.Upload.Device);
         if (!subscriber.Settings.Regions.RequiresReader6)

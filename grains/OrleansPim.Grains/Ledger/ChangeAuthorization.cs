@@ -29,6 +29,8 @@ internal readonly struct ChangeAuthorization
 
     private bool IsSuspendedElsewhere { get; init; }
 
+    private bool IsAboutPhotos { get; init; }
+
     /// <summary>Reads the credential of the current call. The credential of another subscriber is checked at that subscriber's grain.</summary>
     /// <param name="own">The subscriber whose ledger is changed.</param>
     /// <param name="findSubscriber">Returns another subscriber's grain; <see langword="null"/> if none can be reached.</param>
@@ -40,7 +42,7 @@ internal readonly struct ChangeAuthorization
     {
         var context = CallContext.Current;
         if (context.Credential is not { } credential || credential.Subscriber == own)
-            return new ChangeAuthorization(context, null);
+            return new ChangeAuthorization(context, null) { IsAboutPhotos = ReadAuthorization.IsAboutPhotos(own) };
         if (ReadAuthorization.BasisAt(own) != CallBasis.Pass)
             throw ReadAuthorization.Stranger();
         var other = findSubscriber?.Invoke(credential.Subscriber) ?? throw new UnavailableException("The credential of another subscriber cannot be checked.");
@@ -48,6 +50,8 @@ internal readonly struct ChangeAuthorization
         // The service asks. With the credential, a deleted account would refuse the read, and a retry would not get its first result.
         CallContext.DropCredential();
         var info = await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
+        if (PhotoScope.Limits(credential, info))
+            throw PhotoScope.Refusal();
         var isSuspended = info.Status == AccountStatus.Suspended;
         return new ChangeAuthorization(context, !isSuspended && credential.IsValidIn(info)) { IsSuspendedElsewhere = isSuspended };
     }
@@ -79,7 +83,11 @@ internal readonly struct ChangeAuthorization
             return Refuse<TResult>(_isValidElsewhere is null ? DeletedAccount.Revoked(state) : CallerCredential.Revoked());
         if (device is not null && !_isForPerson && TotalLossHold.IsSet(state) && state.Requests.Find(requestId) is null)
             return Refuse<TResult>(TotalLossHold.Refusal());
+        if (device is { Scope: not DeviceScope.Everything } && !IsAboutPhotos)
+            return Refuse<TResult>(PhotoScope.Refusal());
         var decision = decide(state, time);
+        if (device is { Scope: DeviceScope.AddPhotos } && PhotoScope.LosesPhoto(state, decision.Mutations))
+            return Refuse<TResult>(PhotoScope.RemovalRefusal());
         if (isValid && HasRight(credential, device, author, decision.NeedsOwner))
             return decision;
         if (state.Requests.Find(requestId) is null)

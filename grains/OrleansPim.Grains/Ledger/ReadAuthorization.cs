@@ -19,6 +19,7 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
 {
     // Not part of the CallContext, because no caller may set it.
     private static readonly AsyncLocal<(SubscriberId Of, CallBasis Basis)?> Named = new();
+    private static readonly AsyncLocal<SubscriberId?> AboutPhotos = new();
 
     /// <inheritdoc cref="SubscriberChanges.FindSubscriber"/>
     public Func<SubscriberId, ISubscriberGrain>? FindSubscriber { get; set; }
@@ -27,10 +28,13 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
     public bool ServesVersion5 => !subscriber.Settings.Regions.RequiresReader6;
 
     /// <summary>Forgets the basis of any other call, whose flow a call within one process may continue.</summary>
-    public static void BeginCall() => Named.Value = null;
+    public static void BeginCall() => (Named.Value, AboutPhotos.Value) = (null, null);
 
     /// <summary>The basis that the current call has named at a subscriber's grain.</summary>
     public static CallBasis BasisAt(SubscriberId id) => Named.Value is { } named && named.Of == id ? named.Basis : CallBasis.Credential;
+
+    /// <summary>Whether the current call is open to a subscriber's devices that reach only photos.</summary>
+    public static bool IsAboutPhotos(SubscriberId id) => AboutPhotos.Value == id;
 
     /// <summary>Whether the reads of the current call are checked at a subscriber's grain.</summary>
     public static bool AppliesAt(SubscriberId id) => CallContext.Current.Credential is not null && BasisAt(id) is not (CallBasis.Decision or CallBasis.Pass);
@@ -68,12 +72,24 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
         var own = FindSubscriber?.Invoke(credential.Subscriber) ?? throw new UnavailableException("The credential of another subscriber cannot be checked.");
 
         // A silo before 0.6.0 answers without a check.
-        if (!credential.IsValidIn(await own.GetInfoAsync(ReadConsistency.Bounded, cancellationToken))
-            && !credential.IsValidIn(await own.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)))
-        {
+        var info = await own.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        if (!credential.IsValidIn(info) && !credential.IsValidIn(info = await own.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)))
             throw CallerCredential.Revoked();
-        }
+        if (PhotoScope.Limits(credential, info))
+            throw PhotoScope.Refusal();
     }
+
+    /// <summary>Opens the rest of the calling <see langword="async"/> method to the subscriber's devices that reach only photos.</summary>
+    /// <param name="isAllowed">Whether the call reads and changes nothing else.</param>
+    public void AllowPhotoDevice(bool isAllowed = true)
+    {
+        if (isAllowed)
+            AboutPhotos.Value = subscriber.Id;
+    }
+
+    /// <summary>The caller, if it is a device of this subscriber that reaches only photos.</summary>
+    public DeviceId? FindPhotoDevice(SubscriberState state) => CallContext.Current.Credential is { } credential && credential.Subscriber == subscriber.Id
+        && state.Devices.GetValueOrDefault(credential.Device.Value) is { Scope: not 0 } ? credential.Device : null;
 
     /// <summary>Names a basis on which another subscriber makes the rest of the calling <see langword="async"/> method.</summary>
     /// <param name="basis">The basis.</param>
@@ -110,8 +126,10 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
         }
 
         // The portal of 0.5.0 reads the profile back after a change of the address, which may have ended its browser, and only then notifies the old address.
-        if (state.FindDevice(mayBeVersion5 && credential.Browser is not null ? credential with { Browser = null } : credential) is null)
+        if (state.FindDevice(mayBeVersion5 && credential.Browser is not null ? credential with { Browser = null } : credential) is not { } device)
             return DeletedAccount.Revoked(state);
+        if (device.Scope != DeviceScope.Everything && !IsAboutPhotos(subscriber.Id))
+            return PhotoScope.Refusal();
         return TotalLossHold.IsSet(state) && !context.IsForPerson ? TotalLossHold.Refusal() : null;
     }
 }

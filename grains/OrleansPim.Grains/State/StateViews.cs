@@ -58,9 +58,13 @@ internal static class StateViews
             StaffOriginAt = device.StaffOriginUnixMs > 0 ? ToTime(device.StaffOriginUnixMs) : null,
             Name = device.Name.Length > 0 ? device.Name : null,
             Kind = Enum.IsDefined((DeviceKind)device.Kind) ? (DeviceKind)device.Kind : DeviceKind.Phone,
+            Scope = ToScope(device.Scope),
             Stamp = device.Stamp(),
             AddedBy = device.AddedBy.Length > 0 ? new DeviceId(device.AddedBy) : null,
         };
+
+    /// <summary>Reads a stored scope. One of a later version counts as the narrowest.</summary>
+    public static DeviceScope ToScope(int stored) => Enum.IsDefined((DeviceScope)stored) ? (DeviceScope)stored : DeviceScope.AddPhotos;
 
     /// <inheritdoc cref="DeviceInfo.Stamp"/>
     public static long Stamp(this StoredDevice device) =>

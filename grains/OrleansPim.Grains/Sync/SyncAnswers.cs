@@ -35,6 +35,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
     /// </remarks>
     public async Task<SyncPage?> AnswerAsync(SyncRequest request, CancellationToken cancellationToken)
     {
+        subscriber.Readers.AllowPhotoDevice(request.Collection.Kind == CollectionKind.Photos);
         var state = await ReadStateAsync(request, cancellationToken);
         holds?.NoteRequest(state, request);
         if (request.Epoch is { } epoch && (request.IsUnproven || FormerEpochs.IsFurtherUnrelated(state, epoch)))

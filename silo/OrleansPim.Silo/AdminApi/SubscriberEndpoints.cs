@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Collections;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
@@ -188,7 +189,12 @@ internal static class SubscriberEndpoints
     };
 
     private static DeviceFigures Figures(DeviceInfo device) =>
-        new(device.Id.Value, device.CreatedAt, device.LastUsedAt) { ByStaff = device.IsByStaff, StaffOriginAt = device.StaffOriginAt };
+        new(device.Id.Value, device.CreatedAt, device.LastUsedAt)
+        {
+            ByStaff = device.IsByStaff,
+            StaffOriginAt = device.StaffOriginAt,
+            PhotosOnly = device.Scope != DeviceScope.Everything,
+        };
 
     public static MassDeletionFigures Figures(MassDeletion deletion) => new(
         deletion.Device.Value, NameOf(deletion.Collection.Kind), deletion.Collection.Name, deletion.At, deletion.Items, deletion.OutOf, deletion.Before);

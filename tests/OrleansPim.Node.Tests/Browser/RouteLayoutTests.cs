@@ -59,6 +59,9 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         new("/devices"),
         new("/devices/add"),
         new("/devices/add/{token}"),
+
+        // AppSignInTests inspects this page with a valid request.
+        new("/devices/app/{request}", "/devices/app/expired", Status: 410),
         new("/feeds"),
         new("/history"),
         new("/history/before/{entry}"),
@@ -89,6 +92,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         "/.well-known/caldav", "/.well-known/carddav", "/dav/{**path}", "/principals/{**path}", "/feed/{**path}", "/collections/{kind}/{name}/export",
         "/pages.css", "/desk/_pages.css", "/news.js", "/pim.mobileconfig", "/photo/{**path}", "/contacts/{collection}/{item}/portrait", "/settings/export",
         "/events", "/account", "/signed-in", "/scripts/{name}", "/agenda.css", "/import/progress", "/brand/{name}",
+        "/remote.php/{**path}", "/status.php", "/index.php/204", "/ocs/{version}/cloud/capabilities", "/ocs/{version}/cloud/user",
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -71,7 +71,7 @@ public sealed partial class TotalLossTests
         var routes =
             from endpoint in node.Node.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             let pattern = endpoint.RoutePattern.RawText!.Replace("subscribers/{id}", "subscribers/ann", StringComparison.Ordinal)
-            where pattern.Split('/') is [_, "dav" or "principals", ..] or [_, "api", _, "subscribers", ..]
+            where pattern.Split('/') is [_, "dav" or "principals" or "remote.php", ..] or [_, "api", _, "subscribers", ..]
             from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["PROPFIND", "REPORT", "GET"]
             select (Method: method, Path: RouteParameter().Replace(pattern, "1"));
 

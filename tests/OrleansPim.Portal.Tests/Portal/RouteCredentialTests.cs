@@ -11,6 +11,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Photos;
 
 namespace OrleansPim.Tests.Portal;
 
@@ -32,6 +33,11 @@ public sealed class RouteCredentialTests
         ["GET /scripts/{name}"] = NoData,
         ["GET /brand/{name}"] = NoData,
         ["GET /sign-out/provider"] = NoData,
+        ["GET /status.php"] = NoData,
+        ["GET /index.php/204"] = NoData,
+        ["GET /ocs/{version}/cloud/capabilities"] = NoData,
+        ["POST /index.php/login/v2"] = SignIn,
+        ["POST /index.php/login/v2/poll"] = SignIn,
         ["POST /api/v1/token-exchange"] = SignIn,
         ["GET /sign-in/provider"] = SignIn,
         ["GET /sign-in/provider/callback"] = SignIn,
@@ -89,6 +95,41 @@ public sealed class RouteCredentialTests
         Assert.Empty(Anonymous.Keys.Except(routes.Select(route => route.Name)));
     }
 
+    [Fact]
+    public async Task Password_for_photos_succeeds_only_on_the_listed_routes()
+    {
+        string[] open =
+        [
+            "* /", "* /principals/{**path}", "* /remote.php/{**path}", "GET /", "GET /api/v1/subscribers/{id}/collections", "GET /ocs/{version}/cloud/user",
+            "GET /api/v1/subscribers/{id}/uploads", "DELETE /api/v1/subscribers/{id}/uploads/{key}",
+        ];
+        await using var host = new GatewayHost();
+        await host.InitializeAsync();
+        var phone = await host.NewPhoneAsync();
+        await phone.PutCardAsync("a.vcf", Samples.Card("a"));
+        var app = await host.NewPhotoAppAsync(phone, DeviceScope.EditPhotos);
+        using var client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = host.Address };
+        var succeeded = new List<string>();
+
+        foreach (var route in host.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>())
+        {
+            // Its own sign-out would end the test.
+            foreach (var method in MethodsOf(route).Where(_ => !route.RoutePattern.RawText!.EndsWith("/apppassword", StringComparison.Ordinal)))
+            {
+                using var request = new HttpRequestMessage(new(method == "*" ? "PROPFIND" : method), PathOf(route.RoutePattern, app) + QueryOf(route));
+                request.Headers.Authorization = Phone.Credential(app.Subscriber.Value, app.Password);
+                request.Headers.Add("Depth", "0");
+                using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Stop);
+                if (response.IsSuccessStatusCode && $"{method} {route.RoutePattern.RawText}" is var name && !Anonymous.ContainsKey(name))
+                    succeeded.Add(name);
+            }
+        }
+
+        Assert.Empty(succeeded.Except(open));
+        Assert.Contains("* /remote.php/{**path}", succeeded);
+        Assert.DoesNotContain("contacts", (await app.GetAsync($"/api/v1/subscribers/{app.Segment}/collections")).Text, StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> MethodsOf(RouteEndpoint route) =>
         route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Where(method => method != "HEAD") ?? ["*"];
 
@@ -97,6 +138,7 @@ public sealed class RouteCredentialTests
         "/dav/{**path}" => $"{phone.Contacts}a.vcf",
         "/dav/push/{id}" => $"/dav/push/{Guid.AllBitsSet:N}",
         "/principals/{**path}" => "/principals/",
+        "/remote.php/{**path}" => phone.Files(),
         _ => "/" + string.Join('/', pattern.PathSegments.Select(segment => segment.Parts[0] switch
         {
             RoutePatternLiteralPart literal => literal.Content,

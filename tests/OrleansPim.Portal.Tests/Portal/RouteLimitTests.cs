@@ -37,6 +37,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /contacts/{collection}/{item}/edit
           POST /contacts/{collection}/{item}/groups
           POST /devices/add
+          POST /devices/app/{request}
           POST /devices/checked
           POST /devices/forget
           POST /devices/let-in
@@ -95,6 +96,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           * /
           * /dav/{**path}
           * /principals/{**path}
+          * /remote.php/{**path}
           PUT /api/v1/subscribers/{id}/content
         256 KiB
           POST /api/v1/subscribers/{id}/undo
@@ -104,6 +106,8 @@ public sealed class RouteLimitTests(GatewayHost host)
           PUT /api/v1/subscribers/{id}/shares/given
         8 KiB
           POST /add/{token}
+          POST /index.php/login/v2
+          POST /index.php/login/v2/poll
           POST /invitation/{token}
           POST /recover
           POST /sign-in
@@ -125,6 +129,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           DELETE /api/v1/subscribers/{id}/shares/given
           DELETE /api/v1/subscribers/{id}/uploads/{key}
           DELETE /dav/push/{id}
+          DELETE /ocs/{version}/core/apppassword
           GET /
           GET /account
           GET /add/{token}
@@ -173,6 +178,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /devices
           GET /devices/add
           GET /devices/add/{token}
+          GET /devices/app/{request}
           GET /events
           GET /feeds
           GET /history
@@ -182,9 +188,12 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /import
           GET /import/preview
           GET /import/progress
+          GET /index.php/204
           GET /invitation/{token}
           GET /invitations
           GET /news.js
+          GET /ocs/{version}/cloud/capabilities
+          GET /ocs/{version}/cloud/user
           GET /pages.css
           GET /photo/{**path}
           GET /photos/{**folder}
@@ -202,6 +211,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /sign-in/provider/callback
           GET /sign-out/provider
           GET /signed-in
+          GET /status.php
           GET /tasks
           GET /tasks/{collection}/{item}
           POST /api/v1/subscribers/{id}/devices/{device}/reinstate

@@ -14,6 +14,7 @@ internal sealed class FrontEndsSignIn : ISourceRule
         ["SchedulingSupport"] = "tells a share's recipient whether the owner's account offers scheduling",
         ["LinkEndpoint"] = "serves a secret calendar URL",
         ["LinkEndpoints"] = "serves a one-time link",
+        ["AppSignInEndpoints"] = "exchanges an app's one-time link for a password",
         ["DeviceViews"] = "looks a one-time link up",
         ["MailedInvitationEndpoints"] = "serves a guest's token",
         ["Redemptions"] = "exchanges a secret for a password",

@@ -1,7 +1,7 @@
 namespace OrleansPim.Tests.Tidy.Rules;
 
 /// <summary>The layers of Gateway. The files in no folder register all layers, and so come last.</summary>
-internal sealed class GatewayHasLayers() : LayerRule(Project, ["Requests", "Photos", "Feeds", "Dav", "ImportExport", "JsonApi", ""])
+internal sealed class GatewayHasLayers() : LayerRule(Project, ["Requests", "Photos", "Feeds", "Dav", "ImportExport", "JsonApi", "Nextcloud", ""])
 {
     private const string Project = "client/OrleansPim.Gateway/";
 

@@ -13,4 +13,7 @@ public sealed record DeviceFigures(string Device, DateTimeOffset CreatedAt, Date
     /// Gets the time an operator created the password from which this one is derived, or <see langword="null"/> if it is not derived from one.
     /// </summary>
     public DateTimeOffset? StaffOriginAt { get; init; }
+
+    /// <summary>Gets a value indicating whether the password reaches only photos.</summary>
+    public bool PhotosOnly { get; init; }
 }

@@ -14,6 +14,7 @@ internal static class DavChecks
     {
         "GET" or "HEAD" => new ContentCheck(request, FormOf(request)),
         "PUT" or "DELETE" => new ItemChangeCheck(request),
+        "MOVE" when AssemblyCheck.FindDestination(request.Http.Request) is not null => new AssemblyCheck(request),
         "COPY" or "MOVE" => new TransferCheck(request),
         "PROPFIND" or "REPORT" => new PendingCheck(request),
         _ => null,
@@ -42,8 +43,20 @@ internal static class DavChecks
             url = url.IndexOf('/', scheme + "://".Length) is >= 0 and var start ? url[start..] : "/";
         var path = url.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query ? url[..query] : url;
         string[] segments = [.. path.Split('/').Where(segment => segment is not ("" or ".")).Select(Uri.UnescapeDataString)];
-        if (segments is not ["dav", var home, var user, .. var names] || !SubscriberId.TryParse(user, out var owner))
-            return null;
+        return segments switch
+        {
+            ["dav", var home, var user, .. var names] when SubscriberId.TryParse(user, out var owner) => ReadTarget(path, home, owner, names),
+
+            // The owner of these is known after the sign-in.
+            ["remote.php", "webdav", .. var names] when ReadTarget(path, "photos", default, names) is { } file => file with { Root = "/remote.php/webdav/" },
+            ["remote.php", "dav", "files", var user, .. var names] when ReadTarget(path, "photos", default, names) is { } file =>
+                file with { Root = $"/remote.php/dav/files/{ExpectedMembers.Encode(user)}/" },
+            _ => null,
+        };
+    }
+
+    private static CheckedTarget? ReadTarget(string path, string home, SubscriberId owner, string[] names)
+    {
         var kind = home == "calendars" ? CollectionKind.Calendar : CollectionKind.AddressBook;
         var target = (home, names) switch
         {

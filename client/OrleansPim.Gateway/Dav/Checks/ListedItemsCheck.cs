@@ -102,6 +102,10 @@ internal sealed class PropfindCheck(CheckedRequest request, DavElement? body) : 
             VerifyType(response);
         if (collection is null)
             return;
+        Require(
+            Request.Target.Root is null || !response.TryFind("<d:getetag>"u8, out var folderTag)
+                || Encoding.ASCII.GetString(folderTag) == FormattableString.Invariant($"\"{_info!.Epoch:N}-{collection.Sequence}\""),
+            "a folder's ETag is not its current one");
         var hasTag = response.TryFind("<s:getctag>"u8, out var tag);
         Require(
             (!hasTag || IsCurrent(tag, collection))

@@ -70,7 +70,7 @@ internal abstract class MultistatusCheck : ResponseCheck
             return false;
         var home = Parent.Kind switch { CollectionKind.AddressBook => "addressbooks", CollectionKind.Calendar => "calendars", _ => "photos" };
         var path = Parent.Name.Length == 0 ? string.Empty : $"{string.Join('/', Parent.Name.Split('/').Select(ExpectedMembers.Encode))}/";
-        _base = Encoding.ASCII.GetBytes($"/dav/{home}/{ExpectedMembers.Encode(Request.Target.Owner.Value)}/{path}");
+        _base = Encoding.ASCII.GetBytes((Request.Target.Root ?? $"/dav/{home}/{ExpectedMembers.Encode(Request.Target.Owner.Value)}/") + path);
         return true;
     }
 

@@ -35,3 +35,20 @@ internal sealed class TransferCheck(CheckedRequest request) : ResponseCheck(Chec
         ? _destination?.Listed == move.Destination with { Name = $"{move.Destination.Name}/{move.DestinationName.Value}".TrimStart('/') }
         : move.Destination == _destination?.Collection && move.DestinationName == _destination?.Item;
 }
+
+/// <summary>Checks the MOVE that ends a chunked upload, whose target is its destination: it stores only that file, and obeys Overwrite.</summary>
+internal sealed class AssemblyCheck(CheckedRequest request) : ResponseCheck(CheckKind.Change)
+{
+    private readonly CheckedTarget _file = request.Target;
+    private readonly bool _mustBeNew = request.Http.Request.Headers["Overwrite"].ToString().Trim() is "F" or "f";
+
+    /// <summary>The destination of such a request; <see langword="null"/> for any other request.</summary>
+    public static string? FindDestination(HttpRequest request) =>
+        request.Method == "MOVE" && request.Path.StartsWithSegments("/remote.php/dav/uploads") ? request.Headers["Destination"].ToString().Trim() : null;
+
+    public override void Changing(ChangeRequest request, bool isAtOwner) => Require(
+        request.Changes is [PutItem put] && put.Collection == _file.Collection && put.Name == _file.Item && (put.MustNotExist || !_mustBeNew),
+        "a change differs from the request");
+
+    public override bool Begin(HttpResponse response) => false;
+}

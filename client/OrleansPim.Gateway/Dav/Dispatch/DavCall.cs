@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Dav.Checks;
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
@@ -21,6 +22,12 @@ internal sealed class DavCall(HttpContext http, DavPath path, SubscriberClient s
 
     public DeviceId Device { get; } = device;
 
+    /// <summary>The data that the device reaches.</summary>
+    public DeviceScope Scope { get; init; }
+
+    /// <summary>The addresses by which a Nextcloud app asks; <see langword="null"/> for our own.</summary>
+    public FilesMount? Mount { get; init; }
+
     /// <summary>Stops the work for this call. By default, it is cancelled when the request is aborted.</summary>
     public CancellationToken Cancellation { get => field.CanBeCanceled ? field : Http.RequestAborted; init; }
 
@@ -35,6 +42,12 @@ internal sealed class DavCall(HttpContext http, DavPath path, SubscriberClient s
 
     /// <summary>Whether the client prefers a minimal answer (RFC 8144).</summary>
     public bool PrefersMinimal => PreferHeader.IsMinimal(Http.Request);
+
+    /// <summary>Translates a URL of the request into our address.</summary>
+    public string ToOwn(string url) => Mount?.ToOwn(url) ?? url;
+
+    /// <summary>Translates one of our addresses for the response.</summary>
+    public string ToShown(string href) => Mount?.ToShown(href) ?? href;
 
     /// <summary>Reads the request's XML.</summary>
     /// <returns><see langword="null"/> for an empty body.</returns>

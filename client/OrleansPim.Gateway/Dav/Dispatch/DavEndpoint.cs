@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using Microsoft.AspNetCore.Http.Features;
 using OrleansPim.Gateway.Dav.Checks;
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
@@ -18,14 +19,14 @@ namespace OrleansPim.Gateway.Dav.Dispatch;
 internal sealed class DavEndpoint(
     IEnumerable<IDavMethod> methods, BasicAuthenticator authenticator, RequestCredentials credentials, LockGuard locks, PimClient client,
     CollectionDirectory directory, ShareResources shares, ListingCompression compression, FailureAnswer failures, SchedulingSupport scheduling,
-    FreeBusyPost freeBusy, ResponseChecks checks)
+    FreeBusyPost freeBusy, ResponseChecks checks, ChunkedUploads chunked)
 {
     private readonly FrozenDictionary<string, IDavMethod> _methods = methods.ToFrozenDictionary(method => method.Verb);
 
     /// <summary>Answers one request under its check, which sees a listing before it is compressed.</summary>
     public Task HandleAsync(HttpContext http)
     {
-        var target = DavChecks.ReadTarget(TargetOf(http));
+        var target = DavChecks.ReadTarget(AssemblyCheck.FindDestination(http.Request) ?? TargetOf(http));
         return http.Request.Method is "PROPFIND" or "REPORT" && target is { Item: null, IsHome: false }
             ? compression.RunAsync(http, CheckAsync)
             : CheckAsync(http);
@@ -38,7 +39,7 @@ internal sealed class DavEndpoint(
     private async Task AnswerAsync(HttpContext http)
     {
         DavCall? call = null;
-        if (http.Request.Path.StartsWithSegments("/dav/photos"))
+        if (http.Request.Path.StartsWithSegments("/dav/photos") || http.Request.Path.StartsWithSegments(FilesMount.Prefix))
             BodyReader.LiftServerLimit(http);
         RequestPurpose.Announce(http.Request);
         try
@@ -59,6 +60,7 @@ internal sealed class DavEndpoint(
             call = await NewCallAsync(http, device);
             await (call.Path.Kind switch
             {
+                _ when call.Mount is { } mount => ServeMountedAsync(call, mount),
                 DavPathKind.Notifications => shares.AnswerNotificationsAsync(call),
                 DavPathKind.Principal when call.Path.Owner != device.Subscriber => ShareResources.AnswerOwnerAsync(call),
                 _ => ServeAsync(call),
@@ -73,8 +75,8 @@ internal sealed class DavEndpoint(
         }
     }
 
-    private static string AllowOf(DavCall refused) => SchedulingBoxes.Of(refused) is { } box
-        ? string.Join(", ", SchedulingBoxes.MethodsOf(box, refused.Path))
+    private static string AllowOf(DavCall refused) => refused.Mount is not null ? FilesMount.Methods
+        : SchedulingBoxes.Of(refused) is { } box ? string.Join(", ", SchedulingBoxes.MethodsOf(box, refused.Path))
         : OptionsAnswer.AllowOf(refused.Path, refused.Http.Request.Method);
 
     // The raw target, because the server's own decoding loses which slashes were escaped.
@@ -92,6 +94,21 @@ internal sealed class DavEndpoint(
         locks.AfterSuccess(call);
     }
 
+    private async Task ServeMountedAsync(DavCall call, FilesMount mount)
+    {
+        var request = call.Http.Request;
+        if (!FilesMount.Methods.Split(", ").Contains(request.Method))
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This method is not supported.");
+
+        // An app has no sync token. It would take a file that it has just sent through another cluster, and that a listing lacks, for deleted.
+        // Its poll of the root's ETag deletes nothing.
+        if (request.Method == "PROPFIND" && !(call.Path is { Kind: DavPathKind.Collection, Collection.Name: "" } && request.Headers["Depth"] == "0"))
+            await call.Subscriber.ConfirmAsync(call.Cancellation);
+        await (mount.Upload is { } upload ? chunked.AnswerAsync(call, upload) : ServeAsync(call));
+        if (mount.Upload is null && request.Method is "PUT" or "MKCOL")
+            NextcloudProperties.WriteHeaders(call);
+    }
+
     /// <summary>Bodies are stored as they come, so one in a coding would be stored in it (RFC 9110 section 8.4).</summary>
     public static void CheckEncoding(HttpContext http)
     {
@@ -105,12 +122,17 @@ internal sealed class DavEndpoint(
     private async ValueTask<DavCall> NewCallAsync(HttpContext http, AuthenticatedDevice device)
     {
         var target = TargetOf(http);
-        var path = target == "*" ? new DavPath(DavPathKind.Root)
-            : MakesSomething(http.Request.Method) ? DavPath.ParseNew(target) : DavPath.Parse(target);
+        var mount = FilesMount.Find(target, device);
+        Func<string, DavPath> parse = MakesSomething(http.Request.Method) ? DavPath.ParseNew : DavPath.Parse;
+        var path = target == "*" ? new DavPath(DavPathKind.Root) : mount?.ParseTarget(target, parse) ?? parse(target);
+        if (mount is not null)
+            CheckedRequest.Of(http)?.SetOwner(device.Subscriber);
 
         // The same words whether that subscriber exists or not.
         if (path.Kind != DavPathKind.Root && path.Owner != device.Subscriber && (path.Kind, http.Request.Method) != (DavPathKind.Principal, "PROPFIND"))
             throw HttpRefusal.Forbidden("You do not have access to this URL.");
+        if (device.Scope != DeviceScope.Everything && path.Kind != DavPathKind.Root && path.Collection.Kind != CollectionKind.Photos)
+            throw HttpRefusal.OnlyPhotos();
         var subscriber = credentials.Bind(http, device.ToCredential()).ObservedBy(CheckedRequest.Of(http));
         if (path.Kind is DavPathKind.Collection or DavPathKind.Item)
         {
@@ -119,7 +141,7 @@ internal sealed class DavEndpoint(
                 : await BoxSource.OpenAsync(client, subscriber, path.Collection, http);
         }
 
-        return new DavCall(http, path, subscriber, device.Device);
+        return new DavCall(http, path, subscriber, device.Device) { Mount = mount, Scope = device.Scope };
     }
 
     private static bool MakesSomething(string method) => method is "PUT" or "MKCOL" or "MKCALENDAR" or "LOCK";

@@ -136,7 +136,8 @@ internal readonly record struct DavPath(
         ? new DavPath(DavPathKind.Item, owner, collection, new ItemName(name), endsInSlash)
         : null;
 
-    private static bool TryFindPath(string target, out ReadOnlySpan<char> path)
+    /// <summary>Finds the path of a URL, without its query.</summary>
+    public static bool TryFindPath(string target, out ReadOnlySpan<char> path)
     {
         path = target.AsSpan();
         var scheme = path.IndexOf("://");

@@ -1,3 +1,4 @@
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
@@ -62,9 +63,11 @@ internal sealed record DavResource
     public string Href => Item is null ? BaseHref : BaseHref + HrefCodec.Encode(Item.Name.Value);
 
     /// <summary>Writes its address.</summary>
-    public void WriteHref(Utf8XmlWriter output)
+    /// <param name="output">The response.</param>
+    /// <param name="mount">The addresses by which the client asks; <see langword="null"/> for our own.</param>
+    public void WriteHref(Utf8XmlWriter output, FilesMount? mount = null)
     {
-        output.Text(BaseHref);
+        output.Text(mount?.ToShown(BaseHref) ?? BaseHref);
         if (Item is not null)
             output.Text(HrefCodec.Encode(Item.Name.Value));
     }

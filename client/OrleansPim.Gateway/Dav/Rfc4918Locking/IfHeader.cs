@@ -107,7 +107,7 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
     {
         foreach (var list in header.Lists)
         {
-            var path = list.Resource is null ? call.Path : PathOf(list.Resource);
+            var path = list.Resource is null ? call.Path : PathOf(call.ToOwn(list.Resource));
             var holds = true;
             foreach (var condition in list.Conditions)
                 holds = holds && condition.IsNegated != await HoldsAsync(path, condition);

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Text;
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc3744Principals;
@@ -17,12 +18,13 @@ namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 /// <param name="name">Its name. A namespace that has no prefix in our answers is bound to <c>x</c>.</param>
 /// <param name="has">Whether a resource has it.</param>
 /// <param name="write">Writes what stands within its element.</param>
+/// <param name="bound">The prefix of its namespace, if only the answers that hold this property bind one.</param>
 internal sealed class LiveProperty(
-    PropertyName name, Func<DavResource, PropertyContext, bool> has, Action<DavResource, PropertyContext, Utf8XmlWriter> write)
+    PropertyName name, Func<DavResource, PropertyContext, bool> has, Action<DavResource, PropertyContext, Utf8XmlWriter> write, string? bound = null)
 {
     private readonly byte[] _start = Encoding.UTF8.GetBytes(
-        XmlNamespaces.PrefixOf(name.Namespace) is { } prefix ? $"<{prefix}:{name.Local}>" : $"<x:{name.Local} xmlns:x=\"{name.Namespace}\">");
-    private readonly byte[] _end = Encoding.UTF8.GetBytes($"</{XmlNamespaces.PrefixOf(name.Namespace) ?? "x"}:{name.Local}>");
+        (bound ?? XmlNamespaces.PrefixOf(name.Namespace)) is { } prefix ? $"<{prefix}:{name.Local}>" : $"<x:{name.Local} xmlns:x=\"{name.Namespace}\">");
+    private readonly byte[] _end = Encoding.UTF8.GetBytes($"</{bound ?? XmlNamespaces.PrefixOf(name.Namespace) ?? "x"}:{name.Local}>");
 
     public PropertyName Name { get; } = name;
 
@@ -52,5 +54,6 @@ internal static class LiveProperties
         ShareProperties.All,
         PushProperties.All,
         SchedulingProperties.All,
+        NextcloudProperties.All,
     }.SelectMany(family => family).ToFrozenDictionary(property => property.Name);
 }

@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
@@ -33,6 +34,8 @@ internal sealed class MultistatusWriter
         var writer = new MultistatusWriter(call);
         writer._output.Raw("<?xml version=\"1.0\" encoding=\"utf-8\"?>\n<d:multistatus"u8);
         writer._output.Raw(XmlNamespaces.Declarations);
+        if (call.Mount is not null)
+            writer._output.Raw(NextcloudProperties.Declarations);
         writer._output.Raw(">"u8);
         return writer;
     }
@@ -41,7 +44,7 @@ internal sealed class MultistatusWriter
     public ValueTask WriteAsync(DavResource resource, PropertySelection selection, PropertyContext context)
     {
         _output.Raw("<d:response><d:href>"u8);
-        resource.WriteHref(_output);
+        resource.WriteHref(_output, _call.Mount);
         _output.Raw("</d:href>"u8);
         new PropertyStatusWriter(_output, resource, context).Write(selection);
         _output.Raw("</d:response>\n"u8);
@@ -52,7 +55,7 @@ internal sealed class MultistatusWriter
     public ValueTask WriteStatusAsync(string href, int status, Precondition? precondition = null)
     {
         _output.Raw("<d:response><d:href>"u8);
-        _output.Text(href);
+        _output.Text(_call.ToShown(href));
         _output.Raw("</d:href>"u8);
         HttpStatus.Write(_output, status);
         if (precondition is not null)
@@ -61,11 +64,26 @@ internal sealed class MultistatusWriter
         return _output.FlushIfFullAsync(_call.Cancellation);
     }
 
+    /// <summary>Writes a file of which only the length is known, or without a length a collection.</summary>
+    public ValueTask WriteLengthAsync(string href, long? length)
+    {
+        _output.Raw("<d:response><d:href>"u8);
+        _output.Text(href);
+        _output.Raw("</d:href><d:propstat><d:prop>"u8);
+        _output.Raw(length is null
+            ? "<d:resourcetype><d:collection/></d:resourcetype>"
+            : FormattableString.Invariant($"<d:resourcetype/><d:getcontentlength>{length}</d:getcontentlength>"));
+        _output.Raw("</d:prop>"u8);
+        HttpStatus.Write(_output, StatusCodes.Status200OK);
+        _output.Raw("</d:propstat></d:response>\n"u8);
+        return _output.FlushIfFullAsync(_call.Cancellation);
+    }
+
     /// <summary>Writes one resource whose properties were to be changed.</summary>
     public void WriteOutcomes(string href, IEnumerable<IGrouping<int, PropertyOutcome>> outcomes)
     {
         _output.Raw("<d:response><d:href>"u8);
-        _output.Text(href);
+        _output.Text(_call.ToShown(href));
         _output.Raw("</d:href>"u8);
         PropertyOutcome.Write(_output, outcomes);
         _output.Raw("</d:response>"u8);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Dav.Rfc6578Sync;
@@ -20,6 +21,9 @@ internal sealed record PropertyContext(
 {
     /// <summary>The display name of the root.</summary>
     public string ProductName { get; init; } = BrandOptions.DefaultName;
+
+    /// <inheritdoc cref="DavCall.Mount"/>
+    public FilesMount? Mount { get; init; }
 
     /// <summary>Where the items of the request come from; <see langword="null"/> if they are the subscriber's own.</summary>
     public ICollectionSource? Source { get; init; }
@@ -41,6 +45,7 @@ internal sealed class PropertyContextSource(
             scheduling.Observe(info);
         return new(call.Subscriber.Id, info, options.Value, tokens, locks.Of(call.Subscriber.Id), time.GetUtcNow())
         {
+            Mount = call.Mount,
             Source = call.Subscriber.Source,
             ProductName = brand.Value.ProductName,
         };

@@ -128,7 +128,7 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
         var page = depth == Depth.Zero ? null : await listing.FirstAsync();
         var resource = DavResource.OfCollection(call.Path.Owner, collection);
         if (call.Path.Kind == DavPathKind.Item || !call.Path.IsCollectionAddress)
-            call.Http.Response.Headers.ContentLocation = resource.BaseHref;
+            call.Http.Response.Headers.ContentLocation = call.ToShown(resource.BaseHref);
         var output = MultistatusWriter.Begin(call, selection);
         if (depth == Depth.Zero || !selection.IsWithoutRoot)
             await output.WriteAsync(resource, selection, context);

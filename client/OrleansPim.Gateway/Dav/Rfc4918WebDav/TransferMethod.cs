@@ -136,7 +136,7 @@ internal readonly record struct Destination(DavPath Path, bool MayOverwrite)
         // An address ends before its query; whoever did not escape the mark would get another name than was meant.
         if (header.Contains('?', StringComparison.Ordinal))
             throw HttpRefusal.BadRequest("The Destination must not have a query. Encode a question mark in a name as %3F.");
-        var path = DavPath.ParseNew(header.Trim());
+        var path = DavPath.ParseNew(call.ToOwn(header.Trim()));
         if (path.Kind is not (DavPathKind.Item or DavPathKind.Collection) || path.Owner != call.Subscriber.Id)
             throw HttpRefusal.Forbidden("This destination is not allowed.");
         var mayOverwrite = call.Http.Request.Headers["Overwrite"].ToString().Trim().ToUpperInvariant() switch

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Dav.Sharing;
@@ -18,15 +19,16 @@ internal static class WebDavProperties
     [
         new(ResourceType, (_, _) => true, WriteResourceType) { IsInAllProperties = true },
         new(DisplayName, (resource, _) => resource.Item is null, WriteDisplayName) { IsInAllProperties = true, IsSettable = true },
-        OfItem("getetag", static (item, output) =>
+        OfFile("getetag", static (resource, context, output) =>
         {
             output.Raw("\""u8);
-            output.Raw(item.FormatETag());
+            output.Raw(resource.Item?.FormatETag() ?? NextcloudProperties.TagOf(context.Info!, resource.Collection!));
             output.Raw("\""u8);
         }),
         OfItem("getcontenttype", static (item, output) => output.Text(ContentTypes.Of(item))),
         OfItem("getcontentlength", static (item, output) => output.Number(item.Length)),
-        OfItem("getlastmodified", static (item, output) => output.Raw((item.FileModifiedAt ?? item.ModifiedAt).ToString("R", CultureInfo.InvariantCulture))),
+        OfFile("getlastmodified", static (resource, _, output) => output.Raw(
+            (resource.Item?.FileModifiedAt ?? resource.Item?.ModifiedAt ?? resource.Collection!.CreatedAt).ToString("R", CultureInfo.InvariantCulture))),
         new(PropertyName.Dav("creationdate"), (resource, _) => CreatedAt(resource) is not null, static (resource, _, output) =>
             output.Raw(CreatedAt(resource)!.Value.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)))
         {
@@ -39,6 +41,13 @@ internal static class WebDavProperties
 
     private static LiveProperty OfItem(string local, Action<ItemInfo, Utf8XmlWriter> write) =>
         new(PropertyName.Dav(local), static (resource, _) => resource.Item is not null, (resource, _, output) => write(resource.Item!, output))
+        {
+            IsInAllProperties = true,
+        };
+
+    // Nextcloud's apps need it of a folder too.
+    private static LiveProperty OfFile(string local, Action<DavResource, PropertyContext, Utf8XmlWriter> write) =>
+        new(PropertyName.Dav(local), static (resource, context) => resource.Item is not null || (context.Mount, resource.Collection) is ({ }, { }), write)
         {
             IsInAllProperties = true,
         };
@@ -75,6 +84,6 @@ internal static class WebDavProperties
         else if (resource.Kind != DavPathKind.Root)
             output.Text(context.Subscriber.Value);
         else
-            output.Text(Hrefs.Folders.Contains(resource.BaseHref) ? resource.BaseHref[Hrefs.Root.Length..^1] : context.ProductName);
+            output.Text(resource.BaseHref is Hrefs.Server or Hrefs.Root ? context.ProductName : resource.BaseHref.Split('/')[^2]);
     }
 }

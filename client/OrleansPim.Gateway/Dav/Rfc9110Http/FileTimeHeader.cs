@@ -5,7 +5,7 @@ namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
 /// <summary><c>X-OC-Mtime</c>: the modification time of an uploaded file, as rclone and the apps of ownCloud and Nextcloud send it.</summary>
 /// <remarks>
-/// Only <c>getlastmodified</c> shows it. <c>Last-Modified</c> and the conditions on dates keep the time of the commit: a file that an older one has
+/// Only <c>getlastmodified</c> and Nextcloud's addresses show it. Conditions on dates keep the time of the commit: a file that an older one has
 /// replaced must not be reported as unchanged.
 /// </remarks>
 internal static class FileTimeHeader

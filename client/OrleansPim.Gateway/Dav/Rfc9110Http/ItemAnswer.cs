@@ -1,3 +1,4 @@
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
@@ -85,7 +86,11 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
     {
         response.ContentType = ContentTypes.Of(info);
         response.Headers.ETag = EntityTags.Quote(info);
-        response.Headers.LastModified = info.ModifiedAt.ToString("R", System.Globalization.CultureInfo.InvariantCulture);
+
+        // Nextcloud's apps give a downloaded file this time. It is never after the commit, so no condition on a date takes a changed file for unchanged.
+        var isFileTime = info.FileModifiedAt < info.ModifiedAt && response.HttpContext.Request.Path.StartsWithSegments(FilesMount.Prefix);
+        var modified = isFileTime ? info.FileModifiedAt!.Value : info.ModifiedAt;
+        response.Headers.LastModified = modified.ToString("R", System.Globalization.CultureInfo.InvariantCulture);
         response.Headers.AcceptRanges = "bytes";
 
         // Without a word on it a cache takes what is ten days old for fresh for another day (RFC 9111 section 4.2.2), whatever other devices change.

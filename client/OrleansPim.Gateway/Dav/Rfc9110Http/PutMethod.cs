@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 using OrleansPim.Gateway.Requests;
@@ -34,6 +35,8 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
         var intent = ScheduleHeaders.ReadIntent(call);
         await EarlyRefusal.CheckAsync(call, condition);
         var upload = await uploads.ReadAsync(call);
+        if (call.Mount is not null)
+            ChecksumHeader.Check(call.Http.Request, upload);
         var change = NewChange(path, upload, condition, intent) with { FileModifiedAt = modified };
         var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { } refusal)
@@ -73,27 +76,36 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
 /// <remarks>Of short bodies the grain alone judges, with the commit; and it judges again of those that are let through here.</remarks>
 internal static class EarlyRefusal
 {
-    /// <exception cref="HttpRefusal">412 if the condition does not hold, 409 if there is no such collection.</exception>
+    /// <exception cref="HttpRefusal">412 if the condition does not hold, 409 if there is no such collection, 403 if the photo may not be replaced.</exception>
     public static async ValueTask CheckAsync(DavCall call, WriteCondition condition)
     {
         var request = call.Http.Request;
         if (request.ContentLength <= PutItem.MaximumInlineLength && request.Headers.Expect.Count == 0)
             return;
-        if (await JudgeAsync(call, condition) is null)
+        await CheckAsync(call, condition, request.ContentLength);
+    }
+
+    /// <summary>Checks a file that further requests will send, with its length if that is known.</summary>
+    /// <exception cref="HttpRefusal">As for a PUT.</exception>
+    public static async ValueTask CheckAsync(DavCall call, WriteCondition condition, long? length)
+    {
+        if (await JudgeAsync(call, condition, length) is null)
             return;
 
         // What is in memory may be some seconds old: nobody is refused for that.
         await call.Subscriber.ConfirmAsync(call.Cancellation);
-        if (await JudgeAsync(call, condition) is { } refusal)
+        if (await JudgeAsync(call, condition, length) is { } refusal)
             throw refusal;
     }
 
-    private static async Task<HttpRefusal?> JudgeAsync(DavCall call, WriteCondition condition)
+    private static async Task<HttpRefusal?> JudgeAsync(DavCall call, WriteCondition condition, long? length)
     {
         var path = call.Path;
         var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation);
         if (!Holds(condition, item?.Info))
             return HttpRefusal.PreconditionFailed();
+        if (call.Scope == DeviceScope.AddPhotos && item is { Info.Length: > 0 and var present } && present != (length ?? present))
+            return HttpRefusal.Forbidden("This password can add photos, but cannot delete or replace them.");
         return item is null && !await CollectionLookup.ExistsAsync(call, path.Collection)
             ? Refusals.Translate(new ChangeRefusal(0, RefusalReason.CollectionMissing), path.Owner, path.Collection)
             : null;

@@ -94,6 +94,9 @@ internal sealed record CheckedTarget(SubscriberId Owner, CollectionId Collection
     /// <summary>The photo folder that the URL of an item means if no such item exists.</summary>
     public CollectionId? Folder { get; init; }
 
+    /// <summary>The address of the photos' root folder, if the URL is one of Nextcloud's.</summary>
+    public string? Root { get; init; }
+
     /// <summary>The collection that a listing of this URL shows.</summary>
     public CollectionId Listed => Folder ?? Collection;
 }

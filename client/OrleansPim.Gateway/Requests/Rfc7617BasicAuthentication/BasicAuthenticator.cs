@@ -98,7 +98,11 @@ internal sealed partial class BasicAuthenticator(
 
         if (result.IsRollbackMessageDue)
             rollbacks.Add(subscriber);
-        var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp) { Address = user == subscriber.Value ? null : user };
+        var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp)
+        {
+            Address = user == subscriber.Value ? null : user,
+            Scope = result.Scope,
+        };
         if (!result.IsOnHold)
             cache.Add(fingerprint, authenticated);
         if (former is null)
@@ -159,6 +163,9 @@ internal sealed record AuthenticatedDevice(SubscriberId Subscriber, DeviceId Dev
 {
     /// <summary>The confirmed e-mail address that stood for the user name; <see langword="null"/> if none did.</summary>
     public string? Address { get; init; }
+
+    /// <summary>The data that it reaches. The grain enforces that; a front end only refuses early, and never shows what is withheld as empty.</summary>
+    public DeviceScope Scope { get; init; }
 
     /// <summary>Whether a name in a URL is the subscriber's id, or the address of this sign-in.</summary>
     public bool IsNamed(string? name) => SubscriberId.TryParse(name, out var id) && (id == Subscriber || name == Address);

@@ -146,6 +146,20 @@ public sealed class ChangingCallsTests
         await AssertRefusedAsync(await _world.AddAsync(LinkPurpose.Phone), OfDevices[method], InvalidReason.NotAuthorized);
     });
 
+    [Theory, MemberData(nameof(SubscriberCalls))]
+    public Task Password_for_photos_changes_nothing_else(string method) => GrainScheduler.RunAsync(async () =>
+    {
+        await PrepareAsync();
+        var (app, call) = (await _world.AddAsync(LinkPurpose.Phone, DeviceScope.EditPhotos), OfOwners.GetValueOrDefault(method) ?? OfDevices[method]);
+        var before = await _world.SequenceAsync();
+
+        // The message shows that the scope is the reason, and not the device that the call names.
+        var refusal = await CallAsync(app, () => Assert.ThrowsAsync<InvalidException>(() => call(_world.Ann, _world.NewId())));
+
+        Assert.Equal((InvalidReason.NotAuthorized, before), (refusal.Reason, await _world.SequenceAsync()));
+        Assert.True(OfOwners.ContainsKey(method) || refusal.Message.Contains("photo", StringComparison.Ordinal), refusal.Message);
+    });
+
     [Theory, MemberData(nameof(OwnerCalls))]
     public Task Phone_cannot_make_the_change_of_an_owner(string method) => GrainScheduler.RunAsync(async () =>
     {

@@ -72,10 +72,11 @@ internal sealed class CredentialWorld
     }
 
     /// <summary>Adds a password to Ann's account by a link of her first one.</summary>
-    public async Task<CallerCredential> AddAsync(LinkPurpose purpose)
+    public async Task<CallerCredential> AddAsync(LinkPurpose purpose, DeviceScope scope = DeviceScope.Everything, SubscriberGrain? grain = null)
     {
-        var link = (await Ann.MakeLinkAsync(new LinkRequest(purpose, First), Stop)).Link!;
-        return await CredentialAsync(Ann, (await Ann.RedeemAsync(link.Secret, NewId(), Stop)).Credential!.Device);
+        grain ??= Ann;
+        var link = (await grain.MakeLinkAsync(new LinkRequest(purpose, First) { Scope = scope }, Stop)).Link!;
+        return await CredentialAsync(grain, (await grain.RedeemAsync(link.Secret, NewId(), Stop)).Credential!.Device);
     }
 
     public async Task<long> SequenceAsync() => (await Ann.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Sequence;

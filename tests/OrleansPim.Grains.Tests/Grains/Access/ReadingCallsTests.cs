@@ -28,6 +28,9 @@ public sealed class ReadingCallsTests
 
     private static readonly string[] ByGrant = ["ReadShared", "ReadChunk", "WriteChunk", "GetScheduling"];
 
+    // A password for photos may make them. List, GetItems and Sync are called for the contacts here, and GetUploads for another device.
+    private static readonly string[] AboutPhotos = ["GetInfo", "GetCollections", "ReadChunk", "WriteChunk"];
+
     private readonly CredentialWorld _world = new();
     private SubscriberGrain _ann = null!, _bob = null!;
     private SharePass _pass = null!;
@@ -110,6 +113,24 @@ public sealed class ReadingCallsTests
 
         Assert.Equal(InvalidReason.NotAuthorized, await TryAsync(await _world.ProvisionAsync(eve), method));
         Assert.Equal(ByGrant.Contains(method) ? null : InvalidReason.NotAuthorized, await TryAsync(recipient, method));
+    });
+
+    [Theory, MemberData(nameof(WarmAndColdCalls))]
+    public Task Password_for_photos_reads_nothing_else(string method, bool isCold) => GrainScheduler.RunAsync(async () =>
+    {
+        await PrepareAsync();
+        var app = await _world.AddAsync(LinkPurpose.Phone, DeviceScope.EditPhotos);
+        _ann = isCold ? _world.NewGrain(AnnId) : _ann;
+
+        Assert.Equal(AboutPhotos.Contains(method) ? null : InvalidReason.NotAuthorized, await TryAsync(app, method));
+    });
+
+    [Theory, MemberData(nameof(RecipientCalls))]
+    public Task Password_for_photos_of_a_recipient_reads_no_share(string method) => GrainScheduler.RunAsync(async () =>
+    {
+        await PrepareAsync();
+
+        Assert.Equal(InvalidReason.NotAuthorized, await TryAsync(await _world.AddAsync(LinkPurpose.Phone, DeviceScope.EditPhotos, _bob), method));
     });
 
     [Theory, MemberData(nameof(RecipientCalls))]

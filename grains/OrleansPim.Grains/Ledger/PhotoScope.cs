@@ -1,0 +1,81 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Ledger;
+
+/// <summary>What a device may do whose <see cref="DeviceScope"/> is limited to photos (rules L6 and L10). Pure.</summary>
+/// <remarks>
+/// <see cref="ReadAuthorization"/> and <see cref="ChangeAuthorization"/> refuse such a device in every call that has not said that it is about photos, by
+/// <see cref="ReadAuthorization.AllowPhotoDevice"/>. So a new method of the grain is closed to it without any code of its own.
+/// </remarks>
+internal static class PhotoScope
+{
+    /// <summary>Creates the error for a call that is not about photos.</summary>
+    public static InvalidException Refusal() => new(InvalidReason.NotAuthorized, "This password is only for photo backup.");
+
+    /// <summary>Creates the error for an entry that <see cref="LosesPhoto"/>.</summary>
+    public static InvalidException RemovalRefusal() => new(InvalidReason.NotAuthorized, "This password can add photos, but cannot delete or replace them.");
+
+    /// <summary>Whether a change names only photo folders.</summary>
+    public static bool Covers(Change change) => change.Collection.Kind == CollectionKind.Photos
+        && change is not (MoveItem { Destination.Kind: not CollectionKind.Photos } or TransferCollection { Destination.Kind: not CollectionKind.Photos });
+
+    /// <summary>Whether a credential is of a device that reaches only photos, according to its subscriber's information.</summary>
+    public static bool Limits(CallerCredential credential, SubscriberInfo info) =>
+        info.Devices.Any(device => credential.IsOf(device) && device.Scope != DeviceScope.Everything);
+
+    /// <summary>Whether an entry deletes a photo or a folder, gives a photo other bytes, or replaces a property of ours, such as a caption.</summary>
+    /// <remarks>Each is judged after those before it, so a photo cannot be moved and then overwritten.</remarks>
+    public static bool LosesPhoto(SubscriberState state, IReadOnlyList<Mutation> mutations)
+    {
+        var stamp = new EntryStamp(state.Sequence + 1, 0);
+        foreach (var mutation in mutations)
+        {
+            var after = EntryTransition.Apply(state, mutation, stamp);
+            var (key, name) = (mutation.ItemPut?.Key ?? mutation.ItemMoved?.Destination, mutation.ItemPut?.Item.Name ?? mutation.ItemMoved?.DestinationName);
+
+            // File managers create an empty file before they send its bytes.
+            if (key is not null && Find(state, key, name!) is { Length: > 0 } before && ItemTag.Of(before) != ItemTag.Of(Find(after, key, name!)!))
+                return true;
+            if (after.ItemCount < state.ItemCount || after.Collections.Count < state.Collections.Count || ReplacesProperty(state, mutation))
+                return true;
+            state = after;
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the photo folders among some collections.</summary>
+    public static IReadOnlyList<CollectionInfo> Reduce(IReadOnlyList<CollectionInfo> collections) =>
+        [.. collections.Where(collection => collection.Id.Kind == CollectionKind.Photos)];
+
+    /// <summary>Returns what a limited device may know: the folders, itself, and the figures of the account.</summary>
+    public static SubscriberInfo Reduce(SubscriberInfo info, DeviceId device) => info with
+    {
+        Collections = Reduce(info.Collections),
+        Devices = [.. info.Devices.Where(one => one.Id == device)],
+        MassDeletions = [],
+        EarlierMoments = [],
+        Shares = null,
+        Feeds = null,
+        Restore = null,
+        Profile = null,
+        PushDevices = null,
+        Rollback = null,
+        SignIn = null,
+        Scheduling = null,
+    };
+
+    private static bool ReplacesProperty(SubscriberState state, Mutation mutation) => mutation switch
+    {
+        { ItemPropertiesSet: { } set } => Replaces(Find(state, set.Key, set.Name)?.Properties, set.Changes),
+        { CollectionPropertiesSet: { } set } => Replaces(state.FindCollection(set.Key.ToId())?.Stored.Properties, set.Changes),
+        _ => false,
+    };
+
+    private static bool Replaces(StoredProperties? present, IEnumerable<PropertyChange> changes) => present is not null && changes.Any(change =>
+        change.Name.StartsWith("{urn:orleanspim", StringComparison.Ordinal)
+        && present.Properties.Any(property => property.Name == change.Name && (!change.HasValue || property.Value != change.Value)));
+
+    private static StoredItem? Find(SubscriberState state, CollectionKey key, string name) => state.FindCollection(key.ToId())?.Items.Find(name);
+}

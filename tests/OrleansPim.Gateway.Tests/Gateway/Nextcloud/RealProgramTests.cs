@@ -1,0 +1,144 @@
+using System.Security.Cryptography;
+using OrleansPim.ClusterTests.Programs;
+using OrleansPim.Contracts.Access;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Photos;
+
+namespace OrleansPim.Tests.Gateway.Nextcloud;
+
+/// <summary>Goal: Nextcloud's sync client and rclone work, and our trouble deletes no local file. Method: the real programs at a whole gateway.</summary>
+[Trait("Category", "Slow")]
+public sealed class RealProgramTests(NextcloudHost fixture) : IClassFixture<NextcloudHost>, IDisposable
+{
+    private const string Photo = "Camera/2026/12/Ä b+c#d%e.jpg", Video = "Camera/2026/12/video.mp4";
+
+    private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("pim-nextcloud-");
+
+    private GatewayHost Host => fixture.Gateway;
+
+    private Dictionary<string, string> Settings => new()
+    {
+        ["HOME"] = _home.FullName,
+        ["LC_ALL"] = "C.UTF-8",
+        ["no_proxy"] = "127.0.0.1",
+        ["OWNCLOUD_CHUNK_SIZE"] = "1500000",
+        ["OWNCLOUD_MAX_CHUNK_SIZE"] = "1500000",
+    };
+
+    public void Dispose() => _home.Delete(recursive: true);
+
+    [Fact]
+    public async Task Nextcloudcmd_syncs_two_computers_both_ways()
+    {
+        var app = await Host.NewPhotoAppAsync(await Host.NewPhoneAsync(), DeviceScope.EditPhotos);
+        Write("one", (Photo, 30_000), (Video, 4_000_000), ("empty.jpg", 0), ("old/gone.jpg", 10));
+        await SyncAsync(app, "one", "two");
+        Assert.Equal(Read("one"), Read("two"));
+        Assert.Equal(4, Read("two").Count);
+
+        Write("two", (Video, 3_500_000), ("new.jpg", 10));
+        File.Move(PathOf("two", Photo), PathOf("two", "moved.jpg"));
+        Directory.Move(PathOf("two", "Camera"), PathOf("two", "Phone"));
+        Directory.Delete(PathOf("two", "old"), recursive: true);
+        var expected = Read("two");
+        var log = await SyncAsync(app, "two", "one", "two");
+
+        Assert.Equal(expected, Read("one"));
+        Assert.Equal(expected, Read("two"));
+        Assert.Contains("/remote.php/dav/uploads/", log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Nextcloudcmd_loses_no_photo_with_a_password_that_only_adds()
+    {
+        var app = await Host.NewPhotoAppAsync(await Host.NewPhoneAsync());
+        Write("one", (Photo, 30_000), (Video, 2_000_000));
+        await SyncAsync(app, "one");
+        var uploaded = Read("one");
+
+        File.Delete(PathOf("one", Photo));
+        Write("one", (Video, 1_900_000));
+        await RunSyncAsync(app, "one");
+        await SyncAsync(app, "two");
+
+        Assert.Empty(uploaded.Except(Read("two")));
+    }
+
+    [Fact]
+    public async Task Nextcloudcmd_keeps_its_files_through_an_outage_and_uploads_them_again_after_a_loss()
+    {
+        var phone = await Host.NewPhoneAsync();
+        var app = await Host.NewPhotoAppAsync(phone, DeviceScope.EditPhotos);
+        Write("one", ("a.jpg", 10));
+        await SyncAsync(app, "one");
+        var before = Host.Cluster.Stores.Select(store => store.TakeSnapshot()).ToList();
+        Write("one", (Photo, 30_000), ("b.jpg", 20));
+        await SyncAsync(app, "one");
+        var (files, token) = (Read("one"), (await phone.SyncAsync(phone.Photos, "")).SyncToken);
+
+        await Host.RollBackAsync(before);
+        Assert.Equal(503, (await phone.SyncAsync(phone.Photos, token)).Code);
+        await RunSyncAsync(app, "one");
+        Assert.Equal(files, Read("one"));
+        await Host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
+        await SyncAsync(app, "one", "two");
+
+        Assert.Equal(files, Read("one"));
+        Assert.Equal(files, Read("two"));
+    }
+
+    [Fact]
+    public async Task Rclone_backs_up_in_chunks_and_cannot_delete()
+    {
+        var app = await Host.NewPhotoAppAsync(await Host.NewPhoneAsync());
+        var (rclone, settings) = (ExternalProgram.Require("rclone"), Settings);
+        settings["RCLONE_WEBDAV_PASS"] = (await rclone.RunAsync(_home.FullName, settings, "obscure", app.Password!)).Succeeded().Output.Trim();
+        (settings["RCLONE_WEBDAV_URL"], settings["RCLONE_WEBDAV_USER"]) = (new Uri(Host.Address, app.Files()).AbsoluteUri, app.Subscriber.Value);
+        (settings["RCLONE_WEBDAV_VENDOR"], settings["RCLONE_WEBDAV_NEXTCLOUD_CHUNK_SIZE"], settings["RCLONE_RETRIES"]) = ("nextcloud", "1500k", "1");
+        Write("one", (Photo, 30_000), (Video, 4_000_000), ("empty.jpg", 0));
+
+        var first = (await rclone.RunAsync(_home.FullName, settings, "copy", "--dump", "headers", "-vv", "one", ":webdav:Phone")).Succeeded();
+        var second = (await rclone.RunAsync(_home.FullName, settings, "copy", "-v", "one", ":webdav:Phone")).Succeeded();
+        var purge = await rclone.RunAsync(_home.FullName, settings, "purge", ":webdav:Phone");
+        (await rclone.RunAsync(_home.FullName, settings, "copy", ":webdav:Phone", "two")).Succeeded();
+
+        Assert.Contains("MOVE /remote.php/dav/uploads/", first.Output, StringComparison.Ordinal);
+        Assert.Contains("There was nothing to transfer", second.Output, StringComparison.Ordinal);
+        Assert.Contains("cannot delete", purge.Output, StringComparison.Ordinal);
+        Assert.Equal(Read("one"), Read("two"));
+    }
+
+    private string PathOf(string computer, string name = "") => Path.Combine(_home.FullName, computer, name);
+
+    private void Write(string computer, params (string Name, int Length)[] files)
+    {
+        foreach (var (name, length) in files)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(PathOf(computer, name))!);
+            File.Delete(PathOf(computer, name));
+            File.WriteAllBytes(PathOf(computer, name), NextcloudHost.Bytes(length, seed: length));
+            File.SetLastWriteTimeUtc(PathOf(computer, name), DateTime.UnixEpoch.AddSeconds(1_500_000_000 + length));
+        }
+    }
+
+    // Each file's name, time and hash, without the client's journal.
+    private List<string> Read(string computer) =>
+    [
+        .. Directory.EnumerateFiles(PathOf(computer), "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path)[0] != '.').Order()
+            .Select(path => $"{Path.GetRelativePath(PathOf(computer), path)} {File.GetLastWriteTimeUtc(path):s} "
+                + Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))),
+    ];
+
+    private async Task<string> SyncAsync(Phone app, params string[] computers)
+    {
+        var log = string.Empty;
+        foreach (var computer in computers)
+            log += (await RunSyncAsync(app, computer)).Succeeded().Output;
+        return log;
+    }
+
+    private Task<ProgramResult> RunSyncAsync(Phone app, string computer) => ExternalProgram.Require("nextcloudcmd", "nextcloud-desktop-cmd").RunAsync(
+        _home.FullName, Settings, "--non-interactive", "--user", app.Subscriber.Value, "--password", app.Password!,
+        Directory.CreateDirectory(PathOf(computer)).FullName, Host.Address.AbsoluteUri);
+}
