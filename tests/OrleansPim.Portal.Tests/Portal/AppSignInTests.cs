@@ -10,20 +10,11 @@ using OrleansPim.Tests.Gateway.Sharing;
 namespace OrleansPim.Tests.Portal;
 
 /// <summary>Goal: a Nextcloud app gets a password for photos once its owner allows that. Method: the app's requests and a browser, at two gateways.</summary>
-public sealed class AppSignInTests : IClassFixture<TwoSilos>, IClassFixture<SharedChromium>
+public sealed class AppSignInTests(TwoSilos hosts, SharedChromium chromium) : IClassFixture<TwoSilos>, IClassFixture<SharedChromium>
 {
     private const string Allow = "Allow photo backup";
 
-    private readonly TwoSilos _hosts;
-    private readonly SharedChromium _chromium;
-
-    public AppSignInTests(TwoSilos hosts, SharedChromium chromium)
-    {
-        (_hosts, _chromium) = (hosts, chromium);
-        Host.Cluster.Regions.RequiresReader6 = true;
-    }
-
-    private GatewayHost Host => _hosts.First;
+    private GatewayHost Host => hosts.First;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -44,7 +35,7 @@ public sealed class AppSignInTests : IClassFixture<TwoSilos>, IClassFixture<Shar
         var app = phone.With((string)answer["appPassword"]!);
         Assert.Contains("Photo backup allowed for “Google Pixel 7 (Android)”", done.Notice, StringComparison.Ordinal);
         Assert.Equal((phone.Subscriber.Value, app.Password), ((string)answer["loginName"]!, (string?)again["appPassword"]));
-        Assert.Equal(_hosts.Second.Address.AbsoluteUri, $"{answer["server"]}/");
+        Assert.Equal(hosts.Second.Address.AbsoluteUri, $"{answer["server"]}/");
         Assert.Equal(201, (await app.SendAsync("PUT", $"{app.Files()}a.jpg", "photo")).Code);
         var devices = (await Host.Client.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices;
         Assert.Equal(("Google Pixel 7 (Android)", scope), devices.Where(device => device.Name is not null).Select(one => (one.Name, one.Scope)).Single());
@@ -83,6 +74,7 @@ public sealed class AppSignInTests : IClassFixture<TwoSilos>, IClassFixture<Shar
     [Fact]
     public async Task Devices_page_names_the_free_app_first_and_makes_a_password_for_other_apps()
     {
+        Host.Cluster.Regions.RequiresReader6 = true;
         var phone = await Host.NewPhoneAsync();
         using var browser = await Host.SignInAsync(phone);
         var devices = await browser.GetAsync("/devices");
@@ -101,9 +93,8 @@ public sealed class AppSignInTests : IClassFixture<TwoSilos>, IClassFixture<Shar
     [Fact]
     public async Task Consent_is_refused_with_a_reason_until_the_upgrade_is_finalized()
     {
-        Host.Cluster.Regions.RequiresReader6 = false;
         var phone = await Host.NewPhoneAsync();
-        var (login, token) = await BeginAsync(phone, "App");
+        var (login, token) = await BeginAsync(phone, "App", isFinalized: false);
         using var browser = await Host.SignInAsync(phone);
 
         var page = await browser.PressAsync(await browser.GetAsync(login), Allow);
@@ -117,7 +108,7 @@ public sealed class AppSignInTests : IClassFixture<TwoSilos>, IClassFixture<Shar
     {
         var phone = await Host.NewPhoneAsync();
         var (login, token) = await BeginAsync(phone, "Google Pixel 7 (Android)");
-        var person = await Host.SignInAsync(phone, _chromium);
+        var person = await Host.SignInAsync(phone, chromium);
         var mouse = new PointerUser(person.Page, Screen.Resizable);
 
         await mouse.GoAsync(new Uri(login));
@@ -134,13 +125,14 @@ public sealed class AppSignInTests : IClassFixture<TwoSilos>, IClassFixture<Shar
         await person.InspectAsync("set-up-photo-app");
     }
 
-    private static async Task<(string Login, string Token)> BeginAsync(Phone phone, string agent)
+    private async Task<(string Login, string Token)> BeginAsync(Phone phone, string agent, bool isFinalized = true)
     {
+        Host.Cluster.Regions.RequiresReader6 = isFinalized;
         var flow = JsonNode.Parse((await phone.With(null).SendAsync("POST", "/index.php/login/v2", (string?)null, ("User-Agent", agent))).Text)!;
         Assert.Equal($"{phone.Gateway}index.php/login/v2/poll", (string?)flow["poll"]!["endpoint"]);
         return ((string)flow["login"]!, (string)flow["poll"]!["token"]!);
     }
 
     private Task<Answer> PollAsync(Phone phone, string token) =>
-        phone.With(null).At(_hosts.Second.Address).SendAsync("POST", "/index.php/login/v2/poll", new FormUrlEncodedContent([new("token", token)]));
+        phone.With(null).At(hosts.Second.Address).SendAsync("POST", "/index.php/login/v2/poll", new FormUrlEncodedContent([new("token", token)]));
 }
