@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Benchmarks.Reports;
-using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Phones;
 using Spectre.Console;
 

@@ -5,7 +5,6 @@ using OrleansPim.Client.Photos;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.TestKit.Phones;
 using static OrleansPim.Tests.Gateway.EndToEnd.ImportedAccount;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;

@@ -2,7 +2,6 @@ using System.IO.Compression;
 using OrleansPim.Client.Photos;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Photos;
 using SkiaSharp;
 using static OrleansPim.Tests.Gateway.EndToEnd.ImportedAccount;

@@ -77,7 +77,7 @@ public sealed class PhotoRecordTests : IClassFixture<GatewayHost>
         var after = (await Ann.GetItemAsync(CollectionId.Photos, new ItemName("a.jpg"), Stop))!.Info;
         Assert.Equal((answer.Text, "gone/b.jpg"), (again.Text, $"{answer.Ok()["missing"]![0]}"));
         Assert.Equal(("<b>& x", "upload", before.ETag.Value), ($"{item["photo"]!["caption"]}", $"{item["photo"]!["dateSource"]}", $"{item["eTag"]}"));
-        Assert.Equal(2, listing.Hrefs.Count());
+        Assert.Equal(2, listing.Hrefs.Count);
         Assert.Equal((before.ETag, before.ModifiedAt, 0), (after.ETag, after.ModifiedAt, after.Properties.Count));
     }
 

@@ -5,7 +5,6 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Photos;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Photos;
 using static OrleansPim.Tests.Gateway.EndToEnd.ImportedAccount;
 

@@ -156,7 +156,7 @@ public sealed class PhotoBackupTests
 
         await DeleteAsync("0.jpg");
         await DeleteAsync("1.jpg");
-        foreach (var name in new[] { "large.jpg", "other.jpg", "next.jpg" })
+        foreach (var name in (string[])["large.jpg", "other.jpg", "next.jpg"])
             await PutAsync(name, 8_000);
         Assert.Equal([NoticeKind.StorageAlmostFull, NoticeKind.PhotosRefused, null], new[] { await ClaimAsync(), await ClaimAsync(), await ClaimAsync() });
     });

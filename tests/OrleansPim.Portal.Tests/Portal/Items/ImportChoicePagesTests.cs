@@ -1,5 +1,4 @@
 using OrleansPim.TestKit.Browser;
-using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
