@@ -34,8 +34,8 @@ internal static class ContentWriter
             if (read == 0)
                 break;
             length += read;
-            if (length > ContentReference.MaximumLength)
-                throw new InvalidException(InvalidReason.TooLarge, $"Content is limited to {ContentReference.MaximumLength} bytes.");
+            if (length > ContentReference.LargestFile)
+                throw new InvalidException(InvalidReason.TooLarge, $"Content is limited to {ContentReference.LargestFile} bytes.");
             whole.AppendData(buffer, 0, read);
             if (chunks.Count > 0)
                 (CallContext.Current with { Upload = new UploadPosition(chunks[0], length - read) }).Enter();

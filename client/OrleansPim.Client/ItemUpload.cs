@@ -97,7 +97,7 @@ internal static class ItemUpload
         SubscriberClient subscriber, ItemWrite write, Stream source, int maximumItemLength, CancellationToken cancellationToken)
     {
         var isPhoto = write.Collection.Kind == CollectionKind.Photos;
-        using var body = UploadStream.Open(source, write.Length, isPhoto ? ContentReference.MaximumLength : maximumItemLength);
+        using var body = UploadStream.Open(source, write.Length, isPhoto ? ContentReference.LargestFile : maximumItemLength);
         var put = new PutItem { Collection = write.Collection, Name = write.Name, ContentType = UnknownType };
         if (isPhoto)
         {

@@ -245,7 +245,7 @@ public partial class SubscriberClient : ISubscriberClient
         SyncCheck.RunAsync<SyncPage>(
             this, request.Since, (client, stop) => ChangeWatch.FollowAsync(client, request, _policy.Time, stop), ReferenceEquals, cancellationToken);
 
-    /// <summary>Uploads content of any length up to <see cref="ContentReference.MaximumLength"/>, holding one chunk in memory.</summary>
+    /// <summary>Uploads content of any length up to <see cref="ContentReference.LargestFile"/>, holding one chunk in memory.</summary>
     /// <param name="content">The content. The stream is read to its end and is not disposed.</param>
     /// <param name="cancellationToken">Cancels the upload.</param>
     /// <returns>The reference to pass as <see cref="PutItem.Content"/>. Every chunk is stored on a quorum of regions.</returns>

@@ -44,10 +44,17 @@ internal sealed class ResumableSha256
     ];
 
     /// <summary>Hashes whole blocks of 64 bytes.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Append(ReadOnlySpan<byte> blocks)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(blocks.Length % BlockLength, 0);
+        if (!OpenSslSha256.TryAppend(_state, blocks))
+            AppendPortably(_state, blocks);
+    }
+
+    /// <summary>Advances a state by whole blocks, without native code.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void AppendPortably(uint[] state, ReadOnlySpan<byte> blocks)
+    {
         Span<uint> schedule = stackalloc uint[Rounds];
         var constants = Constants;
         for (; !blocks.IsEmpty; blocks = blocks[BlockLength..])
@@ -63,7 +70,7 @@ internal sealed class ResumableSha256
 
             for (var index = 0; index < Rounds; index += Vector<uint>.Count)
                 (new Vector<uint>(schedule[index..]) + new Vector<uint>(constants[index..])).CopyTo(schedule[index..]);
-            Compress(_state, schedule);
+            Compress(state, schedule);
         }
     }
 

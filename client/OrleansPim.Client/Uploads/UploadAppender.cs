@@ -130,10 +130,13 @@ internal sealed class UploadAppender
         if (_unrecorded.Count == 0)
             _unrecordedSince = Time.GetTimestamp();
         _unrecorded.Add(id);
-        _writing = WriteAsync(chunk, id, new UploadPosition(_unrecorded[0], (_unrecorded.Count - 1L) * ContentReference.ChunkLength));
+
+        // Only a chunk without a position is refused once the sender's allowance is used up.
+        var before = (_unrecorded.Count - 1L) * ContentReference.ChunkLength;
+        _writing = WriteAsync(chunk, id, before == 0 ? null : new UploadPosition(_unrecorded[0], before));
     }
 
-    private async Task WriteAsync(byte[] chunk, ChunkId id, UploadPosition position)
+    private async Task WriteAsync(byte[] chunk, ChunkId id, UploadPosition? position)
     {
         (CallContext.Current with { Upload = position }).Enter();
         if (await _subscriber.WriteChunkAsync(chunk, CancellationToken.None).ConfigureAwait(false) != id)

@@ -39,7 +39,7 @@ public sealed class GatewayOptions
     public int MaximumPhotoLength { get; set; } = int.MaxValue;
 
     /// <summary>Gets the maximum size of a photo or video unless a plan sets it, in bytes.</summary>
-    internal long LargestFile => MaximumPhotoLength == int.MaxValue ? ContentReference.MaximumLength : MaximumPhotoLength;
+    internal long LargestFile => MaximumPhotoLength == int.MaxValue ? ContentReference.LargestFile : MaximumPhotoLength;
 
     /// <summary>
     /// Gets or sets the storage quota per subscriber, in bytes, from 1 MiB to 1 TiB. The default is 10 GiB. The quota is reported to clients on request

@@ -31,7 +31,7 @@ public sealed record BeginUpload : UploadChange
 
     /// <summary>Gets the limit of the file's length in bytes, unless the account's plan sets one.</summary>
     [Id(4)]
-    public long LargestFile { get; init; } = ContentReference.MaximumLength;
+    public long LargestFile { get; init; } = ContentReference.LargestFile;
 
     /// <summary>
     /// Gets a value indicating whether the upload only protects the chunks of one long request from garbage collection. It is not listed, and expires after

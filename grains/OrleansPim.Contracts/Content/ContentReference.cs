@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace OrleansPim.Contracts.Content;
 
 /// <summary>
@@ -12,10 +14,14 @@ public sealed record ContentReference
 
     /// <summary>The maximum length of content, in bytes (4 GiB). The hashes of its chunks must fit into one ledger entry.</summary>
     /// <remarks>Only a photo or video may exceed 128 MiB, and only once the upgrade from version 0.2.0 is finalized.</remarks>
-    public const long MaximumLength = 4096L * ChunkLength;
+    public const long LargestFile = 4096L * ChunkLength;
 
     /// <summary>The maximum length until the upgrade to version 0.6.0 is finalized, in bytes (1 GiB). Earlier versions cannot read longer content.</summary>
     public const long MaximumLengthBeforeFinalizing = 1024L * ChunkLength;
+
+    /// <summary>The maximum length that every version accepts, in bytes (1 GiB). Programs may cast it to an int. Use <see cref="LargestFile"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public const long MaximumLength = MaximumLengthBeforeFinalizing;
 
     /// <summary>Gets the SHA-256 of the whole content, as 64 lower-case hexadecimal digits.</summary>
     [Id(0)]

@@ -9,7 +9,7 @@ public readonly record struct UploadId([property: Id(0)] DeviceId Device, [prope
     /// <summary>The maximum length of <see cref="Key"/>, in characters.</summary>
     public const int MaximumKeyLength = 128;
 
-    /// <summary>The most uploads of one device. A further one replaces a finished upload, or else the one that has been idle longest.</summary>
+    /// <summary>The most uploads of one device. A further one replaces a finished or abandoned upload, or else the one with the fewest bytes.</summary>
     public const int MaximumPerDevice = 32;
 
     /// <summary>Gets how long an upload is kept after its last progress: seven days.</summary>

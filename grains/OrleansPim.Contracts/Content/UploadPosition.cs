@@ -20,7 +20,7 @@ public sealed record UploadPosition(ChunkId First, long Offset)
     public void Announce() => (CallContext.Current with { Upload = this }).Enter();
 
     internal static UploadPosition? Parse(string text) => text.Split('\n') is [var first, var number, ..]
-        && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) && offset <= ContentReference.MaximumLength
+        && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) && offset <= ContentReference.LargestFile
             ? new UploadPosition(new ChunkId(first), offset)
             : null;
 }

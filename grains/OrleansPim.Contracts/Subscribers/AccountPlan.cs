@@ -37,8 +37,8 @@ public sealed record AccountPlan
             { Name: { } name } when name.Length is 0 or > MaximumNameLength || !name.All(letter => letter is >= ' ' and <= '~') =>
                 $"The name of a plan must have 1 to {MaximumNameLength} printable ASCII characters.",
             { Quota: < MinimumLimit or > MaximumQuota } => $"The quota must be {MinimumLimit} to {MaximumQuota} bytes. To lock an account, suspend it.",
-            { LargestFile: < MinimumLimit or > ContentReference.MaximumLength } =>
-                $"The largest file must be {MinimumLimit} to {ContentReference.MaximumLength} bytes.",
+            { LargestFile: < MinimumLimit or > ContentReference.LargestFile } =>
+                $"The largest file must be {MinimumLimit} to {ContentReference.LargestFile} bytes.",
             _ => null,
         };
         if (mistake is not null)

@@ -96,7 +96,7 @@ internal sealed class UploadAllowance(TimeProvider time)
         {
             if (Bytes == 0)
                 _uploads.Clear();
-            var uncounted = position is null ? _uploads.Sum(upload => upload.Bytes) : factor * DeviceUploads * ContentReference.MaximumLength;
+            var uncounted = position is null ? _uploads.Sum(upload => upload.Bytes) : factor * DeviceUploads * ContentReference.LargestFile;
             return Bytes - uncounted < factor * DeviceBytes;
         }
 

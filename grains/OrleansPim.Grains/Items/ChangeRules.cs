@@ -151,9 +151,9 @@ internal static class ChangeRules
     private static void Check(ContentReference content)
     {
         var chunks = (content.Length + ContentReference.ChunkLength - 1) / ContentReference.ChunkLength;
-        if (content.Length is < 1 or > ContentReference.MaximumLength || content.Chunks?.Count != chunks)
+        if (content.Length is < 1 or > ContentReference.LargestFile || content.Chunks?.Count != chunks)
             throw new InvalidException(
-                InvalidReason.Content, $"Content must have 1 to {ContentReference.MaximumLength} bytes, in chunks of {ContentReference.ChunkLength}.");
+                InvalidReason.Content, $"Content must have 1 to {ContentReference.LargestFile} bytes, in chunks of {ContentReference.ChunkLength}.");
         if (!BlobHash.TryParse(content.Sha256, out _) || content.Chunks.Any(chunk => !BlobHash.TryParse(chunk.Value, out _)))
             throw new InvalidException(InvalidReason.Content, "Content and chunk hashes must be 64 lower-case hexadecimal digits.");
     }
@@ -169,7 +169,7 @@ internal static class ChangeRules
                 continue;
             if (change.Collection.Kind != CollectionKind.Photos)
                 throw new InvalidException(InvalidReason.TooLarge, $"Only a photo or video may exceed {Limit} bytes.");
-            var limit = requiresReader6 ? ContentReference.MaximumLength : isUpgradeFinalized ? ContentReference.MaximumLengthBeforeFinalizing : Limit;
+            var limit = requiresReader6 ? ContentReference.LargestFile : isUpgradeFinalized ? ContentReference.MaximumLengthBeforeFinalizing : Limit;
             if (length > limit)
                 throw new InvalidException(InvalidReason.TooLarge, $"A photo or video is limited to {limit} bytes until the operator finalizes the upgrade.");
         }

@@ -17,7 +17,7 @@ namespace OrleansPim.Grains.Items;
 internal sealed class ContentChunks(LedgerBlobs blobs)
 {
     /// <summary>The most chunks that are remembered as checked: twice those of the longest content.</summary>
-    public const int MaximumRemembered = 2 * (int)(ContentReference.MaximumLength / ContentReference.ChunkLength);
+    public const int MaximumRemembered = 2 * (int)(ContentReference.LargestFile / ContentReference.ChunkLength);
 
     private readonly HashSet<(BlobHash Chunk, int Voters)> _stored = [];
     private long _storedAt;

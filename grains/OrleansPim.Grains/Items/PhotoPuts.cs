@@ -25,7 +25,8 @@ internal static class PhotoPuts
         set.Changes.AddRange(state.Records.Find(ItemTag.Of(photo)).Select(property => new PropertyChange { Name = property.Name, Value = property.Value }));
 
         // The upload matters more than the record. The request's own properties come last, and so win.
-        var fits = step.Mutations.Sum(mutation => mutation.CalculateSize()) + set.CalculateSize() <= ChangeRequest.MaximumStoredBytes
+        var fits = step.Mutations.Sum(mutation => mutation.CalculateSize()) - LongContent.LengthIn(photo) + set.CalculateSize()
+            <= ChangeRequest.MaximumStoredBytes
             && state.PropertyBytes + set.CalculateSize() <= SubscriberLimits.PropertyBytes;
         return set.Changes.Count > 0 && fits ? step with { Mutations = [put, new Mutation { ItemPropertiesSet = set }, .. step.Mutations.Skip(1)] } : step;
     }

@@ -98,7 +98,7 @@ internal sealed class UploadChanges(SubscriberLedger subscriber, SubscriberChang
             : Decision<bool>.Nothing(false);
 
     private static long LargestFileOf(SubscriberState state, StoredUpload upload) =>
-        Math.Min(ContentReference.MaximumLength, state.Stored.Terms is { LargestFile: > 0 and var planned } ? planned : upload.LargestFile);
+        Math.Min(ContentReference.LargestFile, state.Stored.Terms is { LargestFile: > 0 and var planned } ? planned : upload.LargestFile);
 
     // The put that would finish the upload, as far as it is known. An upload without a target counts as a new file.
     private static ChangeRequest NewTrial(UploadChange change, StoredUpload upload, RequestId requestId)

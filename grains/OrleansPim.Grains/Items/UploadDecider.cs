@@ -16,7 +16,10 @@ namespace OrleansPim.Grains.Items;
 /// <param name="voters">The digest of the regions that voted when the change's chunks were checked.</param>
 internal sealed class UploadDecider(SubscriberState state, DateTimeOffset now, Guid token, int voters)
 {
-    private static readonly TimeSpan TransientLifetime = TimeSpan.FromHours(1);
+    /// <summary>So many of the most recently active uploads may still be running, and are never replaced.</summary>
+    private const int Running = 8;
+
+    private static readonly TimeSpan TransientLifetime = TimeSpan.FromHours(1), AbandonedAfter = TimeSpan.FromDays(1);
 
     private readonly UploadsChanged _change = new() { Removed = { state.Uploads.Where(upload => upload.IsExpired(now)).Select(upload => upload.Id) } };
 
@@ -27,6 +30,10 @@ internal sealed class UploadDecider(SubscriberState state, DateTimeOffset now, G
             return [];
         if (upload.IsTransient)
             return [new UploadsChanged { Removed = { upload.Id } }.ToMutation()];
+
+        // The put may be late, and the upload begun again for a changed file. Its sender must not hear that it is finished.
+        if (!IsStoredBy(upload, put))
+            return [];
         var finished = new StoredUpload
         {
             Id = upload.Id,
@@ -64,6 +71,13 @@ internal sealed class UploadDecider(SubscriberState state, DateTimeOffset now, G
         }
 
         return _change is { Put: null, Removed.Count: 0 } ? null : _change;
+    }
+
+    private static bool IsStoredBy(StoredUpload upload, PutItem put)
+    {
+        var length = put.Content?.Length ?? put.Body!.Length;
+        var chunks = put.Content?.Chunks.Select(ContentChunks.Parse) ?? (length == 0 ? [] : [BlobHash.Of(put.Body.AsSpan())]);
+        return upload.Offset == length && (!upload.HasLength || upload.Length == length) && chunks.SequenceEqual(UploadTable.ChunksOf(upload));
     }
 
     private static bool IsResumedBy(StoredUpload upload, BeginUpload begin) =>
@@ -123,15 +137,23 @@ internal sealed class UploadDecider(SubscriberState state, DateTimeOffset now, G
             _change.Put.Length = length;
         Prolong(_change.Put);
 
-        // The sort is stable, so among equals the longest idle comes first.
-        void MakeRoom(List<StoredUpload> uploads, int maximum) =>
-            Remove([.. uploads.OrderBy(upload => upload.Stored is null).Take(uploads.Count + 1 - maximum)]);
+        void MakeRoom(List<StoredUpload> uploads, int maximum) => Remove([.. OrderByWorth(uploads).Take(uploads.Count + 1 - maximum)]);
 
         void Remove(List<StoredUpload> uploads)
         {
             _change.Removed.AddRange(uploads.Select(upload => upload.Id));
             others.RemoveAll(uploads.Contains);
         }
+    }
+
+    // A phone may try more videos in turn than it has room for. If the longest idle always went, each would be gone before its next attempt.
+    private IEnumerable<StoredUpload> OrderByWorth(List<StoredUpload> uploads)
+    {
+        var waiting = uploads.SkipLast(Running).ToList();
+        return uploads.Where(upload => upload is { Stored: not null } or { IsTransient: true, HasLength: true })
+            .Concat(waiting.Where(upload => upload.Offset == 0 || upload.IsExpired(now + UploadId.Lifetime - AbandonedAfter)))
+            .Concat(Enumerable.Reverse(waiting).OrderBy(upload => upload.Offset))
+            .DistinctBy(upload => upload.Id);
     }
 
     private void Record(StoredUpload upload, RecordUpload record)

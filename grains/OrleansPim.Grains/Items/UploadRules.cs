@@ -36,7 +36,7 @@ internal static class UploadRules
         if (record.Part is not null)
             CheckText(record.Part, UploadPart.MaximumNameLength, "The name of a part");
         Require(
-            record is { Offset: >= 0 and <= ContentReference.MaximumLength, FirstChunk: >= 0, Length: null or >= 0, HashState: not null }
+            record is { Offset: >= 0 and <= ContentReference.LargestFile, FirstChunk: >= 0, Length: null or >= 0, HashState: not null }
             && record.PartOffset >= 0 && record.PartOffset <= record.Offset
             && record.Chunks is { Count: <= RecordUpload.MaximumChunks } && record.Chunks.Count == UploadTable.ChunkCount(record.Offset) - record.FirstChunk
             && record.Chunks.All(chunk => BlobHash.TryParse(chunk.Value, out _)),

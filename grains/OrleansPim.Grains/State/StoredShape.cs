@@ -56,7 +56,7 @@ internal static class StoredShape
 
     public static StoredItem Check(StoredItem? item)
     {
-        var isRight = item is { Length: >= 0 and <= ContentReference.MaximumLength }
+        var isRight = item is { Length: >= 0 and <= ContentReference.LargestFile }
             && ItemName.IsValid(item.Name)
             && IsTime(item.CreatedUnixMs)
             && IsTime(item.ModifiedUnixMs)

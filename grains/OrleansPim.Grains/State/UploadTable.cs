@@ -87,7 +87,7 @@ internal static class UploadTable
 
     /// <summary>Adds an upload, and refuses what no version writes.</summary>
     public static ImmutableList<StoredUpload> Add(ImmutableList<StoredUpload> uploads, StoredUpload upload) =>
-        upload is { Id: not null, Token.Length: TokenLength, Offset: >= 0 and <= ContentReference.MaximumLength, HashState.Length: 0 or BlobHash.Length }
+        upload is { Id: not null, Token.Length: TokenLength, Offset: >= 0 and <= ContentReference.LargestFile, HashState.Length: 0 or BlobHash.Length }
         && uploads.Count < 16 * MaximumCount && StoredShape.IsTime(upload.ExpiresUnixMs) && upload.PartNames.Count == upload.PartOffsets.Count
         && upload.Chunks.Count == (upload.Stored is null ? ChunkCount(upload.Offset) : 0) && upload.Chunks.All(chunk => chunk.Length == BlobHash.Length)
         && (upload.Folder is null || upload.Folder.ToId().IsValid) && upload.Stored is null or { Outcome.Tag: not null }

@@ -22,4 +22,17 @@ public sealed class ResumableSha256Tests
             }
         }
     }
+
+    [Fact]
+    public void OpenSsl_and_the_portable_code_reach_the_same_state_so_that_either_continues_the_other()
+    {
+        var bytes = RandomNumberGenerator.GetBytes(64 * 37);
+        uint[] native = [8, 7, 6, 5, 4, 3, 2, uint.MaxValue], portable = [.. native];
+
+        ResumableSha256.AppendPortably(portable, bytes);
+
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux uses OpenSSL.");
+        Assert.True(OpenSslSha256.TryAppend(native, bytes));
+        Assert.Equal(portable, native);
+    }
 }

@@ -20,7 +20,7 @@ public sealed class LongVideoRestoreTests
         world.Ledger.Settings.Regions.RequiresReader6 = true;
         var chunks = new ContentChunks(world.Ledger.Blobs);
         var (full, tail) = (await chunks.WriteAsync(new byte[ContentReference.ChunkLength], 0, Stop), await chunks.WriteAsync([1], 0, Stop));
-        var content = new ContentReference { Sha256 = full.Value, Length = ContentReference.MaximumLength, Chunks = [.. Enumerable.Repeat(full, 4096)] };
+        var content = new ContentReference { Sha256 = full.Value, Length = ContentReference.LargestFile, Chunks = [.. Enumerable.Repeat(full, 4096)] };
         var put = new PutItem { Collection = CollectionId.Photos, Name = new ItemName("a.mov"), ContentType = "video/mp4", Content = content };
         var uploads = new ItemChanges(world.Ledger, world.Changes, chunks, new InlineBodies(chunks)).Uploads;
         var token = (await aged.Cluster.DriveAsync(uploads.RunAsync(new BeginUpload { Upload = id }, Stop))).Upload!.Token;

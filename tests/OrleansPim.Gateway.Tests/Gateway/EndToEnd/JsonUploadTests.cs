@@ -67,7 +67,7 @@ public sealed class JsonUploadTests(GatewayHost host)
     public async Task A_photo_beyond_the_quota_or_the_size_limit_is_refused_before_it_is_sent(long? length, string reason)
     {
         var phone = await host.NewPhoneAsync();
-        using var client = await BeginAsync(phone, Address(phone, Photo), $"Content-Length: {length ?? ContentReference.MaximumLength + 1}");
+        using var client = await BeginAsync(phone, Address(phone, Photo), $"Content-Length: {length ?? ContentReference.LargestFile + 1}");
 
         Assert.Contains($"\"reason\":\"{reason}\"", await ReadProblemAsync(client), StringComparison.Ordinal);
     }

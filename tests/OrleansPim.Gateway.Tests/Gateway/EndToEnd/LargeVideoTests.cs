@@ -1,11 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client;
+using OrleansPim.Client.Photos;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Gateway;
 
@@ -23,7 +25,7 @@ public sealed class LargeVideoTests
     {
         await using var host = new GatewayHost
         {
-            Configure = services => services.Configure<GatewayOptions>(options => options.SubscriberQuota = 100 * ContentReference.MaximumLength),
+            Configure = services => services.Configure<GatewayOptions>(options => options.SubscriberQuota = 100 * ContentReference.LargestFile),
         };
         await host.InitializeAsync();
         var phone = await host.NewPhoneAsync();
@@ -72,6 +74,30 @@ public sealed class LargeVideoTests
             ContentType = "video/quicktime",
             Content = one with { Length = (long)chunks * chunk.Length, Chunks = [.. Enumerable.Repeat(one.Chunks[0], chunks)] },
         };
+    }
+
+    [Fact]
+    public void Released_constant_still_fits_into_an_int() => Assert.Equal(1 << 30, (int)ContentReference.MaximumLength);
+
+    [Fact]
+    public async Task Longest_video_that_is_uploaded_again_under_another_name_keeps_its_record()
+    {
+        await using var host = new GatewayHost
+        {
+            Configure = services => services.Configure<GatewayOptions>(options => options.SubscriberQuota = 2 * ContentReference.LargestFile),
+        };
+        host.Cluster.Regions.RequiresReader6 = true;
+        await host.InitializeAsync();
+        var subscriber = host.Client.Subscriber((await host.NewPhoneAsync()).Subscriber);
+        var one = await subscriber.WriteContentAsync(new MemoryStream(new byte[ContentReference.ChunkLength]), Stop);
+        var content = one with { Length = ContentReference.LargestFile, Chunks = [.. Enumerable.Repeat(one.Chunks[0], 4096)] };
+        var put = new PutItem { Collection = CollectionId.Photos, Name = new ItemName("a.mov"), ContentType = "video/quicktime", Content = content };
+        await subscriber.ChangeAsync(Device, [put], Stop);
+        await subscriber.Photos.EditAsync(new RequestId(Guid.NewGuid()), Device, [PhotoPlace.Parse("a.mov")], new PhotoEdit { Caption = "kept" }, Stop);
+
+        await subscriber.ChangeAsync(Device, [put with { Name = new ItemName("b.mov") }], Stop);
+
+        Assert.Equal("kept", PhotoRecord.Of((await subscriber.GetItemAsync(CollectionId.Photos, new ItemName("b.mov"), Stop))!.Info).Caption);
     }
 
     private static async Task<string> RefusalOfAsync(SubscriberClient subscriber, PutItem put) =>

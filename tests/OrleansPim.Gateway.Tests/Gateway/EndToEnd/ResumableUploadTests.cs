@@ -2,14 +2,18 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Client.Uploads;
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
+using OrleansPim.Grains.Capacity;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 
@@ -67,7 +71,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
     {
         var phone = await Host.NewPhoneAsync();
         Assert.Equal("404 NotFound", (await AppendAsync(phone, 0, [1])).Problem());
-        Assert.Equal("413 TooLarge", (await SendBeginAsync(phone, ContentReference.MaximumLength + 1)).Problem());
+        Assert.Equal("413 TooLarge", (await SendBeginAsync(phone, ContentReference.LargestFile + 1)).Problem());
         Assert.Equal("507 QuotaExceeded", (await SendBeginAsync(phone, Finalized.Quota + 1)).Problem());
         Assert.Equal("400 InvalidRequest", (await SendBeginAsync(phone, -1)).Problem());
         Func<Task<Answer>>[] mistakes = [() => AppendAsync(phone, 5, Video[5..11]), () => AppendAsync(phone, 0, new byte[10]), () => FinishAsync(phone)];
@@ -151,6 +155,97 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
 
         Assert.Equal(isBroken, await Record.ExceptionAsync(() => put) is not null);
         Assert.Equal(isBroken ? 0 : 33 * MiB, (await subscriber.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Bytes);
+    }
+
+    [Fact]
+    public async Task Silent_request_records_its_chunks_after_a_delay_and_another_gateway_finishes_the_upload_beside_it()
+    {
+        await using var own = new Finalized();
+        await own.InitializeAsync();
+        await using var second = new GatewayHost { Cluster = own.Host.Cluster, First = own.Host };
+        await second.InitializeAsync();
+        var (phone, clock, pipe) = (await own.Host.NewPhoneAsync(), new TestClock(), new System.IO.Pipelines.Pipe());
+        var policy = new CallPolicy(own.Host.Services.GetRequiredService<IOptions<PimClientOptions>>(), new SiloLosses(), clock);
+        var uploads = ActivatorUtilities.CreateInstance<PimClient>(own.Host.Services, policy).Subscriber(phone.Subscriber).Uploads;
+        await BeginAsync(phone, Video.Length);
+        var silent = uploads.AppendAsync(Id, new UploadPiece(), pipe.Reader.AsStream(), Stop);
+        await pipe.Writer.WriteAsync(Video.AsMemory(0, MiB + 10), Stop);
+        var other = new Phone(second.Address, phone.Subscriber, phone.Password);
+        Assert.Equal(0, await BeginAsync(other, Video.Length));
+
+        clock.Advance(UploadAppender.RecordDelay);
+        await Eventually.HoldsAsync("the chunk is recorded", async () => await BeginAsync(other, Video.Length) == MiB);
+        (await AppendAsync(other, MiB, Video[MiB..])).Ok();
+        (await FinishAsync(other)).Ok();
+        await pipe.Writer.CompleteAsync(new IOException("reset"));
+
+        Assert.Equal(InvalidReason.UploadOffset, await ReasonAsync(silent));
+        Assert.Equal(Video, (await phone.GetAsync(phone.Photos + "a.mov")).Body);
+    }
+
+    [Fact]
+    public async Task Phone_that_tries_more_videos_in_turn_than_it_may_have_uploads_finishes_them_all()
+    {
+        var uploads = Host.Client.Subscriber((await Host.NewPhoneAsync()).Subscriber).Uploads;
+        var waiting = Enumerable.Range(0, UploadId.MaximumPerDevice + 4).Select(number => Id with { Key = $"{number}" }).ToList();
+
+        // The connection breaks after half a file.
+        for (var round = 0; round < 4; round++)
+        {
+            foreach (var id in waiting.ToList())
+            {
+                var offset = (await uploads.BeginAsync(new BeginUpload { Upload = id, Length = 20 }, Stop)).Upload!.Offset;
+                await uploads.AppendAsync(id, new UploadPiece { Offset = offset }, new MemoryStream(Video[..10]), Stop);
+                if (offset == 10 && (await uploads.FinishAsync(id, Target with { Name = new ItemName(id.Key) }, Stop)).IsCommitted)
+                    waiting.Remove(id);
+            }
+        }
+
+        Assert.Empty(waiting);
+    }
+
+    [Fact]
+    public async Task Late_last_step_of_an_earlier_version_does_not_finish_the_upload_of_the_changed_file()
+    {
+        var subscriber = Host.Client.Subscriber((await Host.NewPhoneAsync()).Subscriber);
+        await SendAsync("1", Video[..10]);
+        var earlier = await subscriber.Uploads.ReadPhotoAsync(Id, Target, Stop);
+        await SendAsync("2", Video[10..20]);
+
+        var put = new PutItem { Collection = Target.Folder, Name = Target.Name, Body = earlier.Body, ContentType = "video/mp4", Upload = Id };
+        await subscriber.ChangeAsync(Id.Device, [put], Stop);
+
+        Assert.Equal(Hash(Video[10..20])[..32], (await subscriber.Uploads.FinishAsync(Id, Target, Stop)).Outcomes[0].ETag!.Value.Value);
+
+        async Task SendAsync(string version, byte[] bytes)
+        {
+            await subscriber.Uploads.BeginAsync(new BeginUpload { Upload = Id, Version = version }, Stop);
+            await subscriber.Uploads.AppendAsync(Id, new UploadPiece(), new MemoryStream(bytes), Stop);
+        }
+    }
+
+    [Fact]
+    public async Task Unfinished_first_video_leaves_the_room_of_contacts()
+    {
+        var phone = await Host.NewPhoneAsync();
+        await BeginAsync(phone, Finalized.Quota);
+        (await AppendAsync(phone, 0, new byte[Finalized.Quota - 1])).Ok();
+        var card = $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:A\r\nN:A;;;;\r\nNOTE:{new string('x', 20_000)}\r\nEND:VCARD\r\n";
+
+        Assert.Equal(201, (await phone.SendAsync("PUT", phone.Contacts + "a.vcf", card, ("Content-Type", "text/vcard"))).Code);
+    }
+
+    [Fact]
+    public async Task Device_whose_refused_uploads_have_used_its_allowance_stores_no_further_chunk()
+    {
+        var phone = await Host.NewPhoneAsync();
+        await BeginAsync(phone, Video.Length);
+        var device = (await Host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Bounded, Stop)).Devices[0];
+        var sender = new CallerCredential(phone.Subscriber, device.Id, device.Stamp);
+        Host.Services.GetRequiredService<SiloCapacity>().Uploads.TryTake(sender, 2 * UploadAllowance.DeviceBytes, position: null, isPhoto: true);
+        var chunks = CountChunks();
+
+        Assert.Equal((429, chunks), ((await AppendAsync(phone, 0, Video)).Code, CountChunks()));
     }
 
     private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));

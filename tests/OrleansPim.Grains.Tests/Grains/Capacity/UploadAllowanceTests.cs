@@ -83,7 +83,7 @@ public sealed class UploadAllowanceTests
         {
             if (open.Count == UploadAllowance.DeviceUploads)
                 _allowance.Release(Phone, [open.Dequeue()]);
-            open.Enqueue(Assert.IsType<ContentReference>(Upload(Phone, (int)(ContentReference.MaximumLength / Chunk))));
+            open.Enqueue(Assert.IsType<ContentReference>(Upload(Phone, (int)(ContentReference.LargestFile / Chunk))));
         }
     }
 

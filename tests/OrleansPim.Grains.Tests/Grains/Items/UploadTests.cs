@@ -100,7 +100,7 @@ public sealed class UploadTests
         foreach (var record in state.ToRecords())
             builder.Add(record);
         Assert.Equal((130, 4096), (state.Sequence, Assert.Single(builder.Build().Uploads).Chunks.Count));
-        var content = new ContentReference { Sha256 = chunk.Value, Length = ContentReference.MaximumLength, Chunks = [.. Enumerable.Repeat(chunk, 4096)] };
+        var content = new ContentReference { Sha256 = chunk.Value, Length = ContentReference.LargestFile, Chunks = [.. Enumerable.Repeat(chunk, 4096)] };
         var put = new PutItem { Collection = CollectionId.Photos, Name = new ItemName("a"), ContentType = "video/mp4", Content = content, Upload = Id };
         Assert.True((await Ann.ChangeAsync(_world.NewRequest(put) with { Quota = content.Length }, Stop)).IsCommitted);
 

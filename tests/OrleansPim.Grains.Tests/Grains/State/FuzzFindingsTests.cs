@@ -115,7 +115,7 @@ public sealed class FuzzFindingsTests
         ["a collection at no time"] = new() { Collection = new() { Key = new() { Kind = 1, Name = "x" }, CreatedUnixMs = NoTime } },
         ["a collection twice"] = new() { Collection = new() { Key = Contacts } },
         ["an item without a name"] = new() { Item = new() },
-        ["an item longer than any"] = new() { Item = new() { Name = "bob", Length = ContentReference.MaximumLength + 1 } },
+        ["an item longer than any"] = new() { Item = new() { Name = "bob", Length = ContentReference.LargestFile + 1 } },
         ["an item at no time"] = new() { Item = new() { Name = "bob", ModifiedUnixMs = NoTime } },
         ["an item with a hash of 3 bytes"] = new() { Item = new() { Name = "bob", Content = new() { Sha256 = ByteString.CopyFrom(1, 2, 3) } } },
         ["an item with a property twice"] = new() { Item = new() { Name = "bob", Properties = new() { Properties = { new StoredProperty(), new StoredProperty() } } } },
