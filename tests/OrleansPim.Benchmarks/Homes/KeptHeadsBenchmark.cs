@@ -26,8 +26,8 @@ internal static class KeptHeadsBenchmark
             var (counted, before) = (keeper.Size, GC.GetTotalMemory(forceFullCollection: true));
             keeper.Abandon();
             var (table, freed) = (MeasureEmptyTable(), before - GC.GetTotalMemory(forceFullCollection: true));
-            AnsiConsole.MarkupLineInterpolated(
-                $"[bold]kept-heads[/]: each of {Subscribers} heads is counted as {counted / Subscribers:N0} bytes, and frees {(freed - table) / Subscribers:N0}");
+            AnsiConsole.MarkupLineInterpolated($"[bold]kept-heads[/]: {Subscribers} subscribers, each {Shape}");
+            AnsiConsole.WriteLine($"A head is counted as {counted / Subscribers:N0} bytes, and frees {(freed - table) / Subscribers:N0}.");
             AnsiConsole.WriteLine($"The empty table takes {table:N0} bytes.");
         }
         finally

@@ -96,10 +96,7 @@ internal sealed partial class BasicAuthenticator(
             return Refuse(http, "an unknown name or a wrong password");
         }
 
-        if (result.IsRollbackMessageDue)
-            messages.Add(subscriber, MessageTopic.Rollback);
-        if (result.IsNoticeDue)
-            messages.Add(subscriber, MessageTopic.Notice);
+        QueueDueMessages(subscriber, result);
         var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp)
         {
             Address = user == subscriber.Value ? null : user,
@@ -118,6 +115,14 @@ internal sealed partial class BasicAuthenticator(
             LogDeniedSubscriber(id);
             return null;
         }
+    }
+
+    private void QueueDueMessages(SubscriberId subscriber, AuthenticationResult result)
+    {
+        if (result.IsRollbackMessageDue)
+            messages.Add(subscriber, MessageTopic.Rollback);
+        if (result.IsNoticeDue)
+            messages.Add(subscriber, MessageTopic.Notice);
     }
 
     private async Task<AuthenticationResult> AskAsync(

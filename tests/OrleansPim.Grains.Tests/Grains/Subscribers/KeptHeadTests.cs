@@ -125,18 +125,6 @@ public sealed class KeptHeadTests : IDisposable
         Assert.Equal(2, await PollAsync(silo));
     });
 
-    [Fact]
-    public Task Heads_of_an_earlier_configuration_are_not_reported_as_kept() => GrainScheduler.RunAsync(async () =>
-    {
-        var silo = await StartAsync();
-        await silo.ProvisionAsync();
-        Assert.NotEqual(0, silo.Settings.Keeper!.Size);
-
-        silo.Settings.Regions.Learn(version: 2);
-
-        Assert.Equal(0, silo.Settings.Keeper.Size);
-    });
-
     [Theory, InlineData("linearizable"), InlineData("settling"), InlineData("configuration"), InlineData("recovery"), InlineData("expired")]
     public Task Poll_reads_the_head_in_any_doubt(string doubt) => GrainScheduler.RunAsync(async () =>
     {
@@ -150,6 +138,7 @@ public sealed class KeptHeadTests : IDisposable
             silo.Settings.Regions.Learn(new ClusterRecovery(_cluster.Ids.NextId(), _cluster.Time.GetUtcNow(), RecoveryCause.Returning));
         if (doubt == "expired")
             await PassAsync(KeptSlice.Lifetime);
+        Assert.Equal(doubt is "configuration" or "recovery", silo.Settings.Keeper!.Size == 0);
         await using var grain = silo.NewGrain();
 
         var consistency = doubt == "linearizable" ? ReadConsistency.Linearizable : ReadConsistency.Bounded;
