@@ -436,6 +436,8 @@ def main(vault, folder, *wanted):
             continue
         files = 0
         for (kind, collection), items in replay(subscriber, histories[subscriber]).items():
+            if (ROOTS[kind], collection) == ("photos", ".orleanspim-imports"):  # The service's record of imports.
+                continue
             place = [folder, escape(subscriber), ROOTS[kind], *map(escape, filter(None, collection.split("/")))]
             for name, item in items.items():
                 try:

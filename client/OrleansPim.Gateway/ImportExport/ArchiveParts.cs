@@ -65,7 +65,7 @@ internal sealed class ArchiveParts(ImportLogFiles files, ImportMemory memory, Ti
 
     private bool IsCurrent(Item file) => time.GetUtcNow() - file.Info.ModifiedAt < Lifetime;
 
-    /// <summary>The subscriber's devices can write the folder too. What an import did not write says nothing.</summary>
+    /// <summary>A file that is malformed or lost says nothing.</summary>
     private async Task<ArchivePart> ParseAsync(byte[] body, CancellationToken cancellationToken)
     {
         var cost = 0L;

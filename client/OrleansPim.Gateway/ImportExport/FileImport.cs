@@ -54,7 +54,7 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
         var log = new ImportLog(logFiles, tally, memory, choices);
         await log.ReadAsync();
         var batch = new ImportBatch(call, tally, log, locks, options.Value.SubscriberQuota, choices.Replaces, choices.IsPreview);
-        var collections = new ImportCollections(call, tally, log, choices);
+        var collections = new ImportCollections(call, tally, choices);
         await collections.ReadAsync();
         var photoReader = new ContactPhotoReader(call, tally, thumbnails, options.Value);
         var contacts = new ContactImport(call, collections, batch, tally, rereads, photoReader, options.Value, choices);
@@ -72,6 +72,7 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
         call.Progress.Marker = null;
         await batch.FlushAsync();
         await log.SaveAsync();
+        log.WarnOfSkipped();
         await room.MeasureAsync(options.Value.SubscriberQuota);
         return tally.Result;
     }

@@ -9,7 +9,7 @@ namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Makes the collections of an archive, with what is said about them. A collection that is there already keeps what it says itself, unless the caller asks to replace it.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
-internal sealed class ImportCollections(ImportCall call, ImportTally tally, ImportLog log, ImportChoices choices)
+internal sealed class ImportCollections(ImportCall call, ImportTally tally, ImportChoices choices)
 {
     private const string DisplayName = "{DAV:}displayname";
 
@@ -79,28 +79,23 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
     public async Task EnsureAsync(ManifestCollection model)
     {
         var collection = CollectionAddress.Read(model.Kind, model.Name);
-        var (there, key) = (_known.GetValueOrDefault(collection)?.Properties, ImportLog.KeyOf("collection", collection.ToPath()));
+        var there = _known.GetValueOrDefault(collection)?.Properties;
 
         // One that is left out is still created for an item that goes into it.
-        if (!IsChosen(collection.Kind, model.Components) || (there is null && log.StaysDeleted(key)))
+        if (!IsChosen(collection.Kind, model.Components))
             return;
         await EnsureAsync(collection, model.Components);
         if (choices.IsPreview)
             return;
-        if (there is null)
-            log.Add(key);
         var (values, refused) = ImportedProperties.Read(model.Properties ?? new Dictionary<string, string>());
         foreach (var name in refused)
             tally.Refuse(PathOf(collection), $"The property {name} was not imported.");
         foreach (var part in ImportedProperties.Split(values.Where(IsNews)))
             await SetAsync(collection, part);
 
-        bool IsNews(KeyValuePair<string, string?> pair) => there is null
-            || (there.TryGetValue(pair.Key, out var value) ? choices.Replaces && value != pair.Value : !log.StaysDeleted(KeyOf(collection, pair.Key)));
+        bool IsNews(KeyValuePair<string, string?> pair) =>
+            there is null || !there.TryGetValue(pair.Key, out var value) || (choices.Replaces && value != pair.Value);
     }
-
-    /// <summary>An album is such a property.</summary>
-    private static ulong KeyOf(CollectionId collection, string property) => ImportLog.KeyOf("property", collection.ToPath(), property);
 
     private bool IsChosen(CollectionKind kind, IReadOnlyList<string> components) => kind switch
     {
@@ -118,8 +113,6 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
             tally.Commit(result.Sequence);
             if (result.Refusal is { } refusal)
                 tally.Refuse(PathOf(collection), Refusals.Translate(refusal, call.Subscriber.Id, collection).Message);
-            else
-                log.Add(properties.Keys.Select(name => KeyOf(collection, name)));
         }
         catch (InvalidException refusal) when (ImportFailure.IsOfItem(refusal))
         {

@@ -23,6 +23,7 @@ internal sealed class ImportLog(ImportLogFiles files, ImportTally tally, ImportM
     private readonly HashSet<ulong> _added = [];
     private readonly List<ulong> _unsaved = [];
     private readonly List<ulong> _earlier = [];
+    private int _skipped;
 
     /// <summary>Whether there is a log, and photos can be hidden. Both wait until the upgrade to version 0.6.0 is finalized.</summary>
     public bool IsKept => files.IsKept;
@@ -54,9 +55,22 @@ internal sealed class ImportLog(ImportLogFiles files, ImportTally tally, ImportM
         if (!keys.Any(WasImported))
             return false;
         tally.Report?.DeletedBefore += 1;
-        if (!choices.RestoresDeleted)
-            tally.Skip(name(), SkipReason.DeletedHere);
-        return !choices.RestoresDeleted;
+        if (choices.RestoresDeleted)
+            return false;
+        _skipped++;
+        tally.Skip(name(), SkipReason.DeletedHere);
+        return true;
+    }
+
+    /// <summary>The log cannot tell a deletion from a loss, so whoever imports to get items back must learn why they are not.</summary>
+    public void WarnOfSkipped()
+    {
+        if (_skipped > 0)
+        {
+            tally.Warn(
+                $"Skipped items that were imported before and are no longer in the account: {_skipped}. To get them back, use deleted=restore.",
+                new ImportRemark("gone", _skipped, string.Empty));
+        }
     }
 
     /// <summary>Adds the keys of something that is in the account.</summary>

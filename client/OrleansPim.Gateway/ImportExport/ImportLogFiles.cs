@@ -13,6 +13,7 @@ internal sealed class ImportLogFiles(ImportCall call, ImportTally tally, int? co
 
     private bool _isEmpty = count is null or 0;
     private bool _hasFailed;
+    private bool _isDamaged;
 
     /// <inheritdoc cref="ImportLog.IsKept"/>
     public bool IsKept => count is not null;
@@ -20,9 +21,19 @@ internal sealed class ImportLogFiles(ImportCall call, ImportTally tally, int? co
     /// <summary>The files of one kind, the least recently written first.</summary>
     public async Task<List<Item>> ListAsync(string prefix) => _isEmpty ? [] : Sort(await ReadPageAsync(), prefix);
 
-    /// <returns>Nothing for a file that is longer than an import would write it. One that cannot be read is an error, never empty.</returns>
-    public async Task<byte[]> ReadAsync(Item file, int limit) =>
-        file.Info.Length > limit ? [] : BodyReader.ToArray(await ItemBody.ReadAsync(call.Subscriber, file, call.Cancellation));
+    /// <summary>Reads one file. One whose content is lost is reported, and does not end the import: that may be how the subscriber repairs the loss.</summary>
+    /// <returns>Nothing for such a file, and for one that is longer than an import would write it.</returns>
+    public async Task<byte[]> ReadAsync(Item file, int limit)
+    {
+        if (file.Info.Length > limit)
+            return [];
+        if (await ItemBody.TryReadAsync(call.Subscriber, file, call.Cancellation) is { } body)
+            return BodyReader.ToArray(body);
+        if (!_isDamaged)
+            tally.Note("The record of earlier imports is damaged. Deleted items may return, and photos may lack details.", new ImportRemark("damaged-log"));
+        _isDamaged = true;
+        return [];
+    }
 
     /// <summary>Writes one file. A refusal is reported, and does not end the import.</summary>
     /// <param name="prefix">The kind of file.</param>

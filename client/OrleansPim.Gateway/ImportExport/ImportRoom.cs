@@ -39,10 +39,10 @@ internal sealed class ImportRoom(ImportCall call)
     /// <summary>Photos are stored last, and get the room that the other items leave.</summary>
     public async Task MeasureAsync(long quota)
     {
-        if (NeededBytes == 0)
-            return;
-        var kind = _photoBytes > 0 ? CollectionId.Photos : CollectionId.Contacts;
-        MissingBytes = Math.Max(0, NeededBytes - await FindFreeAsync(call.Subscriber, quota, kind, call.Cancellation));
+        if (_otherBytes > 0)
+            MissingBytes = Math.Max(0, _otherBytes - await FindFreeAsync(call.Subscriber, quota, CollectionId.Contacts, call.Cancellation));
+        if (_photoBytes > 0)
+            MissingBytes += Math.Clamp(NeededBytes - await FindFreeAsync(call.Subscriber, quota, CollectionId.Photos, call.Cancellation), 0, _photoBytes);
     }
 
     /// <summary>The bytes that items of a collection's kind may still take.</summary>

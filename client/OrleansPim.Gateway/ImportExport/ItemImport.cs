@@ -11,8 +11,11 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>Stores a file of an archive as one item, byte for byte.</summary>
 internal sealed class ItemImport(ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, GatewayOptions options)
 {
+    /// <summary>All that the log keeps of an export: that one was imported.</summary>
+    private static readonly ulong[] ExportKeys = [ImportLog.KeyOf("export")];
+
     /// <summary>Stores a file where its path says, as an export of ours has it.</summary>
-    /// <remarks>The log gets only what is stored: an export is also a backup, and must restore what it merely found in the account before.</remarks>
+    /// <remarks>An export is a backup, so it also restores what was deleted after an earlier import.</remarks>
     public async Task ImportOwnAsync(ArchiveFile file, ManifestEntry? listed)
     {
         var path = listed?.Path ?? file.Path;
@@ -28,18 +31,13 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         }
 
         var product = text is not null ? ImportProducts.OfComponent(text.Component) : isHidden ? ImportProduct.HiddenPhotos : ImportProduct.Photos;
-        var key = ImportLog.KeyOf("file", path, text?.Uid ?? $"{PhotoCopies.KeyOf(file)}");
-        if (!tally.Products.Admit(product, file.Length)
-            || (batch.Log.WasImported(key) && await FindAsync(collection, name) is null && batch.Log.SkipsDeleted(() => path, key)))
-        {
+        if (!tally.Products.Admit(product, file.Length))
             return;
-        }
-
         await collections.EnsureAsync(collection, []);
         if (text is not null)
-            await batch.AddAsync(path, text, listed?.Properties, keys: [key]);
+            await batch.AddAsync(path, text, listed?.Properties, keys: ExportKeys);
         else
-            await ImportOwnPhotoAsync(file, collection, name, listed, key);
+            await ImportOwnPhotoAsync(file, collection, name, listed);
     }
 
     /// <summary>Stores the photo of another program, beside another one that has its name.</summary>
@@ -93,7 +91,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         return await call.Subscriber.GetItemAsync(collection, name, call.Cancellation);
     }
 
-    private async Task ImportOwnPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name, ManifestEntry? listed, ulong key)
+    private async Task ImportOwnPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name, ManifestEntry? listed)
     {
         if (batch.IsPreview)
         {
@@ -120,7 +118,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             FileModifiedAt = listed?.FileModifiedAt,
             Properties = record is { Count: > 0 } ? record : null,
         };
-        await batch.AddAsync(listed?.Path ?? file.Path, put, rest.Count > 0 ? rest : null, keys: [key]);
+        await batch.AddAsync(listed?.Path ?? file.Path, put, rest.Count > 0 ? rest : null, keys: ExportKeys);
     }
 
     /// <summary>Reads and checks one file; a photo is uploaded already.</summary>

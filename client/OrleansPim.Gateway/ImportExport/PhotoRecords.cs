@@ -5,7 +5,8 @@ namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Creates the albums of an import, and adds its facts to the records of stored photos.</summary>
 /// <remarks>
-/// It sets each fact of a photo at most once, and never over a value. So what the subscriber edits or removes stays. For one import; not thread-safe.
+/// It never sets a fact over a value, and sets it a second time only if deleted items are to be restored. So what the subscriber edits or removes stays.
+/// For one import; not thread-safe.
 /// </remarks>
 internal sealed class PhotoRecords(ImportCall call, ImportBatch batch, ImportTally tally, PhotoCopies copies)
 {
@@ -61,7 +62,7 @@ internal sealed class PhotoRecords(ImportCall call, ImportBatch batch, ImportTal
         if (places.Count == 0)
             return false;
         await EnsureAsync(facts.Albums);
-        var names = facts.Names.Where(name => KeyOf(tag, name) is var key && !batch.Log.WasImported(key) && _handled.Add(key)).ToHashSet();
+        var names = facts.Names.Where(name => KeyOf(tag, name) is var key && !batch.Log.StaysDeleted(key) && _handled.Add(key)).ToHashSet();
         ulong[] keys = [.. names.Select(name => KeyOf(tag, name))];
         var isChanged = false;
         foreach (var (folder, name) in places.TakeWhile(_ => names.Count > 0))

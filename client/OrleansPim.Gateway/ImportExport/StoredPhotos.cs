@@ -48,7 +48,8 @@ internal sealed class StoredPhotos(ImportCall call, ImportBatch batch, ImportTal
         foreach (var (edited, stem) in pairs.DistinctBy(pair => pair.Stem))
         {
             await batch.FlushAsync();
-            foreach (var original in await records.IsStoredAsync(edited.Tag) ? byStem[stem!].Where(original => original.Tag != edited.Tag) : [])
+            var originals = byStem[stem!].Where(original => original.Tag != edited.Tag && !sources.Google.IsSeparateVideo(original.Path, edited.Path));
+            foreach (var original in await records.IsStoredAsync(edited.Tag) ? originals : [])
                 count += await records.CompleteAsync(original.Path, original.Tag, new PhotoFacts(null, SkipReason.Archived, []), isCounted: false) ? 1 : 0;
         }
 

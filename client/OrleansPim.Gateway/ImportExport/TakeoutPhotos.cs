@@ -1,3 +1,5 @@
+using OrleansPim.Gateway.Dav.Resources;
+
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Reads Google Photos: a JSON file beside each photo, and a folder with a JSON file for each album.</summary>
@@ -19,6 +21,9 @@ internal sealed class TakeoutPhotos(IEnumerable<ArchiveFile> files, TakeoutSidec
     public string PartPathOf(string path) => TakeoutLayout.OriginalPathOf(path);
 
     public bool IsRelated(string partPath) => _directories.Contains(TakeoutLayout.DirectoryOf(partPath));
+
+    /// <summary>Whether a video only shares its name with an edited picture, as after a camera began to count anew. A live video has no JSON file.</summary>
+    public bool IsSeparateVideo(string path, string edited) => IsVideo(path) && !IsVideo(edited) && sidecars.IsDescribed(path);
 
     public async Task ReadAsync(IReadOnlyList<ArchiveFile> photos, ArchivePart earlier, ArchivePart later)
     {
@@ -46,6 +51,8 @@ internal sealed class TakeoutPhotos(IEnumerable<ArchiveFile> files, TakeoutSidec
     public async Task<PhotoFacts> DescribeAsync(PartPhoto photo) => photo.IsDescribed
         ? new(null, null, AlbumsOf(photo.Path))
         : new(await sidecars.FindAsync(photo.Path, cancellationToken), await Hidden.FindOwnAsync(photo.Path), AlbumsOf(photo.Path));
+
+    private static bool IsVideo(string path) => UploadReader.PhotoType(null, new ItemName(path)).StartsWith("video/", StringComparison.Ordinal);
 
     private SourceAlbum[] AlbumsOf(string path) => !Contains(path) || TakeoutLayout.FindAlbumFolder(path) is not { } folder ? []
         : _titles.TryGetValue(TakeoutLayout.DirectoryOf(PartPathOf(path)), out var title) || !TakeoutLayout.HasYear(folder) ? [new(Service, folder, title)]

@@ -2,20 +2,21 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Client.Archive;
 using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
+using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Sends all data of a subscriber as a ZIP download that can resume (RFC 9110 section 14).</summary>
-internal sealed class ExportEndpoint(IOptions<BrandOptions> brand)
+internal sealed class ExportEndpoint(IOptions<BrandOptions> brand, GatewayLimits limits)
 {
     /// <summary>Beside its list of files, an export holds a page of items or a chunk.</summary>
     private const int PageBytes = 4 * 1024 * 1024;
 
-    // About 12 MiB and 2 MiB at most.
+    // About 12 MiB and 3 MiB at most. Of the downloads that a program has begun, the tags of the first and the last are kept.
     private readonly RecentValues<UInt128, PartialChecksum> _checksums = new(60_000);
-    private readonly RecentValues<(SubscriberId Subscriber, int Program), string> _started = new(4_000);
+    private readonly RecentValues<(SubscriberId Subscriber, int Program), string[]> _started = new(4_000);
 
     public Task<IResult> ExportAsync(HttpContext http) => SendAsync(http, JsonCall.Of(http).Subscriber);
 
@@ -23,9 +24,12 @@ internal sealed class ExportEndpoint(IOptions<BrandOptions> brand)
     /// <exception cref="HttpRefusal">412: the download cannot resume.</exception>
     public async Task<IResult> SendAsync(HttpContext http, SubscriberClient subscriber)
     {
-        var (response, budget, memory) = (http.Response, RequestBudget.Of(http), 0L);
-        budget.ReserveResponse(PageBytes);
-        var now = await ArchiveExport.PlanAsync(subscriber, bytes => budget.ReserveResponse(PageBytes + (memory = bytes)), http.RequestAborted);
+        var (response, listed) = (http.Response, 0L);
+        RequestBudget.Of(http).ReserveResponse(PageBytes);
+
+        // The list stays for hours, so like an import it must not take the memory of phones' listings.
+        using var memory = new ImportMemory(limits, subscriber.Id);
+        var now = await ArchiveExport.PlanAsync(subscriber, bytes => memory.ReserveFile(listed = bytes), http.RequestAborted);
         var (layout, tag, ranges) = await ChooseAsync(http.Request, subscriber.Id, now, FindAsync);
         response.Headers.AcceptRanges = "bytes";
         response.Headers.ETag = $"\"{tag}\"";
@@ -54,11 +58,12 @@ internal sealed class ExportEndpoint(IOptions<BrandOptions> brand)
         }
 
         Task<ExportLayout?> FindAsync(string earlier) =>
-            ArchiveExport.FindAsync(subscriber, now, earlier, bytes => budget.ReserveResponse(PageBytes + memory + bytes), http.RequestAborted);
+            ArchiveExport.FindAsync(subscriber, now, earlier, bytes => memory.ReserveFile(listed + bytes), http.RequestAborted);
     }
 
     private static HttpRefusal Changed() => new(
-        StatusCodes.Status412PreconditionFailed, "The account has changed too much for this download to resume. Delete the partial file and start again.");
+        StatusCodes.Status412PreconditionFailed,
+        "The download cannot resume: the account has changed too much, or the request lacks its ETag in If-Match. Delete the partial file and start again.");
 
     /// <summary>Chooses the archive that the request's validator names, or else the present one.</summary>
     private async Task<(ExportLayout Layout, string Tag, IReadOnlyList<ByteRange>? Ranges)> ChooseAsync(
@@ -72,15 +77,22 @@ internal sealed class ExportEndpoint(IOptions<BrandOptions> brand)
         if (isRequired)
             throw Changed();
 
-        // curl resumes without a validator. If this gateway knows what it began with, it must not join two different archives.
-        var ranges = named.Length == 0 ? ByteRange.Parse(request, now.Length) : null;
-        if (ranges is [] or [{ Start: > 0 }] && _started.Find(download) is { } begun
-            && (await find(begun))?.StartsLike(now, ranges is [var rest] ? rest.Start : now.Length) != true)
+        // curl resumes without a validator, also onto last week's file. It gets a part only if this gateway knows that the bytes before it are the same.
+        var (ranges, begun) = (named.Length == 0 ? ByteRange.Parse(request, now.Length) : null, _started.Find(download) ?? []);
+        if (ranges is [] or [{ Start: > 0 }])
         {
-            throw Changed();
+            var isSame = begun.Length > 0;
+            foreach (var tag in begun.Distinct())
+                isSame = isSame && (await find(tag))?.StartsLike(now, ranges is [var rest] ? rest.Start : now.Length) == true;
+            if (!isSame)
+            {
+                _started.Set(download, []);
+                throw Changed();
+            }
         }
 
-        _started.Set(download, now.Tag);
+        if (!HttpMethods.IsHead(request.Method))
+            _started.Set(download, [begun.FirstOrDefault(now.Tag), now.Tag]);
         return (now, now.Tag, ranges);
     }
 }

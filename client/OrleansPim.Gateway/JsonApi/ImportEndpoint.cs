@@ -16,7 +16,7 @@ internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
         [TextParameter("The character set of text that is not UTF-8, such as windows-1250. Guessed if omitted.")] string? charset,
         [TextParameter("Whether to only report what would be imported, without storing anything.", "true", "false")] string? preview,
         [TextParameter("The products to leave out, separated by commas: contacts, events, tasks, photos, hiddenPhotos or drive.")] string? without,
-        [TextParameter("Whether to skip (the default) or restore items that were deleted after an earlier import.", Skip, Restore)] string? deleted)
+        [TextParameter("Whether to skip or restore items deleted after an earlier import. Only archives skip by default.", Skip, Restore)] string? deleted)
     {
         var call = JsonCall.Of(http);
         var target = new ImportCall(call.Subscriber.InBatch(fileName: null), call.Device, call.Cancellation);
@@ -33,9 +33,10 @@ internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
             "true" => true,
             _ => throw HttpRefusal.BadRequest("The preview parameter must be true or false."),
         };
-        var restores = deleted switch
+        bool? restores = deleted switch
         {
-            null or Skip => false,
+            null => null,
+            Skip => false,
             Restore => true,
             _ => throw HttpRefusal.BadRequest("The deleted parameter must be skip or restore."),
         };
@@ -53,7 +54,9 @@ internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
         {
             Calendar = isCalendar ? CollectionId.Calendar : null,
             Without = leftOut,
-            RestoresDeleted = restores,
+
+            // Scripts mirror a file by deleting the items and importing it again.
+            RestoresDeleted = restores ?? (replaces || !await FileImport.IsArchiveAsync(spool.File, call.Cancellation)),
         };
         return TypedResults.Ok(await import.ImportAsync(target, spool.File, choices));
     }

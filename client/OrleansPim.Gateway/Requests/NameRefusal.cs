@@ -23,7 +23,7 @@ internal static class NameRefusal
     public static string? Of(CollectionId collection)
     {
         if (collection.IsValid)
-            return null;
+            return IsReserved(collection) ? $"The folder name {CollectionId.ImportLog.Name} is reserved for the service." : null;
         if (collection.Kind != CollectionKind.Photos)
             return Of(collection.Name);
         var folders = collection.Name.Split('/');
@@ -31,4 +31,7 @@ internal static class NameRefusal
             CultureInfo.InvariantCulture,
             $"The folder would be {folders.Length} levels deep, and the limit is {CollectionId.MaximumDepth}. Choose a higher level.");
     }
+
+    /// <summary>Whether a folder is the import log or is in it. No address names such a folder.</summary>
+    private static bool IsReserved(CollectionId collection) => collection with { Name = collection.Name.Split('/', 2)[0] } == CollectionId.ImportLog;
 }

@@ -30,6 +30,9 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
 
     private const string Preview = "/import/preview";
 
+    /// <summary>Room for the fields around an uploaded file.</summary>
+    private const int FormBytes = 64 * 1024;
+
     public void Map(PortalRoutes routes)
     {
         routes.Get(Start, ShowAsync);
@@ -51,6 +54,9 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
 
     private async Task<IResult> ReceiveAsync(Visit visit)
     {
+        // Otherwise a part of 10 GB would take the gateway's disk for hours before it is refused.
+        if (visit.Http.Request.ContentLength > ImportLimits.ArchiveBytes + FormBytes)
+            return Refuse(visit, "import.too-large");
         var parts = new FileForm(visit);
         using var spool = spools.Open(visit.Subscriber.Id, visit.Http.Request.ContentLength);
         if (await parts.ReadFileAsync() is not { } sent)

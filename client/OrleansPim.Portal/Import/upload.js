@@ -145,6 +145,9 @@
     }
   };
 
+  for (const input of document.querySelectorAll('input#upload[data-largest]'))
+    input.onchange = () => input.setCustomValidity(input.files[0]?.size > Number(input.dataset.largest) ? input.dataset.tooLarge : '');
+
   // A page may include the script once for each form.
   for (const box of document.querySelectorAll('.progress:not([data-started])')) {
     box.dataset.started = '';

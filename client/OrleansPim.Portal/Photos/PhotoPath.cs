@@ -1,3 +1,5 @@
+using OrleansPim.Gateway.Requests;
+
 namespace OrleansPim.Portal.Photos;
 
 /// <summary>Where a photo is. Forms and addresses name it relative to the folder of their page: <c>Summer/lake.jpg</c>.</summary>
@@ -13,7 +15,7 @@ internal readonly record struct PhotoPath(CollectionId Folder, ItemName Name)
         var path = from.Name.Length == 0 ? relative : $"{from.Name}/{relative}";
         var slash = path.LastIndexOf('/');
         var (folder, name) = (new CollectionId(CollectionKind.Photos, path[..Math.Max(slash, 0)]), path[(slash + 1)..]);
-        return folder.IsValid && ItemName.IsValid(name) ? new PhotoPath(folder, new ItemName(name)) : null;
+        return NameRefusal.Of(folder) is null && ItemName.IsValid(name) ? new PhotoPath(folder, new ItemName(name)) : null;
     }
 
     /// <summary>The path from a folder that contains the photo.</summary>

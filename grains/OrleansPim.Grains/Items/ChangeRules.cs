@@ -25,6 +25,7 @@ internal static class ChangeRules
         foreach (var change in request.Changes)
         {
             Check(change);
+            ImportLogRoom.Check(request, change);
             bytes += change is PutItem { Body: { } body } ? body.Length : 0;
         }
 

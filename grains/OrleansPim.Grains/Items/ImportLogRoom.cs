@@ -12,4 +12,14 @@ internal static class ImportLogRoom
     public static bool Admits(SubscriberState state, Change change) => change is PutItem { Properties: null } put && put.Collection == CollectionId.ImportLog
         && (put.Content?.Length ?? put.Body!.Length)
         + state.FindCollection(put.Collection)!.Items.Items.Where(item => item.Name != put.Name.Value).Sum(item => item.Length) <= MaximumBytes;
+
+    /// <summary>Refuses a change of the log that no import makes. A photo in that folder would be missing from listings, exports and the history.</summary>
+    /// <exception cref="InvalidException">It is such a change.</exception>
+    public static void Check(ChangeRequest request, Change change)
+    {
+        var isOfImport = request.Batch is not null && change is PutItem or CreateCollection && change.Collection == CollectionId.ImportLog;
+        var destination = (change as MoveItem)?.Destination ?? (change as TransferCollection)?.Destination ?? change.Collection;
+        if (!isOfImport && (FolderTree.Contains(CollectionId.ImportLog, change.Collection) || FolderTree.Contains(CollectionId.ImportLog, destination)))
+            throw new InvalidException(InvalidReason.CollectionId, $"The folder name {CollectionId.ImportLog.Name} is reserved for the service.");
+    }
 }

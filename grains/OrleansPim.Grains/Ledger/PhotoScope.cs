@@ -16,8 +16,11 @@ internal static class PhotoScope
     /// <summary>Creates the error for an entry that <see cref="LosesPhoto"/>.</summary>
     public static InvalidException RemovalRefusal() => new(InvalidReason.NotAuthorized, "This password can add photos, but cannot delete or replace them.");
 
+    /// <summary>Whether a collection is a photo folder. The import log is none: it has hashes of contacts and events too.</summary>
+    public static bool Includes(CollectionId collection) => collection.Kind == CollectionKind.Photos && collection != CollectionId.ImportLog;
+
     /// <summary>Whether a change names only photo folders.</summary>
-    public static bool Covers(Change change) => change.Collection.Kind == CollectionKind.Photos
+    public static bool Covers(Change change) => Includes(change.Collection)
         && change is not (MoveItem { Destination.Kind: not CollectionKind.Photos } or TransferCollection { Destination.Kind: not CollectionKind.Photos });
 
     /// <summary>Whether a credential is of a device that reaches only photos, according to its subscriber's information.</summary>

@@ -33,6 +33,7 @@ internal sealed class MarkAnswers(SubscriberLedger subscriber, ChangeWait wait)
         }
 
         var marks = state.Collections.ToDictionary(collection => collection.Key, collection => Resyncs.SequenceOf(state, collection.Value));
+        marks.Remove(CollectionId.ImportLog);
         foreach (var link in StoredPush.Links(state))
             marks.TryAdd(link, _links.GetValueOrDefault(link));
         return new ChangeMarks(state.Sequence, _hints, state.FindDevice(device)?.Stamp, marks);

@@ -77,6 +77,8 @@ internal readonly record struct DavPath(
         // Somebody who cannot exist is answered like somebody who is not you.
         if (!SubscriberId.TryParse(segments[2], out var owner))
             return HttpRefusal.Forbidden("You do not have access to this URL.");
+        if (segments is [_, "photos", _, var top, ..] && top == CollectionId.ImportLog.Name)
+            return HttpRefusal.Forbidden(NameRefusal.Of(CollectionId.ImportLog)!);
         DavPath? named = segments[1] switch
         {
             "principals" when segments.Count == 3 => new DavPath(DavPathKind.Principal, owner),

@@ -1,10 +1,12 @@
 using System.IO.Compression;
 using System.IO.Hashing;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Archive;
 using OrleansPim.Client.Photos;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit.Phones;
 using static OrleansPim.Tests.Gateway.EndToEnd.ImportedAccount;
 
@@ -87,6 +89,35 @@ public sealed class ExportResumeTests(GatewayHost host) : IClassFixture<GatewayH
         Assert.Equal(withValidator == 206, browser.ETag == whole.ETag && whole.Body.AsSpan(Received).SequenceEqual(browser.Body));
         if (curl.Code == 206)
             Assert.True((await phone.GetAsync(account.Export)).Body.SequenceEqual(whole.Body.Take(Received).Concat(curl.Body)));
+    }
+
+    [Fact]
+    public async Task Download_without_a_validator_resumes_only_where_its_start_is_known()
+    {
+        var account = await FillAsync();
+        var (phone, range, curl) = (account.Phone, ("Range", $"bytes={Chunk}-"), ("User-Agent", "curl"));
+
+        // As after a restart, or at another gateway. To curl, a 416 means that its file is complete.
+        var (unknown, beyond) = (await phone.GetAsync(account.Export, range, curl), await phone.GetAsync(account.Export, ("Range", "bytes=99999999-"), curl));
+        await phone.GetAsync(account.Export, curl);
+        await phone.SendAsync("MOVE", phone.Photos + "a.mp4", (string?)null, ("Destination", phone.Photos + "z.mp4"));
+        await phone.GetAsync(account.Export, curl);
+        var ambiguous = await phone.GetAsync(account.Export, range, curl);
+        await phone.GetAsync(account.Export, curl);
+
+        Assert.Equal((412, 412, 412, 206), (unknown.Code, beyond.Code, ambiguous.Code, (await phone.GetAsync(account.Export, range, curl)).Code));
+    }
+
+    [Fact]
+    public async Task List_of_a_large_export_does_not_take_the_memory_of_phones()
+    {
+        var account = await NewAsync(host);
+        await account.Phone.ImportAsync(Imports.Pack(Enumerable.Range(0, 150).Select(number => ($"{number}.jpg", (object)Noise(number, 8_000)))));
+        var responses = host.Services.GetRequiredService<GatewayLimits>().Responses;
+
+        using var others = responses.Reserve(LimitHolder.Of(SubscriberId.Parse("others")), responses.Total - (4 * Chunk) - (Chunk / 2));
+
+        Assert.Equal(200, (await account.Phone.GetAsync(account.Export)).Code);
     }
 
     [Fact, Trait("Category", "Slow")]

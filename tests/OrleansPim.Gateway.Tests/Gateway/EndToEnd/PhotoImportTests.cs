@@ -1,7 +1,9 @@
 using System.IO.Compression;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Photos;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Photos;
 using SkiaSharp;
@@ -183,6 +185,48 @@ public sealed class PhotoImportTests(GatewayHost host) : IClassFixture<GatewayHo
         Assert.Equal((4 * Third, Third), ((int)preview["neededBytes"]!, (int)preview["missingBytes"]!));
         Assert.Equal(((3, 0, 1), true), (first.Tally(), used > Quota));
         Assert.Equal((Third, used - Quota), ((int)again["neededBytes"]!, (long)again["missingBytes"]!));
+    }
+
+    [Fact]
+    public async Task Contacts_are_not_among_what_will_not_fit_into_an_account_full_of_photos()
+    {
+        var account = await NewAsync(host);
+        await account.Phone.SendAsync("PUT", account.Phone.Photos + "long.mp4", new ByteArrayContent(new byte[GatewayHost.SubscriberQuota]));
+        var archive = Imports.Archive(("a.vcf", Samples.Card("a")), ("a.jpg", "photo"));
+
+        var (preview, result) = (await account.Phone.ImportAsync(archive, "?preview=true"), await account.Phone.ImportAsync(archive));
+
+        Assert.Equal((5, (1, 0, 1)), ((int)preview["missingBytes"]!, result.Tally()));
+    }
+
+    [Fact]
+    public async Task Edited_photo_hides_its_live_video_but_not_a_separate_video_of_its_name()
+    {
+        var account = await NewAsync(host);
+
+        await account.Phone.ImportAsync(Imports.Archive(
+            (Year + "a.HEIC", "a"), (Year + "a.HEIC.json", "{}"), (Year + "a.MOV", "live"), (Year + "a-edited.jpg", "new a"),
+            (Year + "b.JPG", "b"), (Year + "b.JPG.json", "{}"), (Year + "b.MOV", "wedding"), (Year + "b.MOV.json", "{}"), (Year + "b-edited.JPG", "new b")));
+
+        Assert.Equal(["a-edited.jpg", "a.HEIC hidden", "a.MOV hidden", "b-edited.JPG", "b.JPG hidden", "b.MOV"], await account.DescribeAsync());
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task Videos_that_are_recorded_as_uploads_fill_the_quota_exactly_and_leave_no_upload()
+    {
+        const int Length = 34 * 1024 * 1024;
+        await using var roomy = new GatewayHost
+        {
+            Configure = services => services.Configure<GatewayOptions>(options => options.SubscriberQuota = 2 * Length),
+        };
+        await roomy.InitializeAsync();
+        var account = await NewAsync(roomy);
+        var archive = Imports.Pack(Enumerable.Range(1, 2).Select(number => ($"{Year}{number}.mp4", (object)Enumerable.Repeat((byte)number, Length).ToArray())));
+
+        var (preview, result) = (await account.Phone.ImportAsync(archive, "?preview=true"), await account.Phone.ImportAsync(archive));
+
+        Assert.Equal((0, (2, 0, 0)), ((int)preview["missingBytes"]!, result.Tally()));
+        Assert.Equal(0, (await account.Client.GetInfoAsync(ReadConsistency.Bounded, Stop)).UploadBytes);
     }
 
     private static byte[] Jpeg(string taken) => Pictures.WithExif(Pictures.Quarters(8, 8, SKEncodedImageFormat.Jpeg), Pictures.Exif(taken: taken));

@@ -24,13 +24,12 @@ public sealed class SecondImportTests(GatewayHost host) : IClassFixture<GatewayH
         (Google + "Lake/a.jpg", "a"), (Google + "Lake/a.jpg.json", """{"description":"Old","favorited":true,"archived":true}"""),
         (Google + "Sea/b.jpg", "b"), ("Scans/c.jpg", "c"));
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task What_was_deleted_with_its_collection_stays_away_unless_it_is_asked_for(bool isOwnExport)
+    [Fact]
+    public async Task What_was_deleted_with_its_collection_stays_away_unless_it_is_asked_for()
     {
         var (account, source) = (await NewAsync(host), await NewAsync(host));
         await source.Phone.ImportAsync(Takeout);
-        var archive = isOwnExport ? (await source.Phone.GetAsync(source.Export)).Body : Takeout;
-        await account.Phone.ImportAsync(archive);
+        await account.Phone.ImportAsync(Takeout);
 
         // A deleted collection leaves no tombstones of its items.
         var all = await account.Client.GetCollectionsAsync(Stop);
@@ -41,9 +40,9 @@ public sealed class SecondImportTests(GatewayHost host) : IClassFixture<GatewayH
                 .. all.Where(one => one.ItemCount > 0 && one.Id != CollectionId.Contacts).Select(one => new DeleteCollection { Collection = one.Id }),
                 .. Album.ListOf(all).Select(album => Album.Delete(album.Id)),
             ]);
-        var (preview, second) = (await account.Phone.ImportAsync(archive, "?preview=true"), await account.Phone.ImportAsync(archive));
+        var (preview, second) = (await account.Phone.ImportAsync(Takeout, "?preview=true"), await account.Phone.ImportAsync(Takeout));
         var left = await account.Client.GetCollectionsAsync(Stop);
-        var third = await account.Phone.ImportAsync(archive, "?deleted=restore");
+        var third = await account.Phone.ImportAsync(Takeout, "?deleted=restore");
 
         Assert.Equal((6, 6, (0, 0, 0)), (Deleted(preview), Deleted(second), second.Tally()));
         Assert.Equal((4, 0), (left.Count, Album.ListOf(left).Count));
@@ -99,19 +98,7 @@ public sealed class SecondImportTests(GatewayHost host) : IClassFixture<GatewayH
         await account.Phone.SendAsync("DELETE", account.Phone.Contacts + (await account.ListAsync(CollectionKind.AddressBook))[0].Name);
 
         Assert.Equal(1, Deleted(await account.Phone.ImportAsync(Imports.Archive(("Takeout/Contacts/All/All.vcf", changed)))));
-        Assert.Equal((1, 0, 0), (await account.Phone.ImportAsync(changed)).Tally());
-    }
-
-    [Fact]
-    public async Task Own_export_restores_what_no_import_has_stored()
-    {
-        var account = await NewAsync(host);
-        await account.Phone.PutCardAsync("a.vcf", Samples.Card("a"));
-        var backup = (await account.Phone.GetAsync(account.Export)).Body;
-        await account.Phone.ImportAsync(backup);
-        await account.Phone.SendAsync("DELETE", account.Phone.Contacts + "a.vcf");
-
-        Assert.Equal((1, 0, 0), (await account.Phone.ImportAsync(backup)).Tally());
+        Assert.Equal((1, 0, 0), (await account.Phone.ImportAsync(changed, "?deleted=skip")).Tally());
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -149,7 +136,7 @@ public sealed class SecondImportTests(GatewayHost host) : IClassFixture<GatewayH
         await ChangeAsync(
             account, [.. (await account.ListAsync(CollectionKind.AddressBook)).Select(one => new DeleteItem { Collection = one.Collection, Name = one.Name })]);
 
-        Assert.Equal(70, Deleted(await account.Phone.ImportAsync(string.Concat(cards))));
+        Assert.Equal(70, Deleted(await account.Phone.ImportAsync(string.Concat(cards), "?deleted=skip")));
         Assert.Equal(64, (await account.Client.GetInfoAsync(ReadConsistency.Bounded, Stop)).ImportLogFiles);
     }
 

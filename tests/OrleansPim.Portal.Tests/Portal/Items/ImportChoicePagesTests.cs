@@ -32,6 +32,7 @@ public sealed class ImportChoicePagesTests(GatewayHost host, SharedChromium chro
         Assert.Contains("The album “Lake” will be created.", updated.Text, StringComparison.Ordinal);
         Assert.Equal("Imported 1 contact and 1 photo Undo", first.Notice);
         Assert.Equal("Imported 1 event and 1 photo 1 item was already in your account. Skipped 1 item that you deleted earlier. Undo", second.Notice);
+        Assert.Contains("If you want it back, preview the file", second.Text, StringComparison.Ordinal);
         Assert.StartsWith("Imported 1 photo 3 items were", third.Notice, StringComparison.Ordinal);
         Assert.Contains("Import a file", before.Text, StringComparison.Ordinal);
         Assert.DoesNotContain(Done, before.Text, StringComparison.Ordinal);
