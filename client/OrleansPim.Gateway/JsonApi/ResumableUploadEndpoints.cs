@@ -24,7 +24,7 @@ internal sealed class ResumableUploadEndpoints(ResumableUploads uploads, LockGua
             Conflict, StatusCodes.Status501NotImplemented, Full);
         routes.Map(
             "PATCH", One, "appendUpload", AppendAsync, "Adds the request body to an upload. An interrupted request keeps the bytes that arrived.",
-            Missing, Conflict, StatusCodes.Status413PayloadTooLarge, Full)
+            Missing, Conflict, StatusCodes.Status413PayloadTooLarge, StatusCodes.Status415UnsupportedMediaType, Full)
             .Accepts<Stream>("application/octet-stream", "*/*").WithMetadata(new RouteLimits(0, StreamsFiles: true));
         routes.Map(
             "POST", $"{One}/finish", "finishUpload", FinishAsync, "Stores a complete upload as an item. Safe to retry.",
