@@ -64,6 +64,9 @@ public sealed class AppSignInTests(TwoSilos hosts, SharedChromium chromium) : IC
         using var browser = new FormClient(Host.Address);
 
         var page = await browser.SignInAsync(app.Subscriber.Value, app.Password!);
+
+        // The gateway then knows the password without asking a silo.
+        (await app.SendAsync("HEAD", app.Files())).EnsureSuccess();
         var bookmark = await app.GetAsync("/account");
 
         Assert.Contains("This password is only for photo backup.", page.Text, StringComparison.Ordinal);

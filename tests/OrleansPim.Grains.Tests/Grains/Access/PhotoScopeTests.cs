@@ -1,8 +1,11 @@
 using System.Collections;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.TestKit;
@@ -31,6 +34,10 @@ public sealed class PhotoScopeTests
         ["move, then overwrite"] = [Move("a", Root, "new"), Put(Root, "new", 9)],
         ["add, then delete"] = [Put(Root, "new", 9), new DeleteItem { Collection = Root, Name = new("a") }],
         ["clear caption"] = [new PutItemProperties { Collection = Root, Name = new("a"), Properties = new Dictionary<string, string?> { [Caption] = null } }],
+        ["copy a twin onto"] = [Put(Root, "twin", 1), Move("twin", Root, "a") with { Copy = true }],
+        ["hide"] = [Set("a", PhotoPropertyNames.Hidden)],
+        ["add a hidden twin"] = [Put(Root, "twin", 1) with { Properties = Set("twin", PhotoPropertyNames.Hidden).Properties }],
+        ["add an album"] = [Album.SetTitle(AlbumId.Derive("trip"), "Trip")],
     };
 
     private static readonly Dictionary<string, Change[]> Additions = new()
@@ -65,6 +72,38 @@ public sealed class PhotoScopeTests
     [Theory, MemberData(nameof(AdditionNames))]
     public Task Backup_may_do_what_loses_no_photo(string name) =>
         GrainScheduler.RunAsync(async () => Assert.True((await ChangeAsync(await PrepareAsync(DeviceScope.AddPhotos), Additions[name])).IsCommitted));
+
+    [Fact]
+    public Task Photo_that_a_backup_sends_under_another_name_keeps_its_record() => GrainScheduler.RunAsync(async () =>
+    {
+        var app = await PrepareAsync(DeviceScope.AddPhotos);
+        await _world.Ann.ChangeAsync(_world.NewRequest(Set("a", PhotoPropertyNames.Hidden)), Stop);
+
+        Assert.True((await ChangeAsync(app, Put(Trip, "twin", 1))).IsCommitted);
+
+        Assert.Contains(PhotoPropertyNames.Hidden, (await _world.Ann.GetItemsAsync(Trip, [new("twin")], Stop))[0]!.Info.Properties.Keys);
+    });
+
+    /// <summary>No listing, history or export shows the log's folder, so a photo that is moved there is as good as deleted.</summary>
+    [Fact]
+    public Task Import_log_is_closed_to_an_app() => GrainScheduler.RunAsync(async () =>
+    {
+        var (app, log) = (await PrepareAsync(DeviceScope.EditPhotos), CollectionId.ImportLog);
+        var rename = new TransferCollection { Collection = Trip, Destination = log };
+        Assert.Equal(InvalidReason.NotAuthorized, await RefusalAsync(app, () => ChangeAsync(app, rename)));
+        await _world.Ann.ChangeAsync(_world.NewRequest(new CreateCollection { Collection = log }), Stop);
+        Func<Task>[] calls =
+        [
+            () => ChangeAsync(app, Put(log, "0", 1)), () => ChangeAsync(app, Move("a", log, "a")),
+            () => ChangeAsync(app, rename with { Destination = log with { Name = $"{log.Name}/trip" } }),
+            () => ChangeAsync(app, new DeleteCollection { Collection = log }),
+            () => _world.Ann.ListAsync(new ListRequest { Collection = log }, Stop), () => _world.Ann.GetItemsAsync(log, [new("0")], Stop),
+            () => _world.Ann.ChangeUploadAsync(new BeginUpload { Upload = new(app.Device, "a"), Folder = log, Name = new("0") }, Stop),
+        ];
+
+        foreach (var call in calls)
+            Assert.Equal(InvalidReason.NotAuthorized, await RefusalAsync(app, call));
+    });
 
     [Fact]
     public Task Photo_carries_no_other_change_along() => GrainScheduler.RunAsync(async () =>
@@ -147,6 +186,9 @@ public sealed class PhotoScopeTests
 
     private static PutItem Put(CollectionId folder, string name, params byte[] body) =>
         new() { Collection = folder, Name = new(name), Body = body, ContentType = "image/jpeg" };
+
+    private static PutItemProperties Set(string name, string property) =>
+        new() { Collection = Root, Name = new(name), Properties = new Dictionary<string, string?> { [property] = "1" } };
 
     private static MoveItem Move(string name, CollectionId folder, string newName) =>
         new() { Collection = Root, Name = new(name), Destination = folder, DestinationName = new(newName), Overwrite = true };

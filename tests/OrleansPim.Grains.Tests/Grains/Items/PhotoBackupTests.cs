@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Orleans.Concurrency;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
@@ -159,6 +161,65 @@ public sealed class PhotoBackupTests
         foreach (var name in new[] { "large.jpg", "other.jpg", "next.jpg" })
             await PutAsync(name, 8_000);
         Assert.Equal([NoticeKind.StorageAlmostFull, NoticeKind.PhotosRefused, null], new[] { await ClaimAsync(), await ClaimAsync(), await ClaimAsync() });
+    });
+
+    [Fact]
+    public Task Photo_that_adds_no_bytes_does_not_use_up_the_notice() => RunAsync(async () =>
+    {
+        for (var number = 0; number < 8; number++)
+            await PutAsync($"{number}.jpg", 8_000);
+        await PutAsync("small.jpg", 100);
+
+        await PutAsync("0.jpg", 8_000);
+        Assert.Null(await ClaimAsync());
+
+        await Ann.ChangeAsync(_world.NewRequest(Photo("a.jpg", 1)) with { Changes = [Photo("a.jpg", 4_000), Photo("b.jpg", 4_000)], Quota = Quota }, Stop);
+        Assert.Equal(NoticeKind.StorageAlmostFull, await ClaimAsync());
+    });
+
+    [Theory, InlineData(RefusedFileReason.Invalid, 1), InlineData(RefusedFileReason.TooLarge, 0)]
+    public Task File_that_was_listed_for_another_reason_does_not_repeat_the_notice(RefusedFileReason first, int expected) => RunAsync(async () =>
+    {
+        var notices = 0;
+        await NoteAsync("a.mp4", first, Quota);
+
+        for (var round = 0; round < 3; round++)
+        {
+            await NoteAsync("a.mp4", RefusedFileReason.NoRoom, Quota);
+            notices += await ClaimAsync() is null ? 0 : 1;
+            await PutAsync($"{round}.jpg", 1);
+        }
+
+        Assert.Equal(expected, notices);
+    });
+
+    [Fact]
+    public Task Upload_that_a_limit_refuses_is_listed_also_for_a_password_for_photos() => RunAsync(async () =>
+    {
+        var app = await _world.AddAsync(LinkPurpose.Phone, DeviceScope.AddPhotos);
+        var begin = new BeginUpload { Upload = new(app.Device, "a"), Folder = CollectionId.Photos, Name = new("a.mp4"), Length = Quota + 1, Quota = Quota };
+
+        await CallAsync(app, () => Ann.ChangeUploadAsync(begin, Stop));
+        await CallAsync(app, () => Ann.ChangeUploadAsync(begin with { Name = new("b.mp4"), LargestFile = Quota }, Stop));
+
+        Assert.Equal(
+            [new("a.mp4", Quota + 1, Now, RefusedFileReason.NoRoom), new("b.mp4", Quota + 1, Now, RefusedFileReason.TooLarge)],
+            (await BackupAsync()).RefusedFiles);
+        Assert.Equal(NoticeKind.PhotosRefused, await ClaimAsync());
+    });
+
+    [Theory, InlineData("a.mp4"), InlineData("a (2).mp4")]
+    public Task Longest_video_counts_as_a_backup_and_ends_its_refusal(string storedAs) => RunAsync(async () =>
+    {
+        var begin = new BeginUpload { Upload = new(First, "a"), Folder = CollectionId.Photos, Name = new("a.mp4"), Length = ContentReference.MaximumLength };
+        await Ann.ChangeUploadAsync(begin, Stop);
+        await NoteAsync("a.mp4", RefusedFileReason.Interrupted, begin.Length);
+        var chunk = await Ann.WriteChunkAsync(new Immutable<byte[]>(new byte[ContentReference.ChunkLength]), Stop);
+        var content = new ContentReference { Sha256 = chunk.Value, Length = ContentReference.MaximumLength, Chunks = [.. Enumerable.Repeat(chunk, 4096)] };
+
+        await Ann.ChangeAsync(_world.NewRequest(Photo(storedAs, 0) with { Body = null, Content = content, Upload = begin.Upload }), Stop);
+
+        Assert.Equal((Now, 0), ((await BackupAsync()).LastAt, (await BackupAsync()).RefusedFiles.Count));
     });
 
     [Fact]
