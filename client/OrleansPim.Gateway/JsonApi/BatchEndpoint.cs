@@ -140,6 +140,8 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
         catch (HttpRefusal refusal)
         {
             var largest = changes.Index().MaxBy(change => (change.Item as PutItem)?.Body?.Length ?? 0);
+            if (largest.Item is PutItem put)
+                PhotoAttempt.Announce(call.Http, call.Subscriber, call.Device, put.Collection, put.Name, put.Body?.Length);
             throw RefusedException.At(largest.Index, refusal);
         }
     }

@@ -44,6 +44,7 @@ internal sealed class ResumableUploadEndpoints(ResumableUploads uploads, LockGua
     public async Task<Ok<UploadModel>> BeginAsync(HttpContext http, [TextParameter(Key)] string key)
     {
         var (call, model) = (JsonCall.Of(http), await JsonBody.ReadAsync<UploadStartModel>(http, JsonApiLimits.SettingBytes, "upload"));
+        PhotoAttempt.AnnounceUnchecked(http, call.Subscriber, call.Device, model.Name, model.Length);
         var begin = new BeginUpload
         {
             Upload = new UploadId(call.Device, key),
@@ -52,6 +53,7 @@ internal sealed class ResumableUploadEndpoints(ResumableUploads uploads, LockGua
             Length = model.Length,
             Version = model.Version,
         };
+        PhotoAttempt.Announce(http, call.Subscriber, call.Device, begin.Folder.Value, begin.Name.Value, model.Length);
         return TypedResults.Ok(UploadModel.Of(await uploads.BeginAsync(call.Subscriber, begin, call.Cancellation)));
     }
 
@@ -64,6 +66,7 @@ internal sealed class ResumableUploadEndpoints(ResumableUploads uploads, LockGua
             throw HttpRefusal.BadRequest("The offset parameter must be a number of bytes.");
         DavEndpoint.CheckEncoding(http);
         var call = JsonCall.Of(http);
+        PhotoAttempt.AnnouncePiece(http, call.Subscriber, new UploadId(call.Device, key));
         var upload = await uploads.AppendAsync(http, call.Subscriber, new UploadId(call.Device, key), new UploadPiece { Offset = position });
         return TypedResults.Ok(UploadModel.Of(upload));
     }
@@ -77,6 +80,7 @@ internal sealed class ResumableUploadEndpoints(ResumableUploads uploads, LockGua
         var (call, condition) = (JsonCall.Of(http), UploadEndpoint.ReadCondition(http.Request.Headers));
         if (await RequireAsync(call, key) is not { Folder: { } folder, Name: { } name } upload)
             throw new HttpRefusal(Conflict, "The upload was begun through another protocol, and has no file name.");
+        PhotoAttempt.Announce(http, call.Subscriber, upload);
         locks.Check(call.Subscriber.Id, [new PutItem { Collection = folder, Name = name, ContentType = ItemUpload.UnknownType }]);
         var finish = new UploadFinish(folder, name)
         {

@@ -22,6 +22,8 @@ internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, Coll
         string? schedule)
     {
         var id = JsonParameters.ReadRequestId(Guid.TryParse(requestId, out var parsed) ? parsed : null);
+        if (RequestPurpose.IsForPhotos(http.Request))
+            PhotoAttempt.AnnounceUnchecked(http, JsonCall.Of(http).Subscriber, JsonCall.Of(http).Device, name, http.Request.ContentLength);
         var (target, item) = (CollectionAddress.Read(kind, collection), ChangeReader.CheckNew(CollectionAddress.ReadItem(name)));
         PhotoAttempt.Announce(http, JsonCall.Of(http).Subscriber, JsonCall.Of(http).Device, target, item, http.Request.ContentLength);
         var condition = ReadCondition(http.Request.Headers);

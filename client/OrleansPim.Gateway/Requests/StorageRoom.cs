@@ -73,7 +73,9 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
     /// <summary>The bytes that surely count against the quota of a change.</summary>
     /// <remarks>Photos do not count against contacts and calendars. A summary lacks their bytes, so the grain alone decides if there are any.</remarks>
     public static long LeastUseOf(SubscriberInfo info, CollectionKind kind) =>
-        kind != CollectionKind.Photos && info.Collections.Any(one => one is { Id.Kind: CollectionKind.Photos, ItemCount: > 0 }) ? 0 : info.Bytes;
+        kind == CollectionKind.Photos ? info.Bytes
+        : info.Collections.Any(one => one is { Id.Kind: CollectionKind.Photos, ItemCount: > 0 }) ? 0
+        : info.Bytes - (info.UploadBytes ?? 0);
 
     /// <summary>The answer to a body for which there is none.</summary>
     public HttpRefusal Refuse() => IsFileLimit ? HttpRefusal.TooLarge(Length) : Refusals.Translate(new ReachedLimit(LimitKind.Bytes, Present, Quota));

@@ -85,6 +85,9 @@ internal sealed class PhotoUpload(ItemWriter writer, ResumableUploads uploads, I
         var (subscriber, size) = (visit.Subscriber, ReadNumber(form, "size"));
         var key = SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{folder.Name}\n{name}\n{size}\n{form.Field("modified")}")));
         var id = new UploadId(visit.Author, Convert.ToHexStringLower(key));
+
+        // The page itself shows a refusal, with the status 200. So only a broken piece is listed, in case the page is closed before the file is whole.
+        PhotoAttempt.Announce(visit.Http, subscriber, visit.Device, folder, name, size);
         var upload = await subscriber.Uploads.FindAsync(id, visit.Cancellation);
         if (upload is { Stored: { } stored, Name: { } taken }
             && (await subscriber.GetItemAsync(folder, taken, visit.Cancellation))?.Info.ETag == stored.Outcomes[0].ETag)

@@ -60,7 +60,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         var result = await changes.RunAsync(request.RequestId, request.Device, Decide, arrivedAt, condemnationsSeen, cancellationToken);
         if (stored > 0)
             Count(ledger.Committed, request, stored - counted, result.IsCommitted);
-        await _backups.NoteAsync(request, result, cancellationToken);
+        await _backups.TryNoteAsync(PhotoBackupDecider.FindRefused(request, result), cancellationToken);
         return result;
 
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)

@@ -30,7 +30,7 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     public async Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken)
     {
         CheckLimit(request.Limit, ListRequest.MaximumLimit);
-        subscriber.Readers.AllowPhotoDevice(request.Collection.Kind == CollectionKind.Photos);
+        subscriber.Readers.AllowPhotoDevice(PhotoScope.Includes(request.Collection));
         return await ListAsync(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), request, cancellationToken);
     }
 
@@ -48,7 +48,7 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     public async Task<IReadOnlyList<Item?>> GetAsync(CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken)
     {
         CheckLimit(Math.Max(1, names.Count), ListRequest.MaximumLimit);
-        subscriber.Readers.AllowPhotoDevice(collection.Kind == CollectionKind.Photos);
+        subscriber.Readers.AllowPhotoDevice(PhotoScope.Includes(collection));
         return await GetAsync(await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken), collection, names, cancellationToken);
     }
 

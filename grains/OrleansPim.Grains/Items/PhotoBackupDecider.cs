@@ -14,7 +14,7 @@ internal static class PhotoBackupDecider
     /// <summary>How far the stored time of a device's last photo may be behind.</summary>
     public static readonly TimeSpan Precision = TimeSpan.FromHours(1);
 
-    /// <summary>How long a file keeps its reason, unless a temporary one gives way to a lasting one.</summary>
+    /// <summary>How long a file keeps its reason, unless a temporary or unspecific one gives way to a lasting one.</summary>
     public static readonly TimeSpan ReasonInterval = TimeSpan.FromDays(1);
 
     /// <summary>The bytes of an entry that stay free for what is added after <see cref="Amend"/>.</summary>
@@ -35,7 +35,7 @@ internal static class PhotoBackupDecider
             havePhotosRoom = !state.RefusedFiles.Exists(file => file.Reason == (int)RefusedFileReason.NoRoom && !arrived.Contains(file.Id));
         }
 
-        mutations.AddRange(StorageNotices.Follow(state, request, havePhotosRoom, time));
+        mutations.AddRange(StorageNotices.Follow(state, request, entry, havePhotosRoom, time));
         if (mutations.Count == 0)
             return;
 
@@ -52,6 +52,13 @@ internal static class PhotoBackupDecider
             ? new RefusedUpload(request.Device, put.Collection, put.Name, LengthOf(put), RefusedUpload.ReasonOf(limit.Kind))
             : null;
 
+    /// <summary>The file of a resumable upload that a limit has refused; <see langword="null"/> for another refusal, or if it has no name yet.</summary>
+    public static RefusedUpload? FindRefused(StoredUpload upload, ChangeRefusal refusal) => (upload.Folder, refusal.Limit) is ({ } folder, { } limit)
+        ? new RefusedUpload(
+            new DeviceId(upload.Id.Device), folder.ToId(), new ItemName(upload.Name), upload.HasLength ? upload.Length : null,
+            RefusedUpload.ReasonOf(limit.Kind))
+        : null;
+
     /// <inheritdoc cref="IPhotoBackupGrain.NoteRefusedUploadAsync"/>
     public static Decision<bool> DecideRefusal(SubscriberState state, RefusedUpload upload, DateTimeOffset time)
     {
@@ -60,10 +67,14 @@ internal static class PhotoBackupDecider
             && (upload.Length is null ? item.Length > 0 : item.Length == upload.Length);
         if (isStored || !state.Devices.ContainsKey(upload.Device.Value))
             return Decision<bool>.Nothing(state.IsNoticeDue);
-        var entry = new EntryContent { Mutations = { StorageNotices.Follow(state, upload, time) } };
+        var (entry, file) = (new EntryContent(), ToStored(upload, time));
+        var isNews = IsNews(state, file);
+
+        // Only a listed file keeps the notice. Without one, the next photo would end it, and the next retry would send it again.
+        if (isNews || state.RefusedFiles.Exists(listed => listed.Reason == file.Reason))
+            entry.Mutations.AddRange(StorageNotices.Follow(state, upload, time));
         var isNoticeDue = state.IsNoticeDue || entry.Mutations.Count > 0;
-        var file = ToStored(upload, time);
-        if (IsNews(state, file))
+        if (isNews)
             entry.Mutations.Add(ToMutation(new PhotoBackupChanged { Device = file.Device, RemovedFiles = { file.Id }, AddedFile = file }));
         return entry.Mutations.Count == 0 ? Decision<bool>.Nothing(isNoticeDue) : Decision<bool>.Commit(entry, _ => isNoticeDue);
     }
@@ -89,10 +100,10 @@ internal static class PhotoBackupDecider
         request.Batch is null ? state.Devices.GetValueOrDefault(request.Device.Value) : null;
 
     // Phones reuse names such as IMG_0001.JPG. So a file from another device or in another folder counts only if its size is the same too.
-    // File managers create an empty file before they send its bytes, which is no arrival.
+    // File managers create an empty file before they send its bytes, which is no arrival. An upload may be stored under another name than it began with.
     private static List<ulong> FindArrived(SubscriberState state, DeviceId sender, List<PutItem> photos) =>
     [
-        .. state.RefusedFiles.Where(file => photos.Exists(put => put.Name.Value == file.Name
+        .. state.RefusedFiles.Where(file => photos.Exists(put => (put.Name.Value == file.Name || UploadTable.FindEndedBy(state, put)?.Name == file.Name)
             && ((file.HasLength && file.Length == LengthOf(put)) || (LengthOf(put) > 0 && file.Id == IdOf(sender, put.Collection, put.Name)))))
             .Select(file => file.Id),
     ];
@@ -104,7 +115,8 @@ internal static class PhotoBackupDecider
         if (state.RefusedFiles.Find(other => other.Id == file.Id) is not { } listed)
             return true;
         var (known, next) = (listed.ToContract(), file.ToContract());
-        return known.Reason != next.Reason && ((known.IsTemporary && !next.IsTemporary) || next.At - known.At >= ReasonInterval);
+        var isVague = known.IsTemporary || known.Reason == RefusedFileReason.Invalid;
+        return known.Reason != next.Reason && ((isVague && !next.IsTemporary) || next.At - known.At >= ReasonInterval);
     }
 
     private static StoredRefusedFile ToStored(RefusedUpload upload, DateTimeOffset time)

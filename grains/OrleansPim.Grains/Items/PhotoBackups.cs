@@ -22,6 +22,7 @@ internal sealed class PhotoBackups(SubscriberLedger subscriber, SubscriberChange
     /// <inheritdoc cref="IPhotoBackupGrain.NoteRefusedUploadAsync"/>
     public async Task<bool> NoteAsync(RefusedUpload upload, CancellationToken cancellationToken)
     {
+        subscriber.Readers.AllowPhotoDevice(upload.Device == CallContext.Current.Credential?.Device);
         var requestId = NewRequest();
         ChangeRules.Check(requestId, upload.Device);
         ChangeRules.Check(upload.Folder);
@@ -35,10 +36,10 @@ internal sealed class PhotoBackups(SubscriberLedger subscriber, SubscriberChange
             : await changes.RunAsync(requestId, upload.Device, (current, time) => PhotoBackupDecider.DecideRefusal(current, upload, time), cancellationToken);
     }
 
-    /// <summary>Lists the photo of a request that a limit has refused. A failure does not replace that refusal.</summary>
-    public async ValueTask NoteAsync(ChangeRequest request, ChangeResult result, CancellationToken cancellationToken)
+    /// <summary>Lists a photo that a limit has refused, if there is one. A failure does not replace that refusal.</summary>
+    public async ValueTask TryNoteAsync(RefusedUpload? upload, CancellationToken cancellationToken)
     {
-        if (!subscriber.Settings.Regions.RequiresReader6 || PhotoBackupDecider.FindRefused(request, result) is not { } upload)
+        if (!subscriber.Settings.Regions.RequiresReader6 || upload is null)
             return;
         try
         {

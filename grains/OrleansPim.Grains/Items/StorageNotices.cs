@@ -13,23 +13,21 @@ internal static class StorageNotices
     /// <summary>The mutations that go with an accepted request.</summary>
     /// <param name="state">The state before the request.</param>
     /// <param name="request">The request.</param>
+    /// <param name="entry">Its entry.</param>
     /// <param name="havePhotosRoom">Whether it stores a photo, and no file remains that was refused for lack of room.</param>
     /// <param name="time">The time of the entry.</param>
-    public static IEnumerable<Mutation> Follow(SubscriberState state, ChangeRequest request, bool havePhotosRoom, DateTimeOffset time)
+    public static IEnumerable<Mutation> Follow(SubscriberState state, ChangeRequest request, EntryContent entry, bool havePhotosRoom, DateTimeOffset time)
     {
         if (state.QuotaOr(request.Quota) is not { } quota)
             yield break;
         var (level, margin) = ((long)((Int128)quota * AccountNotice.AlmostFullPercent / 100), quota / 10);
         var (known, hasRoom) = (state.FindNotice(NoticeKind.StorageAlmostFull), state.Bytes < level - margin);
-        if ((known is null || hasRoom) && request.Changes.Any(IsAboveLevel))
+        if ((known is null || hasRoom) && EndsAbove(state, request, entry, level))
             yield return NoticeState.Raise(state, NoticeKind.StorageAlmostFull, time);
         else if (known is not null && hasRoom)
             yield return NoticeState.End(NoticeKind.StorageAlmostFull);
         if (state.FindNotice(NoticeKind.PhotosRefused) is { } refused && (havePhotosRoom || state.Bytes <= refused.UsedBytes - margin))
             yield return NoticeState.End(NoticeKind.PhotosRefused);
-
-        bool IsAboveLevel(Change change) =>
-            change is not (DeleteItem or DeleteCollection) && state.Bytes + (change is PutItem put ? put.Content?.Length ?? put.Body!.Length : 0) > level;
     }
 
     /// <summary>The mutations that go with a refused file.</summary>
@@ -37,4 +35,11 @@ internal static class StorageNotices
         upload.Reason == RefusedFileReason.NoRoom && state.FindNotice(NoticeKind.PhotosRefused) is null
             ? [NoticeState.Raise(state, NoticeKind.PhotosRefused, time)]
             : [];
+
+    // Only the result tells what a photo adds: it may replace one, or equal one. Far from the level, the entry need not be applied twice.
+    private static bool EndsAbove(SubscriberState state, ChangeRequest request, EntryContent entry, long level) =>
+        !request.Changes.All(change => change is DeleteItem or DeleteCollection)
+        && state.Bytes + entry.Mutations.Sum(mutation => mutation.ItemPut?.Item.Length ?? 0) > level
+        && entry.Mutations.Where(mutation => mutation is { SchedulingChanged: null, UploadsChanged: null })
+            .Aggregate(state, (current, mutation) => EntryTransition.Apply(current, mutation, new EntryStamp(state.Sequence + 1, 0))).Bytes > level;
 }

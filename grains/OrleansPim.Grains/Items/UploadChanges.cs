@@ -30,7 +30,8 @@ internal sealed class UploadChanges(SubscriberLedger subscriber, SubscriberChang
     public async Task<UploadResult> RunAsync(UploadChange change, CancellationToken cancellationToken)
     {
         UploadRules.Check(change);
-        subscriber.Readers.AllowPhotoDevice(change.Upload.Device == CallContext.Current.Credential?.Device);
+        subscriber.Readers.AllowPhotoDevice(
+            change.Upload.Device == CallContext.Current.Credential?.Device && PhotoScope.Includes((change as BeginUpload)?.Folder ?? CollectionId.Photos));
         var (requestId, arrivedAt) = (new RequestId(subscriber.Settings.Ids.NextId()), subscriber.Settings.Time.GetTimestamp());
         ChangeRules.Check(requestId, change.Upload.Device);
         if (!subscriber.Settings.Regions.RequiresReader6)
@@ -43,14 +44,15 @@ internal sealed class UploadChanges(SubscriberLedger subscriber, SubscriberChang
         long? condemnationsSeen = record is { Chunks.Count: > 0 } ? ledger.Condemnations : null;
         if (condemnationsSeen is { } seen)
             await chunks.EnsureAsync(record!.Chunks.Select(ContentChunks.Parse), seen, cancellationToken);
-        var spend = (Action?)null;
+        var (spend, refused) = ((Action?)null, (RefusedUpload?)null);
         var result = await changes.RunAsync(requestId, change.Upload.Device, Decide, arrivedAt, condemnationsSeen, cancellationToken);
         spend?.Invoke();
+        await new PhotoBackups(subscriber, changes).TryNoteAsync(refused, cancellationToken);
         return result;
 
         Decision<UploadResult> Decide(SubscriberState state, DateTimeOffset time)
         {
-            spend = null;
+            (spend, refused) = (null, null);
             try
             {
                 return DecideChange(state, time);
@@ -71,7 +73,11 @@ internal sealed class UploadChanges(SubscriberLedger subscriber, SubscriberChang
             {
                 var trial = NewTrial(change, upload, requestId);
                 if (FindRefusal(after, upload, trial, time) is { } refusal)
+                {
+                    refused = PhotoBackupDecider.FindRefused(upload, refusal);
                     return Decision<UploadResult>.Nothing(new UploadResult(null, refusal));
+                }
+
                 spend = () => items.SpendOnUpload(after, trial, mutation?.CalculateSize() ?? 0, record);
             }
 

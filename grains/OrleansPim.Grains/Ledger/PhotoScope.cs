@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -17,27 +18,36 @@ internal static class PhotoScope
     public static InvalidException RemovalRefusal() => new(InvalidReason.NotAuthorized, "This password can add photos, but cannot delete or replace them.");
 
     /// <summary>Whether a change names only photo folders.</summary>
-    public static bool Covers(Change change) => change.Collection.Kind == CollectionKind.Photos
-        && change is not (MoveItem { Destination.Kind: not CollectionKind.Photos } or TransferCollection { Destination.Kind: not CollectionKind.Photos });
+    public static bool Covers(Change change) =>
+        Includes(change.Collection) && Includes((change as MoveItem)?.Destination ?? (change as TransferCollection)?.Destination ?? change.Collection);
+
+    /// <summary>Whether a collection is a photo folder. The import log is none: nothing shows it, so a photo that is moved there would be gone.</summary>
+    public static bool Includes(CollectionId id) => id is { Kind: CollectionKind.Photos, Name: not null } && !FolderTree.Contains(CollectionId.ImportLog, id);
 
     /// <summary>Whether a credential is of a device that reaches only photos, according to its subscriber's information.</summary>
     public static bool Limits(CallerCredential credential, SubscriberInfo info) =>
         info.Devices.Any(device => credential.IsOf(device) && device.Scope != DeviceScope.Everything);
 
-    /// <summary>Whether an entry deletes a photo or a folder, gives a photo other bytes, or replaces a property of ours, such as a caption.</summary>
+    /// <summary>Whether an entry deletes a photo or a folder, gives a photo other bytes, or changes a record, an album or another property of ours.</summary>
     /// <remarks>Each is judged after those before it, so a photo cannot be moved and then overwritten.</remarks>
     public static bool LosesPhoto(SubscriberState state, IReadOnlyList<Mutation> mutations)
     {
-        var stamp = new EntryStamp(state.Sequence + 1, 0);
+        var (stamp, records) = (new EntryStamp(state.Sequence + 1, 0), state.Records);
         foreach (var mutation in mutations)
         {
             var after = EntryTransition.Apply(state, mutation, stamp);
             var (key, name) = (mutation.ItemPut?.Key ?? mutation.ItemMoved?.Destination, mutation.ItemPut?.Item.Name ?? mutation.ItemMoved?.DestinationName);
 
-            // File managers create an empty file before they send its bytes.
-            if (key is not null && Find(state, key, name!) is { Length: > 0 } before && ItemTag.Of(before) != ItemTag.Of(Find(after, key, name!)!))
+            // File managers create an empty file before they send its bytes. A copy of equal bytes would still replace the record.
+            if (key is not null && Find(state, key, name!) is { Length: > 0 } before
+                && (mutation.ItemMoved is not null || ItemTag.Of(before) != ItemTag.Of(Find(after, key, name!)!)))
+            {
                 return true;
-            if (after.ItemCount < state.ItemCount || after.Collections.Count < state.Collections.Count || ReplacesProperty(state, mutation))
+            }
+
+            if (after.ItemCount < state.ItemCount || after.Collections.Count < state.Collections.Count)
+                return true;
+            if (ReplacesProperty(state, mutation) || AddsRecord(state, mutation, records))
                 return true;
             state = after;
         }
@@ -70,6 +80,15 @@ internal static class PhotoScope
     {
         { ItemPropertiesSet: { } set } => Replaces(Find(state, set.Key, set.Name)?.Properties, set.Changes),
         { CollectionPropertiesSet: { } set } => Replaces(state.FindCollection(set.Key.ToId())?.Stored.Properties, set.Changes),
+        _ => false,
+    };
+
+    // A new fact can hide a photo or give it another date. Only the record that the owner gave an equal photo may be passed on.
+    private static bool AddsRecord(SubscriberState state, Mutation mutation, PhotoRecords records) => mutation switch
+    {
+        { ItemPropertiesSet: { } set } => set.Changes.Any(change => change.HasValue && PhotoPropertyNames.Contains(change.Name)
+            && !records.Find(ItemTag.Of(Find(state, set.Key, set.Name)!)).Any(known => known.Name == change.Name && known.Value == change.Value)),
+        { CollectionPropertiesSet: { } set } => set.Changes.Any(change => PhotoPropertyNames.Contains(change.Name)),
         _ => false,
     };
 

@@ -35,7 +35,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
     /// </remarks>
     public async Task<SyncPage?> AnswerAsync(SyncRequest request, CancellationToken cancellationToken)
     {
-        subscriber.Readers.AllowPhotoDevice(request.Collection.Kind == CollectionKind.Photos);
+        subscriber.Readers.AllowPhotoDevice(PhotoScope.Includes(request.Collection));
         var state = await ReadStateAsync(request, cancellationToken);
         holds?.NoteRequest(state, request);
         if (request.Epoch is { } epoch && (request.IsUnproven || FormerEpochs.IsFurtherUnrelated(state, epoch)))

@@ -54,7 +54,7 @@ public sealed class RefusedPhotoRouteTests(AccountHost host) : IClassFixture<Acc
         let method = route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods[0] ?? "*"
         let name = $"{method} {route.RoutePattern.RawText}"
         where route.Metadata.GetMetadata<RouteLimits>() is { StreamsFiles: true } or { BodyBytes: > MiB }
-            || (name.Contains("upload", StringComparison.Ordinal) && method is not ("GET" or "DELETE"))
+            || (name.Contains("upload", StringComparison.Ordinal) && method is not ("GET" or "HEAD" or "DELETE"))
         orderby name
         select name,
         Failures.Keys.Select(name => name.Split(',')[0]).Concat(WithoutBackups).Distinct().Order());

@@ -123,10 +123,8 @@ internal sealed class DavEndpoint(
 
     private async ValueTask<DavCall> NewCallAsync(HttpContext http, AuthenticatedDevice device)
     {
-        var target = TargetOf(http);
-        var mount = FilesMount.Find(target, device);
-        Func<string, DavPath> parse = MakesSomething(http.Request.Method) ? DavPath.ParseNew : DavPath.Parse;
-        var path = target == "*" ? new DavPath(DavPathKind.Root) : mount?.ParseTarget(target, parse) ?? parse(target);
+        var mount = FilesMount.Find(TargetOf(http), device);
+        var path = ParseTarget(http, device, mount);
         if (mount is not null)
             CheckedRequest.Of(http)?.SetOwner(device.Subscriber);
 
@@ -144,6 +142,21 @@ internal sealed class DavEndpoint(
         }
 
         return new DavCall(http, path, subscriber, device.Device) { Mount = mount, Scope = device.Scope };
+    }
+
+    private DavPath ParseTarget(HttpContext http, AuthenticatedDevice device, FilesMount? mount)
+    {
+        var (request, target) = (http.Request, TargetOf(http));
+        Func<string, DavPath> parse = MakesSomething(request.Method) ? DavPath.ParseNew : DavPath.Parse;
+        try
+        {
+            return target == "*" ? new DavPath(DavPathKind.Root) : mount?.ParseTarget(target, parse) ?? parse(target);
+        }
+        catch (HttpRefusal) when (HttpMethods.IsPut(request.Method) && RequestPurpose.IsForPhotos(request) && mount?.Root != FilesMount.Entrance)
+        {
+            PhotoAttempt.AnnounceUrl(http, credentials.Bind(http, device.ToCredential()), device.Device, target, request.ContentLength);
+            throw;
+        }
     }
 
     private static bool MakesSomething(string method) => method is "PUT" or "MKCOL" or "MKCALENDAR" or "LOCK";

@@ -47,6 +47,17 @@ internal sealed class ChunkedUploads(ResumableUploads uploads, LockGuard locks)
             ? new DavCall(call.Http, file, call.Subscriber, call.Device) { Mount = call.Mount, Scope = call.Scope }
             : throw HttpRefusal.Forbidden("The destination must be the address of a file.");
 
+    // Some apps name the file only in their last request. A chunk is not refused for a Destination that is not valid.
+    private static void Announce(DavCall call, long? length)
+    {
+        if (call.Http.Request.Headers["Destination"].ToString() is not { Length: > 0 } url)
+            return;
+        if (DavPath.TryParse(call.ToOwn(url.Trim()), out var file) is null && file.Kind == DavPathKind.Item)
+            PhotoAttempt.Announce(call.Http, call.Subscriber, call.Device, file.Collection, file.Item, length);
+        else
+            PhotoAttempt.AnnounceUrl(call.Http, call.Subscriber, call.Device, url, length);
+    }
+
     private static HttpRefusal Gap(string part) =>
         new(StatusCodes.Status409Conflict, $"Chunk {part} does not follow the chunks that have arrived. List them, and continue after the last one.");
 
@@ -99,6 +110,7 @@ internal sealed class ChunkedUploads(ResumableUploads uploads, LockGuard locks)
     private async Task BeginAsync(DavCall call, UploadId id)
     {
         var begin = new BeginUpload { Upload = id, Length = ReadTotal(call) };
+        Announce(call, begin.Length);
         if (call.Http.Request.Headers.ContainsKey("Destination"))
         {
             var file = AtDestination(call);
@@ -112,17 +124,38 @@ internal sealed class ChunkedUploads(ResumableUploads uploads, LockGuard locks)
 
     private async Task AppendAsync(DavCall call, UploadId id, string part)
     {
+        var total = ReadTotal(call);
+        PhotoAttempt.AnnouncePiece(call.Http, call.Subscriber, id);
+        Announce(call, total);
         DavEndpoint.CheckEncoding(call.Http);
-        CheckPlace(call, await RequireAsync(call, id), part);
-        await uploads.AppendAsync(call.Http, call.Subscriber, id, new UploadPiece { Part = part, FileLength = ReadTotal(call) });
+        var upload = await RequireAsync(call, id);
+        PhotoAttempt.Announce(call.Http, call.Subscriber, upload with { Length = upload.Length ?? total });
+        CheckPlace(call, upload, part);
+        try
+        {
+            await uploads.AppendAsync(call.Http, call.Subscriber, id, new UploadPiece { Part = part, FileLength = total });
+        }
+        catch (HttpRefusal refusal) when (refusal.Reached == LimitKind.Bytes && (upload.Length ?? total) is null)
+        {
+            // Without a length, the file was not refused before it had taken all the room. It would keep that from every other photo until it expires.
+            await call.Subscriber.Uploads.CancelAsync(id, CancellationToken.None);
+            throw;
+        }
+
         call.Answer(StatusCodes.Status201Created);
     }
 
     private async Task FinishAsync(DavCall call, UploadId id)
     {
-        var (file, request, total) = (AtDestination(call), call.Http.Request, ReadTotal(call));
-        if (total is null && await RequireAsync(call, id) is { Offset: 0 })
-            throw new HttpRefusal(StatusCodes.Status409Conflict, "No chunk of this upload has arrived.");
+        var (request, total) = (call.Http.Request, ReadTotal(call));
+        Announce(call, total);
+        var file = AtDestination(call);
+        if (total is null)
+        {
+            var arrived = (await RequireAsync(call, id)).Offset;
+            Announce(call, arrived > 0 ? arrived : throw new HttpRefusal(StatusCodes.Status409Conflict, "No chunk of this upload has arrived."));
+        }
+
         await locks.CheckAsync(file);
         var condition = await WriteCondition.ReadAsync(file);
         var finish = new UploadFinish(file.Path.Collection, file.Path.Item)
