@@ -28,17 +28,18 @@ public sealed class RefusedPhotoRouteTests(AccountHost host) : IClassFixture<Acc
         [$"{Remote}, file"] = ("a.mp4 Invalid", (_, app) => app.SendAsync("PUT", $"{app.Files()}missing/a.mp4", "video")),
         [$"{Remote}, name"] = ($"{new string('ä', 127)} Invalid", (_, app) => BeginChunksAsync(app, Uri.EscapeDataString(new string('ä', 200)))),
         [$"{Remote}, begin"] = ("a.mp4 Invalid", (_, app) => BeginChunksAsync(app, "missing/a.mp4")),
-        [$"{Remote}, chunk"] = ("a.mp4 Interrupted", (gateway, app) => Then(BeginChunksAsync(app), () => BreakAsync(gateway, app, $"PUT {Chunks(app)}/1"))),
-        [$"{Remote}, gap"] = ("a.mp4 Interrupted", (_, app) => Then(BeginChunksAsync(app), () => app.SendAsync("PUT", $"{Chunks(app)}/7", "video"))),
+        [$"{Remote}, chunk"] =
+            ("a.mp4 Interrupted", (gateway, app) => ThenAsync(BeginChunksAsync(app), () => BreakAsync(gateway, app, $"PUT {Chunks(app)}/1"))),
+        [$"{Remote}, gap"] = ("a.mp4 Interrupted", (_, app) => ThenAsync(BeginChunksAsync(app), () => app.SendAsync("PUT", $"{Chunks(app)}/7", "video"))),
         [$"{Remote}, expired"] = ("a.mp4 Interrupted", (_, app) => FinishChunksAsync(app)),
         [$"PUT {Api}/content, file"] = ("a.mp4 Interrupted", (gateway, app) => BreakAsync(gateway, app, $"PUT {Content(app)}a.mp4")),
         [$"PUT {Api}/content, name"] = ("a?.mp4 Invalid", (_, app) => app.SendAsync("PUT", $"{Content(app)}a%0A.mp4", "video")),
         [$"PUT {Api}/uploads/{{key}}, folder"] = ("a.mp4 Invalid", (_, app) => BeginAsync(app, 5, "missing")),
         [$"PATCH {Api}/uploads/{{key}}, piece"] =
-            ("a.mp4 Interrupted", (gateway, app) => Then(BeginAsync(app, 5), () => BreakAsync(gateway, app, $"PATCH {Upload(app)}?offset=0"))),
+            ("a.mp4 Interrupted", (gateway, app) => ThenAsync(BeginAsync(app, 5), () => BreakAsync(gateway, app, $"PATCH {Upload(app)}?offset=0"))),
         [$"POST {Api}/uploads/{{key}}/finish, early"] =
-            ("a.mp4 Interrupted", (_, app) => Then(BeginAsync(app, 5), () => app.SendAsync("POST", $"{Upload(app)}/finish"))),
-        [$"POST {Api}/changes, full"] = ("a.mp4 NoRoom", (_, app) => Then(PutAsync(app, $"{app.Photos}b.mp4", 12 * MiB), () => SendBatchAsync(app))),
+            ("a.mp4 Interrupted", (_, app) => ThenAsync(BeginAsync(app, 5), () => app.SendAsync("POST", $"{Upload(app)}/finish"))),
+        [$"POST {Api}/changes, full"] = ("a.mp4 NoRoom", (_, app) => ThenAsync(PutAsync(app, $"{app.Photos}b.mp4", 12 * MiB), () => SendBatchAsync(app))),
         [$"{Form}, piece"] = ("a.mp4 Interrupted", BreakFormAsync),
     };
 
@@ -119,7 +120,7 @@ public sealed class RefusedPhotoRouteTests(AccountHost host) : IClassFixture<Acc
 
     private static string Content(Phone app) => $"{Family.Api(app)}/content?kind=photos&collection=&requestId={Guid.NewGuid()}&name=";
 
-    private static async Task Then(Task<Answer> first, Func<Task> next)
+    private static async Task ThenAsync(Task<Answer> first, Func<Task> next)
     {
         (await first).EnsureSuccess();
         await next();
