@@ -223,8 +223,8 @@ public sealed class RouteLimitTests(GatewayHost host)
           GET /tasks
           GET /tasks/{collection}/{item}
           POST /api/v1/subscribers/{id}/devices/{device}/reinstate
-          POST /api/v1/subscribers/{id}/uploads/{key}/finish
           POST /api/v1/subscribers/{id}/photo-backups/{device}/dismiss
+          POST /api/v1/subscribers/{id}/uploads/{key}/finish
           PUT /api/v1/subscribers/{id}/invitations/blocked
         """;
 

@@ -43,7 +43,7 @@ public sealed class ImportLimitTests : IAsyncLifetime
     {
         using var slow = SlowClient.Of(_host, await _host.NewPhoneAsync("ann"));
 
-        Assert.Equal(413, (await slow.BeginAsync(Api, Zip, (2 * GiB) + 1)).Status);
+        Assert.Equal(413, (await slow.BeginAsync(Api, Zip, (5 * GiB) + 1)).Status);
     }
 
     [Fact]
