@@ -133,7 +133,7 @@ def apply(kept, mutation):
             if not change[3]:
                 del kept[one]
             kept[target[0], target[1] + one[1][len(top[1]):]] = {} if change[4] else items
-    elif kind not in (1, 2, 3, 6, 10, 11, 13, 210, 230, 231):  # devices, properties, pending invitations, unfinished uploads and notices are in no file
+    elif kind not in (1, 2, 3, 6, 10, 11, 13, 210, 230, 231, 240):  # devices, properties, invitations, unfinished uploads and notices are in no file
         raise ValueError(f"a newer release wrote a change of kind {kind}: use its unpack.py")
 
 

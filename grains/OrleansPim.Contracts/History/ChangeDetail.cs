@@ -37,4 +37,8 @@ public sealed record ChangeDetail
     /// <summary>Gets the first albums that a change of the root photo folder affected, or <see langword="null"/> if it affected none.</summary>
     [Id(7)]
     public IReadOnlyList<AlbumChange>? Albums { get; init; }
+
+    /// <summary>Gets a value indicating whether the photo is hidden now, or was when it was deleted. Do not show a picture of it.</summary>
+    [Id(8)]
+    public bool IsHidden { get; init; }
 }

@@ -159,6 +159,8 @@ internal sealed record StoredChange(StoredVersion? Before, StoredVersion? After)
         After = After?.Item?.ToItem(After.Place.Collection, withBody: true),
         FormerDisplayName = Before?.DisplayName,
         IsBack = Removed?.IsIn(now) ?? false,
+        IsHidden = Newest is { Kind: ItemKind.Photo, Item: { } photo }
+            && (now.Records.IsHidden(ItemTag.Of(photo)) || PhotoRecords.Hide(StoredVersion.At(now, Newest.Place)?.Item!.Properties)),
         Albums = Newest.Place == new RestoreDifference(CollectionId.Photos, Item: null) && FindAlbums() is [_, ..] albums ? albums : null,
     };
 

@@ -58,9 +58,12 @@ internal sealed class UndoPlan
     };
 
     /// <summary>Whether the undo adds bytes, and leaves the subscriber above a quota.</summary>
-    public bool Exceeds(long quota) =>
-        Changes.Sum(change => (change.After?.Item?.Length ?? 0) - (change.Before?.Item?.Length ?? 0)) is > 0 and var growth
-        && Changes.Max(change => _now.BytesAgainst(change.Newest.Place.Collection.Kind)) + growth > quota;
+    public bool Exceeds(long quota)
+    {
+        var copies = Changes.Aggregate(_now.Copies, (sum, change) => sum.Replace(change.Newest.Place.Collection, change.Before?.Item, change.After?.Item));
+        var growth = Changes.Sum(change => (change.After?.Item?.Length ?? 0) - (change.Before?.Item?.Length ?? 0)) - (copies.Bytes - _now.Copies.Bytes);
+        return growth > 0 && Changes.Max(change => _now.BytesAgainst(change.Newest.Place.Collection.Kind)) + growth > quota;
+    }
 
     private bool IsPaused(CollectionState collection) =>
         collection.Items.Items.Any(item => RestoreAudience.WouldExpose(_now, collection, collection, item, Scope));

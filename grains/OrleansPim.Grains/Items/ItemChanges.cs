@@ -88,7 +88,11 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         {
             var objection = amendment?.Amend(before, entry);
             if (objection is null && subscriber.Settings.Regions.RequiresReader6)
+            {
+                PhotoPuts.KeepRecords(before, entry);
                 PhotoBackupDecider.Amend(before, request, time, entry);
+            }
+
             return objection;
         }
     }

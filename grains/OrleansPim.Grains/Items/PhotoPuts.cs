@@ -1,12 +1,16 @@
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Items;
 
 /// <summary>Keeps a photo's date and record when an app uploads it again, under its own name or under another. Pure.</summary>
-/// <remarks>It only adds what every version applies alike, and what <see cref="RequestEffects"/> allows for a put.</remarks>
+/// <remarks><see cref="Complete"/> only adds what every version applies alike, and what <see cref="RequestEffects"/> allows for a put.</remarks>
 internal static class PhotoPuts
 {
+    /// <summary>The bytes of an entry that stay free for its result, its batch and the end of an upload.</summary>
+    private const int Slack = 2 * 1024;
+
     /// <summary>Completes the step of a change that is otherwise decided.</summary>
     /// <param name="state">The state before the change.</param>
     /// <param name="request">Its request. A batch may have no room for further mutations, and its author knows the records.</param>
@@ -25,9 +29,34 @@ internal static class PhotoPuts
         set.Changes.AddRange(state.Records.Find(ItemTag.Of(photo)).Select(property => new PropertyChange { Name = property.Name, Value = property.Value }));
 
         // The upload matters more than the record. The request's own properties come last, and so win.
-        var fits = step.Mutations.Sum(mutation => mutation.CalculateSize()) + set.CalculateSize() <= ChangeRequest.MaximumStoredBytes
-            && state.PropertyBytes + set.CalculateSize() <= SubscriberLimits.PropertyBytes;
+        var length = step.Mutations.Sum(mutation => mutation.CalculateSize()) - LongContent.LengthIn(photo) + set.CalculateSize();
+        var fits = length + Slack <= Entry.MaximumContentLength && state.PropertyBytes + set.CalculateSize() <= SubscriberLimits.PropertyBytes;
         return set.Changes.Count > 0 && fits ? step with { Mutations = [put, new Mutation { ItemPropertiesSet = set }, .. step.Mutations.Skip(1)] } : step;
+    }
+
+    /// <summary>Lets an entry keep the records of the photos that it deletes or replaces. Only after the upgrade to 0.6.0 is finalized.</summary>
+    /// <param name="state">The state before the entry.</param>
+    /// <param name="entry">The entry of an accepted request.</param>
+    public static void KeepRecords(SubscriberState state, EntryContent entry)
+    {
+        if (!entry.Mutations.SelectMany(RemovedBy).Any(PhotoRecords.HasRecord))
+            return;
+        var kept = new Mutation { PhotoRecordsKept = new PhotoRecordsKept() };
+        var length = entry.CalculateSize() - entry.Mutations.Max(mutation => LongContent.LengthIn(mutation.ItemPut?.Item));
+        if (length + (2 * kept.CalculateSize()) <= Entry.MaximumContentLength)
+            entry.Mutations.Add(kept);
+
+        IEnumerable<StoredItem?> RemovedBy(Mutation mutation) => mutation switch
+        {
+            { ItemDeleted: { } deletion } => [Find(deletion.Key, deletion.Name)],
+            { ItemPut: { } put } => [Find(put.Key, put.Item.Name)],
+            { ItemMoved: { } move } => [Find(move.Destination, move.DestinationName)],
+            { CollectionDeleted.Key: { Kind: (int)CollectionKind.Photos } key } =>
+                FolderTree.Of(state, key.ToId()).SelectMany(folder => folder.Items.WithProperties).Cast<StoredItem?>(),
+            _ => [],
+        };
+
+        StoredItem? Find(CollectionKey key, string name) => key.Kind == (int)CollectionKind.Photos ? state.FindCollection(key.ToId())?.Items.Find(name) : null;
     }
 
     private static void KeepDates(StoredItem photo, StoredItem? existing, EntryStamp stamp)

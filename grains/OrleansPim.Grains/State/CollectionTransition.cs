@@ -15,19 +15,20 @@ internal static class CollectionTransition
         return state.With(new CollectionState(stored, ItemIndex.Empty)) with { Size = state.Size + StateSize.Of(stored) };
     }
 
-    public static SubscriberState Delete(SubscriberState state, CollectionDeleted mutation)
+    public static SubscriberState Delete(SubscriberState state, CollectionDeleted mutation, EntryStamp stamp)
     {
         var id = StoredShape.Check(mutation.Key).ToId();
-        return Delete(state, id) with { Copies = state.Copies.Remove(FolderTree.Of(state, id)) };
+        return Delete(state, id, stamp) with { Copies = state.Copies.Remove(FolderTree.Of(state, id)) };
     }
 
-    private static SubscriberState Delete(SubscriberState state, CollectionId id)
+    private static SubscriberState Delete(SubscriberState state, CollectionId id, EntryStamp stamp)
     {
         var gone = FolderTree.Of(state, id).ToArray();
         return state with
         {
             Collections = state.Collections.RemoveRange(gone.Select(collection => collection.Id)),
             Size = gone.Aggregate(state.Size, static (left, collection) => left - StateSize.Of(collection)),
+            Records = state.Records.Remove(gone, stamp),
         };
     }
 
@@ -44,7 +45,7 @@ internal static class CollectionTransition
             throw new CorruptReplicasException($"Entry {stamp.Sequence} moves a collection without its items.");
         var tree = mutation.WithoutItems ? [source with { Items = ItemIndex.Empty }] : FolderTree.Of(state, source.Id).ToArray();
         if (!mutation.Copy)
-            state = FolderTombstone.Bury(Delete(state, source.Id), source.Id, stamp);
+            state = FolderTombstone.Bury(Delete(state, source.Id, stamp with { KeepsPhotoRecords = false }), source.Id, stamp);
         foreach (var collection in tree)
             state = Place(state, collection, FolderTree.Renamed(collection.Id, source.Id, target), mutation.Copy, stamp);
         return StoredShape.Check(mutation.Copy ? state with { Copies = state.Copies.Add(tree) } : state);
@@ -59,7 +60,7 @@ internal static class CollectionTransition
         stored.Sequence = stamp.Sequence;
         stored.SyncFloor = 0;
         var placed = new CollectionState(stored, collection.Items.ForgetTombstones(long.MaxValue));
-        return state.With(placed) with { Size = state.Size + StateSize.Of(placed) };
+        return state.With(placed) with { Size = state.Size + StateSize.Of(placed), Records = state.Records.Add(placed) };
     }
 
     public static SubscriberState SetProperties(SubscriberState state, CollectionPropertiesSet mutation, EntryStamp stamp)

@@ -11,12 +11,16 @@ internal static class EntryTransition
     public static SubscriberState Apply(SubscriberState state, Entry entry)
     {
         var content = Parse(entry);
-        var stamp = new EntryStamp(entry.Sequence, entry.Time.ToUnixTimeMilliseconds());
+        var stamp = new EntryStamp(entry.Sequence, entry.Time.ToUnixTimeMilliseconds())
+        {
+            KeepsPhotoRecords = content.Mutations.Any(mutation => mutation.PhotoRecordsKept is not null),
+        };
         foreach (var mutation in content.Mutations)
             state = Apply(Count(state, mutation, entry.Device, stamp), mutation, stamp);
         return Mark(state, entry.Device, stamp) with
         {
             Sequence = entry.Sequence,
+            Records = state.Records.With(state.IsDeleted ? DeletedPhotoRecords.None : state.Records.Deleted.Trim(stamp)),
             Requests = content.Result is null
                 ? state.Requests
                 : state.Requests.Add(new RequestId(entry.RequestId), entry.Sequence, content.Result),
@@ -42,7 +46,7 @@ internal static class EntryTransition
         Mutation.KindOneofCase.DeviceAdded => AddDevice(state, mutation.DeviceAdded.Device, stamp),
         Mutation.KindOneofCase.DeviceRevoked => RevokeDevice(state, mutation.DeviceRevoked.Id),
         Mutation.KindOneofCase.CollectionCreated => CollectionTransition.Create(state, mutation.CollectionCreated, stamp),
-        Mutation.KindOneofCase.CollectionDeleted => CollectionTransition.Delete(state, mutation.CollectionDeleted),
+        Mutation.KindOneofCase.CollectionDeleted => CollectionTransition.Delete(state, mutation.CollectionDeleted, stamp),
         Mutation.KindOneofCase.CollectionPropertiesSet => CollectionTransition.SetProperties(state, mutation.CollectionPropertiesSet, stamp),
         Mutation.KindOneofCase.ItemPut => ItemTransition.Put(state, mutation.ItemPut, stamp),
         Mutation.KindOneofCase.ItemDeleted => ItemTransition.Delete(state, mutation.ItemDeleted, stamp),
@@ -54,6 +58,7 @@ internal static class EntryTransition
         Mutation.KindOneofCase.UploadsChanged => state with { Uploads = UploadTable.Apply(state.Uploads, mutation.UploadsChanged) },
         Mutation.KindOneofCase.PhotoBackupChanged => PhotoBackupState.Apply(state, mutation.PhotoBackupChanged, stamp),
         Mutation.KindOneofCase.NoticesChanged => state with { Notices = NoticeState.Apply(state.Notices, mutation.NoticesChanged) },
+        Mutation.KindOneofCase.PhotoRecordsKept => state,
         _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 
@@ -120,7 +125,11 @@ internal static class EntryTransition
 /// <summary>What an entry lends to the mutations in it.</summary>
 /// <param name="Sequence">The entry's sequence.</param>
 /// <param name="UnixMilliseconds">The entry's time: a label.</param>
-internal readonly record struct EntryStamp(long Sequence, long UnixMilliseconds);
+internal readonly record struct EntryStamp(long Sequence, long UnixMilliseconds)
+{
+    /// <summary>Whether the entry has a <see cref="PhotoRecordsKept"/>.</summary>
+    public bool KeepsPhotoRecords { get; init; }
+}
 
 /// <summary>What mutations of items do to the state. Pure.</summary>
 internal static class ItemTransition
@@ -178,7 +187,7 @@ internal static class ItemTransition
         {
             Size = state.Size + StateSize.Of(item) - StateSize.Of(replaced),
             Copies = state.Copies.Replace(collection.Id, replaced, item),
-            Records = collection.Id.Kind == CollectionKind.Photos ? state.Records.Follow(replaced, item, state.Collections.Values) : state.Records,
+            Records = state.Records.Replace(collection.Id, replaced, item, stamp),
         };
     }
 
@@ -187,6 +196,7 @@ internal static class ItemTransition
         {
             Size = state.Size - StateSize.Of(item),
             Copies = state.Copies.Replace(collection.Id, item, after: null),
+            Records = state.Records.Replace(collection.Id, item, after: null, stamp),
         };
 
     private static StoredItem Find(CollectionState collection, string name, EntryStamp stamp) => collection.Items.Find(name)

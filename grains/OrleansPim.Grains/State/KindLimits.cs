@@ -29,7 +29,8 @@ internal static class KindLimits
         if (kind == CollectionKind.Photos)
             return maximum;
         var tombstones = state.Collections.Where(pair => pair.Key.Kind == CollectionKind.Photos).Sum(pair => pair.Value.Items.TombstoneLength);
-        return maximum + Math.Min(maximum / 8, state.Size.StoredLength - state.SizeWithoutPhotos.StoredLength + tombstones);
+        var photos = state.Size.StoredLength - state.SizeWithoutPhotos.StoredLength + tombstones + state.Records.Deleted.StoredLength;
+        return maximum + Math.Min(maximum / 8, photos);
     }
 
     /// <summary>Whether a state is longer than changes of contacts and calendars can make it, so that its bodies may not load.</summary>

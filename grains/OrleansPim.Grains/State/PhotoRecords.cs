@@ -5,26 +5,25 @@ using OrleansPim.Grains.State.Format;
 namespace OrleansPim.Grains.State;
 
 /// <summary>Finds the record of a photo by its bytes, for an app that uploads them again under another name. Immutable.</summary>
-/// <remarks>
-/// Only decisions read it, and it is never stored. It keeps the records of deleted photos too, as far as their entries were applied since the state was
-/// loaded: some apps move a file by deleting it first.
-/// </remarks>
+/// <remarks>The index is derived from the items, and snapshots store <see cref="Deleted"/>. So it does not matter how a state was loaded.</remarks>
 internal sealed class PhotoRecords
 {
-    private const int BytesPerRecord = 100;
+    // The objects of the properties, which are short and many, and the node of the index.
+    private const int BytesPerRecord = 200, BytesPerProperty = 80;
 
-    /// <summary>More than the photos of a state can weigh. Beyond it, the records of deleted photos are dropped.</summary>
-    private const long MaximumWeight = 2L * SubscriberLimits.PropertyBytes;
+    private readonly ImmutableSortedSet<Holder> _holders;
+    private readonly long _memory;
 
-    private readonly ImmutableDictionary<ItemTag, StoredProperties> _byTag;
-    private readonly long _weight;
+    private PhotoRecords(ImmutableSortedSet<Holder> holders, long memory, DeletedPhotoRecords deleted) =>
+        (_holders, _memory, Deleted) = (holders, memory, deleted);
 
-    private PhotoRecords(ImmutableDictionary<ItemTag, StoredProperties> byTag, long weight) => (_byTag, _weight) = (byTag, weight);
+    public static PhotoRecords None { get; } = new([], 0, DeletedPhotoRecords.None);
 
-    public static PhotoRecords None { get; } = new([], 0);
+    /// <summary>The records whose last photo was deleted or replaced.</summary>
+    public DeletedPhotoRecords Deleted { get; }
 
-    /// <summary>Bytes of heap, including the objects of the properties, which are short and many.</summary>
-    public long EstimatedMemory => 2 * _weight;
+    /// <summary>Bytes of heap, beside the texts of the items' properties.</summary>
+    public long EstimatedMemory => _memory + Deleted.EstimatedMemory;
 
     /// <summary>The properties that are part of a record, or of the albums, in the order of their names.</summary>
     public static IEnumerable<StoredProperty> In(StoredProperties? properties) =>
@@ -34,37 +33,75 @@ internal sealed class PhotoRecords
     public static bool AreSame(StoredItem one, StoredItem other) =>
         ReferenceEquals(one.Properties, other.Properties) || In(one.Properties).SequenceEqual(In(other.Properties));
 
-    /// <summary>The records of some collections. Among equal photos, the one that was changed last counts.</summary>
-    public static PhotoRecords Of(IEnumerable<CollectionState> collections)
+    /// <summary>Whether a photo has a record to pass on. An empty file has none, because some clients begin every upload with one.</summary>
+    public static bool HasRecord(StoredItem? photo) => photo is { Length: > 0, Properties: not null } && In(photo.Properties).Any();
+
+    /// <summary>Whether properties hide their photo.</summary>
+    public static bool Hide(StoredProperties? properties) => properties?.Properties.Any(property => property.Name == PhotoPropertyNames.Hidden) ?? false;
+
+    /// <summary>The records of a snapshot.</summary>
+    public static PhotoRecords Of(IEnumerable<CollectionState> collections, DeletedPhotoRecords deleted)
     {
-        var byTag = collections.Where(collection => collection.Id.Kind == CollectionKind.Photos).SelectMany(collection => collection.Items.WithProperties)
-            .Where(HasRecord).OrderByDescending(photo => photo.Sequence).DistinctBy(ItemTag.Of).ToImmutableDictionary(ItemTag.Of, photo => photo.Properties);
-        return new PhotoRecords(byTag, byTag.Values.Sum(WeightOf));
+        var holders = HoldersIn(collections).ToImmutableSortedSet();
+        return new PhotoRecords(holders, holders.Sum(holder => holder.Memory), deleted);
     }
 
-    /// <summary>The record of a photo with these bytes; empty if none is known.</summary>
-    public IEnumerable<StoredProperty> Find(ItemTag tag) => In(_byTag.GetValueOrDefault(tag));
+    /// <summary>The record of a photo with these bytes; empty if none is known. Among equal photos, the one that was changed last counts.</summary>
+    public IEnumerable<StoredProperty> Find(ItemTag tag) => In(FindPresent(tag) ?? Deleted.Find(tag)?.Properties);
 
-    /// <summary>After a photo was stored or edited.</summary>
-    /// <param name="replaced">What had its name before.</param>
-    /// <param name="photo">The photo.</param>
-    /// <param name="collections">All collections afterwards.</param>
-    public PhotoRecords Follow(StoredItem? replaced, StoredItem photo, IEnumerable<CollectionState> collections)
+    /// <summary>Whether a photo with these bytes is hidden, or was when it was deleted.</summary>
+    public bool IsHidden(ItemTag tag) => Hide(FindPresent(tag)) || Deleted.WasHidden(tag);
+
+    /// <summary>After an item of a collection was added, replaced or removed.</summary>
+    public PhotoRecords Replace(CollectionId collection, StoredItem? before, StoredItem? after, EntryStamp stamp)
     {
-        var tag = ItemTag.Of(photo);
-        if (!HasRecord(photo) && (replaced is null || !HasRecord(replaced) || ItemTag.Of(replaced) != tag))
+        if (collection.Kind != CollectionKind.Photos)
             return this;
-        var weight = _weight - WeightOf(_byTag.GetValueOrDefault(tag));
-        if (!HasRecord(photo))
-            return new PhotoRecords(_byTag.Remove(tag), weight);
-        weight += WeightOf(photo.Properties);
-
-        // A restore may exceed the limit of properties, and must not rebuild for every item then.
-        return weight > MaximumWeight && _weight <= MaximumWeight ? Of(collections) : new PhotoRecords(_byTag.SetItem(tag, photo.Properties), weight);
+        var records = HasRecord(before) ? Remove(new Holder(collection.Name, before!), stamp) : this;
+        if (after is null)
+            return records;
+        records = records.With(records.Deleted.Remove(ItemTag.Of(after)));
+        return HasRecord(after) ? records.Add(new Holder(collection.Name, after)) : records;
     }
 
-    // Some clients begin every upload with an empty file, which must not pass one photo's record on to the next.
-    private static bool HasRecord(StoredItem photo) => photo is { Length: > 0, Properties: not null } && In(photo.Properties).Any();
+    /// <summary>With the items of a further collection.</summary>
+    public PhotoRecords Add(CollectionState collection) => HoldersIn([collection]).Aggregate(this, (records, holder) => records.Add(holder));
 
-    private static long WeightOf(StoredProperties? properties) => properties is null ? 0 : BytesPerRecord + PropertyList.LengthOf(properties);
+    /// <summary>Without the items of some collections.</summary>
+    public PhotoRecords Remove(IEnumerable<CollectionState> collections, EntryStamp stamp) =>
+        HoldersIn(collections).Aggregate(this, (records, holder) => records.Remove(holder, stamp));
+
+    /// <summary>With other records of deleted photos.</summary>
+    public PhotoRecords With(DeletedPhotoRecords deleted) => deleted == Deleted ? this : new PhotoRecords(_holders, _memory, deleted);
+
+    private static IEnumerable<Holder> HoldersIn(IEnumerable<CollectionState> collections) => collections
+        .Where(collection => collection.Id.Kind == CollectionKind.Photos)
+        .SelectMany(collection => collection.Items.WithProperties.Where(HasRecord), (collection, photo) => new Holder(collection.Id.Name, photo));
+
+    private PhotoRecords Add(Holder holder) => new(_holders.Add(holder), _memory + holder.Memory, Deleted);
+
+    private PhotoRecords Remove(Holder holder, EntryStamp stamp)
+    {
+        var rest = new PhotoRecords(_holders.Remove(holder), _memory - holder.Memory, Deleted);
+        return stamp.KeepsPhotoRecords && rest.FindPresent(ItemTag.Of(holder.Photo)) is null ? rest.With(Deleted.Keep(holder.Photo, stamp)) : rest;
+    }
+
+    private StoredProperties? FindPresent(ItemTag tag)
+    {
+        var index = ~_holders.IndexOf(new Holder(string.Empty, new StoredItem { TagHigh = tag.High, TagLow = tag.Low, Sequence = long.MaxValue }));
+        return index >= 0 && index < _holders.Count && _holders[index].Photo is var photo && ItemTag.Of(photo) == tag ? photo.Properties : null;
+    }
+
+    /// <summary>A photo with a record. Ordered by tag, then the newest first, then by place.</summary>
+    private readonly record struct Holder(string Folder, StoredItem Photo) : IComparable<Holder>
+    {
+        public long Memory => BytesPerRecord + (BytesPerProperty * Photo.Properties.Properties.Count);
+
+        public int CompareTo(Holder other)
+        {
+            var order = (Photo.TagHigh, Photo.TagLow, other.Photo.Sequence).CompareTo((other.Photo.TagHigh, other.Photo.TagLow, Photo.Sequence));
+            order = order != 0 ? order : string.CompareOrdinal(Folder, other.Folder);
+            return order != 0 ? order : string.CompareOrdinal(Photo.Name, other.Photo.Name);
+        }
+    }
 }

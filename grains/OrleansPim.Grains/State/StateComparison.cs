@@ -15,6 +15,7 @@ internal static class StateComparison
         yield return written.Scheduling.Equals(read.Scheduling);
         yield return written.Uploads.SequenceEqual(read.Uploads);
         yield return written.RefusedFiles.SequenceEqual(read.RefusedFiles) && written.Notices.SequenceEqual(read.Notices);
+        yield return written.Records.Deleted.All.SequenceEqual(read.Records.Deleted.All);
         yield return written.Collections.Keys.SequenceEqual(read.Collections.Keys);
         foreach (var isEqual in Compare(written.Requests.ToRecords().Concat(written.UnknownRecords), read.Requests.ToRecords().Concat(read.UnknownRecords)))
             yield return isEqual;

@@ -30,6 +30,8 @@ internal static class StateRecords
             yield return Write(new StateRecord { RefusedFile = file });
         foreach (var notice in state.Notices)
             yield return Write(new StateRecord { Notice = notice });
+        foreach (var photo in state.Records.Deleted.All)
+            yield return Write(new StateRecord { DeletedPhoto = photo });
 
         // The outbox writes statuses into these events, and must not need the bodies to record a mail.
         var pending = state.Scheduling.Jobs.Select(job => job.Uid).ToList();

@@ -103,7 +103,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <inheritdoc/>
     /// <remarks>Leaves out the account record, the devices and the deletion windows, which are short.</remarks>
     public long StoredLength => Size.StoredLength + Requests.StoredLength + Collections.Values.Sum(collection => collection.Items.TombstoneLength)
-        + UploadTable.LengthOf(Uploads);
+        + UploadTable.LengthOf(Uploads) + Records.Deleted.StoredLength;
 
     /// <summary>Snapshot records of a newer release, kept for its return.</summary>
     public ImmutableList<ReadOnlyMemory<byte>> UnknownRecords { get; init; } = [];

@@ -19,6 +19,7 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
     private readonly ImmutableList<ReadOnlyMemory<byte>>.Builder _unknown = ImmutableList.CreateBuilder<ReadOnlyMemory<byte>>();
     private readonly SharedBodies _bodies = new();
     private readonly RequestMemory.Builder _requests = new();
+    private DeletedPhotoRecords _deletedPhotos = DeletedPhotoRecords.None;
     private SubscriberState _state = SubscriberState.Empty;
 
     /// <inheritdoc/>
@@ -69,6 +70,9 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
             case StateRecord.KindOneofCase.Notice:
                 _state = _state with { Notices = _state.Notices.Add(NoticeState.Check(parsed.Notice)) };
                 break;
+            case StateRecord.KindOneofCase.DeletedPhoto:
+                _deletedPhotos = _deletedPhotos.Add(parsed.DeletedPhoto);
+                break;
             default:
                 _unknown.Add(record.ToArray());
                 break;
@@ -118,7 +122,7 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
         {
             Collections = collections.ToImmutable(),
             Copies = PhotoCopies.None.Add(collections.Values),
-            Records = PhotoRecords.Of(collections.Values),
+            Records = PhotoRecords.Of(collections.Values, _deletedPhotos),
             Requests = _requests.Build(),
             Bodies = bodies,
             UnknownRecords = _unknown.ToImmutable(),
