@@ -16,21 +16,27 @@ internal static class LivePhotos
     {
         var all = photos.ToList();
         var videos = all.Where(photo => photo is { IsVideo: true, Length: <= LongestVideoBytes }).DistinctBy(KeyOf).ToDictionary(KeyOf);
+        var stems = videos.Keys.Select(key => key.Item2).ToHashSet(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
         var joined = new HashSet<PhotoDigest>(ReferenceEqualityComparer.Instance);
         for (var index = 0; index < all.Count && videos.Count > 0; index++)
         {
             var picture = all[index];
-            if (picture.IsPicture && videos.TryGetValue(KeyOf(picture), out var video) && AreOfOneTime(picture, video) && joined.Add(video))
+            if (picture.IsPicture && stems.Contains(StemOf(picture.Name)) && videos.TryGetValue(KeyOf(picture), out var video)
+                && AreOfOneTime(picture, video) && joined.Add(video))
+            {
                 all[index] = picture with { Motion = video, IsHidden = picture.IsHidden || video.IsHidden };
+            }
         }
 
-        all.RemoveAll(joined.Contains);
+        all.RemoveAll(photo => photo.IsVideo && joined.Contains(photo));
         return all;
     }
 
     /// <summary>What the two files have in common. A Pixel calls them <c>a.MP.jpg</c> and <c>a.MP</c>.</summary>
-    public static (CollectionId, string) KeyOf(CollectionId folder, ItemName name) =>
-        (folder, name.Value.EndsWith(".MP", StringComparison.Ordinal) ? name.Value : Path.GetFileNameWithoutExtension(name.Value));
+    public static (CollectionId, string) KeyOf(CollectionId folder, ItemName name) => (folder, StemOf(name).ToString());
+
+    private static ReadOnlySpan<char> StemOf(ItemName name) =>
+        name.Value.EndsWith(".MP", StringComparison.Ordinal) ? name.Value.AsSpan() : Path.GetFileNameWithoutExtension(name.Value.AsSpan());
 
     // A correction may have reached only the picture.
     private static bool AreOfOneTime(PhotoDigest picture, PhotoDigest video) => (picture.Time.Value - video.Time.Value).Duration() <= LongestGap

@@ -15,7 +15,8 @@ internal sealed record PastPhoto(string Tag, ContentReference? Content, ChangeId
     /// <summary>The address of the thumbnail of a change's photo; <see langword="null"/> if it is no picture, or hidden.</summary>
     public static string? ThumbnailOf(Visit visit, ChangeDetail change)
     {
-        if ((change.After ?? change.Before) is not { } item || PhotoDigest.Of(item.Info) is not { IsPicture: true, IsHidden: false } photo
+        if (change.IsHidden || (change.After ?? change.Before) is not { } item
+            || PhotoDigest.Of(item.Info) is not { IsPicture: true, IsHidden: false } photo
             || (item.Body is { } body && !MediaFormat.HasThumbnail(MediaFormat.Of(body))))
         {
             return null;

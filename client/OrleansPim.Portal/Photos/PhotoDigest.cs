@@ -36,6 +36,9 @@ internal sealed record PhotoDigest(CollectionId Collection, ItemName Name, ETag 
 
     public bool IsHidden { get; init; }
 
+    /// <summary>Whether another file of its list has equal content.</summary>
+    public bool HasCopies { get; private init; }
+
     public IReadOnlyList<AlbumId> Albums { get; init; } = [];
 
     public override int Size => Overhead + (sizeof(char) * (Caption?.Length ?? 0)) + (BytesPerAlbum * Albums.Count);
@@ -71,9 +74,10 @@ internal sealed record PhotoDigest(CollectionId Collection, ItemName Name, ETag 
         static bool IsVideoType(string type) => type.StartsWith("video/", StringComparison.Ordinal);
     }
 
-    /// <summary>This file with the record of another.</summary>
+    /// <summary>This file with the record of a copy.</summary>
     public PhotoDigest WithRecordOf(PhotoDigest other) => this with
     {
+        HasCopies = true,
         Time = other.Time,
         DateSource = other.DateSource,
         Caption = other.Caption,

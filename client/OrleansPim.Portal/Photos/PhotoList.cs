@@ -15,6 +15,9 @@ internal sealed class PhotoList(IReadOnlyList<PhotoDigest> all) : IDigestList<Ph
     /// <summary>Each takes 8 bytes for a photo, which the digests' size covers.</summary>
     private const int MaximumTimelines = 4;
 
+    private static readonly Comparer<PhotoDigest> ByPlace = Comparer<PhotoDigest>.Create((one, other) =>
+        one.Name.CompareTo(other.Name) is not 0 and var order ? order : string.CompareOrdinal(one.Collection.Name, other.Collection.Name));
+
     private readonly HashSet<ETag> _hidden = [.. all.Where(photo => photo.IsHidden).SelectMany(photo => photo.Files).Select(file => file.Version)];
     private readonly List<(PhotoScope Scope, DateTimeZone Zone, Timeline Timeline)> _timelines = [];
     private readonly Lock _lock = new();
@@ -26,8 +29,15 @@ internal sealed class PhotoList(IReadOnlyList<PhotoDigest> all) : IDigestList<Ph
 
     public static ItemDigest Digest(ItemInfo item, ReadOnlyMemory<byte> body) => PhotoDigest.Of(item);
 
-    public static PhotoList Arrange(IEnumerable<ItemDigest> digests) => new(LivePhotos.Join(ShareRecords([.. digests.Cast<PhotoDigest>()])
-        .OrderByDescending(photo => photo.Time.Value).ThenBy(photo => photo.Name).ThenBy(photo => photo.Collection.Name, StringComparer.Ordinal)));
+    // It runs after every upload of a phone. So it hashes each photo once, and sorts by numbers.
+    public static PhotoList Arrange(IEnumerable<ItemDigest> digests)
+    {
+        var photos = digests.Cast<PhotoDigest>().ToArray();
+        ShareRecords(photos);
+        var keys = Array.ConvertAll(photos, photo => -photo.Time.Value.Ticks);
+        SortBy(keys, photos, ByPlace);
+        return new PhotoList(LivePhotos.Join(photos));
+    }
 
     /// <summary>Whether a photo with this content is hidden.</summary>
     public bool Hides(ETag version) => _hidden.Contains(version);
@@ -72,12 +82,33 @@ internal sealed class PhotoList(IReadOnlyList<PhotoDigest> all) : IDigestList<Ph
         return [.. all.SelectMany(photo => photo.Files).Where(file => versions.Contains(file.Version))];
     }
 
-    private static IEnumerable<PhotoDigest> ShareRecords(List<PhotoDigest> photos)
+    private static void SortBy<T>(long[] keys, T[] values, IComparer<T> tieBreaker)
     {
-        var (seen, repeated) = (new HashSet<ETag>(photos.Count), new HashSet<ETag>());
-        repeated.UnionWith(photos.Select(photo => photo.Version).Where(version => !seen.Add(version)));
-        var shared = photos.Where(photo => repeated.Contains(photo.Version)).GroupBy(photo => photo.Version).ToDictionary(same => same.Key, Merge);
-        return shared.Count == 0 ? photos : photos.Select(photo => shared.TryGetValue(photo.Version, out var one) ? photo.WithRecordOf(one) : photo);
+        Array.Sort(keys, values);
+        for (var (start, end) = (0, 1); start < keys.Length; end++)
+        {
+            if (end < keys.Length && keys[end] == keys[start])
+                continue;
+            if (end - start > 1)
+                Array.Sort(values, start, end - start, tieBreaker);
+            start = end;
+        }
+    }
+
+    private static void ShareRecords(PhotoDigest[] photos)
+    {
+        var (firsts, copies) = (new Dictionary<ETag, int>(photos.Length), new List<int>());
+        for (var index = 0; index < photos.Length; index++)
+        {
+            if (!firsts.TryAdd(photos[index].Version, index))
+                copies.Add(index);
+        }
+
+        foreach (var same in copies.ToLookup(index => firsts[photos[index].Version]).Select(later => later.Prepend(later.Key).ToList()))
+        {
+            var merged = Merge(same.Select(index => photos[index]));
+            same.ForEach(index => photos[index] = photos[index].WithRecordOf(merged));
+        }
     }
 
     // The oldest date of the best source counts, because an undated copy has the time of its upload.
@@ -96,15 +127,37 @@ internal sealed class PhotoList(IReadOnlyList<PhotoDigest> all) : IDigestList<Ph
     private IEnumerable<PhotoDigest> Select(PhotoScope scope)
     {
         var (matches, isOfHidden) = (scope.ToFilter(), scope.Kind == PhotoScopeKind.Hidden);
-        return all.Where(photo => (_hidden.Count > 0 && Hides(photo.Version)) == isOfHidden && matches(photo)).DistinctBy(photo => photo.Version);
+        var seen = new HashSet<ETag>();
+        foreach (var photo in all)
+        {
+            if (matches(photo) && (photo.HasCopies ? Hides(photo.Version) == isOfHidden && seen.Add(photo.Version) : photo.IsHidden == isOfHidden))
+                yield return photo;
+        }
     }
 
     private Timeline Build(PhotoScope scope, DateTimeZone zone)
     {
-        List<PhotoDigest> photos = [.. Select(scope).OrderByDescending(photo => photo.Time.In(zone))];
-        return new Timeline(
-            photos,
-            photos.Sum(photo => photo.Length + (photo.Motion?.Length ?? 0)),
-            [.. photos.Select((photo, index) => (Month: photo.DayIn(zone).ToYearMonth(), Skip: index)).DistinctBy(first => first.Month)]);
+        var found = Select(scope).ToList();
+        var (keys, order, bytes) = (new long[found.Count], new int[found.Count], 0L);
+        for (var index = 0; index < found.Count; index++)
+        {
+            var (photo, time) = (found[index], found[index].Time);
+            var offset = time.IsMoment ? zone.GetUtcOffset(Instant.FromDateTimeUtc(DateTime.SpecifyKind(time.Value, DateTimeKind.Utc))).Ticks : 0;
+            (keys[index], order[index]) = (-(time.Value.Ticks + offset), index);
+            bytes += photo.Length + (photo.Motion?.Length ?? 0);
+        }
+
+        SortBy(keys, order, Comparer<int>.Default);
+        var (months, monthStart) = (new List<(YearMonth Month, int Skip)>(), long.MaxValue);
+        for (var index = 0; index < keys.Length; index++)
+        {
+            if (-keys[index] >= monthStart)
+                continue;
+            var time = new DateTime(-keys[index]);
+            months.Add((new YearMonth(time.Year, time.Month), index));
+            monthStart = new DateTime(time.Year, time.Month, 1).Ticks;
+        }
+
+        return new Timeline([.. order.Select(index => found[index])], bytes, months);
     }
 }

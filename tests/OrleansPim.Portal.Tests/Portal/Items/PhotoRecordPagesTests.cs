@@ -66,7 +66,7 @@ public sealed partial class PhotoRecordPagesTests : IClassFixture<GatewayHost>
         var album = filled.Address.Split("&done")[0];
         var newest = NamesOn(await owner.Browser.GetAsync("/photos?view=albums"));
         await owner.PressAsync($"{album}&photo=b.jpg", "Use as cover");
-        var removed = await owner.PressAsync($"{album}&photo=c.jpg", "Remove");
+        var removed = await owner.PressAsync($"{album}&photo=c.jpg", "Remove from album");
         await owner.PressAsync(album, "Rename", ("title", "Birthday"));
         var deleted = await owner.PressAsync(album, "Delete album");
         var missing = await owner.Browser.GetAsync(album);
@@ -112,14 +112,14 @@ public sealed partial class PhotoRecordPagesTests : IClassFixture<GatewayHost>
         foreach (var address in pages)
             Assert.Contains("secret.jpg", NamesOn(await owner.Browser.GetAsync(address)));
 
+        var past = Image().Matches((await owner.Browser.GetAsync("/history")).Html).Select(match => WebUtility.HtmlDecode(match.Groups[1].Value)).ToList();
         await owner.PressAsync(Viewer, "Hide");
         await owner.PutAsync($"{owner.Phone.Photos}secret-again.jpg", Photo(3));
         var (subscriber, stop) = (_host.Client.Subscriber(owner.Phone.Subscriber), TestContext.Current.CancellationToken);
         await subscriber.ChangeAsync(new DeviceId("phone"), [Copy("secret-1.jpg"), Copy("secret-2.jpg")], stop);
 
-        foreach (var address in pages)
+        foreach (var address in pages.Append("/history"))
             Assert.DoesNotMatch(@"/photo/[^""]*secret", (await owner.Browser.GetAsync(address)).Html);
-        var past = Image().Matches((await owner.Browser.GetAsync("/history")).Html).Select(match => WebUtility.HtmlDecode(match.Groups[1].Value)).ToList();
         Assert.NotEmpty(past);
         foreach (var address in past)
             Assert.StartsWith("<svg", (await owner.Browser.GetAsync(address)).Html, StringComparison.Ordinal);
@@ -130,6 +130,19 @@ public sealed partial class PhotoRecordPagesTests : IClassFixture<GatewayHost>
         Assert.Empty((await subscriber.Photos.FindAsync(new PhotoQuery { OnlyHidden = true }, stop)).Photos);
 
         static PutItem Copy(string name) => new() { Collection = CollectionId.Photos, Name = new ItemName(name), ContentType = "image/jpeg", Body = Photo(3) };
+    }
+
+    [Theory, InlineData("DELETE"), InlineData("PUT")]
+    public async Task History_shows_no_thumbnail_of_a_hidden_photo_that_is_deleted_or_replaced(string method)
+    {
+        using var owner = await Owner.NewAsync(_host);
+        await owner.PutAsync($"{owner.Phone.Photos}secret.jpg", Photo(3));
+        Assert.Contains("secret.jpg", NamesOn(await owner.Browser.GetAsync("/history")));
+        await owner.PressAsync("/photos?photo=secret.jpg", "Hide");
+
+        await owner.Phone.SendAsync(method, $"{owner.Phone.Photos}secret.jpg", new ByteArrayContent(method == "PUT" ? Photo(4) : []));
+
+        Assert.Empty(NamesOn(await owner.Browser.GetAsync("/history")));
     }
 
     [Fact]
