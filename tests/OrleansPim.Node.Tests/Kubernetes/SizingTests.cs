@@ -54,7 +54,7 @@ public sealed class SizingTests
         var (cores, gibibytes) = (resources.Requests["cpu"].ToDecimal(), resources.Limits["memory"].ToDecimal() / (1 << 30));
 
         Assert.Equal($"{deployment.Replicas}", Planned($"{role}s"));
-        Assert.Equal(string.Create(CultureInfo.InvariantCulture, $"{cores:0.#} cores, {gibibytes:0.#} GiB"), Planned("CPU and memory of each"));
+        Assert.Equal(string.Create(CultureInfo.InvariantCulture, $"{cores:0.#} cores, {gibibytes:0.#} GiB"), Planned($"CPU and memory of each {role}"));
     }
 
     [Fact]
