@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Photos;
-using OrleansPim.TestKit.Phones;
 using static OrleansPim.Tests.Gateway.EndToEnd.ImportedAccount;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;

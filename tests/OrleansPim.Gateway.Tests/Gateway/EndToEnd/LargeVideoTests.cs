@@ -7,7 +7,6 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
-using OrleansPim.Contracts.Photos;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Gateway;
 
