@@ -70,7 +70,7 @@ internal sealed class SkippedFiles
         if (paths.Count < ImportLimits.NamedRefusals)
             paths.Add(path.Length <= MaximumPathLength ? path : $"…{path[^(MaximumPathLength - (char.IsLowSurrogate(path[^MaximumPathLength]) ? 1 : 0))..]}");
         var extension = Path.GetExtension(path).ToLowerInvariant();
-        if (reason is SkipReason.Unsupported or SkipReason.Metadata && (_extensions.ContainsKey(extension) || _extensions.Count < MaximumExtensions))
+        if (reason == SkipReason.Unsupported && (_extensions.ContainsKey(extension) || _extensions.Count < MaximumExtensions))
             _extensions[extension] = _extensions.GetValueOrDefault(extension) + 1;
     }
 }

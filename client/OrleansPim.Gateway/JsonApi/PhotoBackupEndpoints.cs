@@ -47,7 +47,7 @@ internal sealed record PhotoBackupsModel(IReadOnlyList<PhotoBackupModel> Backups
 internal sealed record PhotoBackupModel(string Device, DateTimeOffset? LastAt, bool Stopped, IReadOnlyList<RefusedFileModel> RefusedFiles);
 
 /// <summary>A photo or video that was not stored, and has not arrived since.</summary>
-/// <param name="Name">The name of the file.</param>
+/// <param name="Name">The name of the file, or "(unnamed large file)" for chunked uploads that failed before they had one.</param>
 /// <param name="Length">Its size in bytes; null if the device did not announce it.</param>
 /// <param name="At">When it was first refused for this reason.</param>
 /// <param name="Reason">Why it was not stored. After postponed and interrupted, a later attempt can succeed.</param>

@@ -27,12 +27,18 @@ internal sealed partial class PhotoAttempt(HttpContext http, SubscriberClient su
             Of(http, subscriber)._file = new RefusedUpload(device, folder, Clean(name.Value), length < 0 ? null : length, RefusedFileReason.Invalid);
     }
 
-    /// <summary>Names the file of a resumable upload, if that has one.</summary>
+    /// <summary>Names the file of a resumable upload, or announces it as unnamed.</summary>
     public static void Announce(HttpContext http, SubscriberClient subscriber, UploadInfo upload)
     {
         if (FileOf(upload) is { } file)
             Of(http, subscriber)._file = file;
+        else
+            AnnounceUnnamed(http, subscriber, upload.Id.Device, upload.Length);
     }
+
+    /// <summary>Announces a chunked upload whose name comes only with its last request, unless this request has named it.</summary>
+    public static void AnnounceUnnamed(HttpContext http, SubscriberClient subscriber, DeviceId device, long? length) =>
+        Of(http, subscriber)._file ??= new RefusedUpload(device, CollectionId.Photos, new ItemName(RefusedFile.Unnamed), length, RefusedFileReason.Invalid);
 
     /// <summary>Names a photo whose folder or name is not checked yet, and may be impossible. It counts as one of the root folder.</summary>
     public static void AnnounceUnchecked(HttpContext http, SubscriberClient subscriber, DeviceId device, string? name, long? length) =>
@@ -84,6 +90,7 @@ internal sealed partial class PhotoAttempt(HttpContext http, SubscriberClient su
     }
 
     // A failed precondition means that a file of this name is there, and the app decides what follows. A 404 means that the upload has expired.
+    // Only the grain knows whether a 403 was for a photo that is there. It lists any other as invalid.
     private RefusedFileReason? FindReason() => http.Response.StatusCode switch
     {
         StatusCodes.Status413PayloadTooLarge => RefusedFileReason.TooLarge,
@@ -93,6 +100,7 @@ internal sealed partial class PhotoAttempt(HttpContext http, SubscriberClient su
         StatusCodes.Status499ClientClosedRequest or StatusCodes.Status500InternalServerError => RefusedFileReason.Interrupted,
         StatusCodes.Status404NotFound => RefusedFileReason.Interrupted,
         StatusCodes.Status409Conflict when _continued is not null => RefusedFileReason.Interrupted,
+        StatusCodes.Status403Forbidden => RefusedFileReason.CannotReplace,
         StatusCodes.Status401Unauthorized or StatusCodes.Status412PreconditionFailed => null,
         >= StatusCodes.Status400BadRequest and < StatusCodes.Status500InternalServerError => RefusedFileReason.Invalid,
         _ => null,

@@ -9,6 +9,9 @@ namespace OrleansPim.Contracts.Access;
 public sealed record RefusedFile(
     [property: Id(0)] string Name, [property: Id(1)] long? Length, [property: Id(2)] DateTimeOffset At, [property: Id(3)] RefusedFileReason Reason)
 {
+    /// <summary>The name that stands for a device's chunked uploads which failed before they had a name. It is listed once for each reason.</summary>
+    public const string Unnamed = "(unnamed large file)";
+
     /// <summary>Gets a value indicating whether a later attempt can succeed although the subscriber does nothing.</summary>
     public bool IsTemporary => Reason is RefusedFileReason.Postponed or RefusedFileReason.Interrupted;
 }

@@ -21,4 +21,7 @@ public enum RefusedFileReason
 
     /// <summary>The connection broke during the upload. A later attempt can succeed.</summary>
     Interrupted = 5,
+
+    /// <summary>Another file has this name, and the device's password may only add photos.</summary>
+    CannotReplace = 6,
 }

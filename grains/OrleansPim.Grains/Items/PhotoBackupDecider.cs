@@ -62,10 +62,15 @@ internal static class PhotoBackupDecider
     /// <inheritdoc cref="IPhotoBackupGrain.NoteRefusedUploadAsync"/>
     public static Decision<bool> DecideRefusal(SubscriberState state, RefusedUpload upload, DateTimeOffset time)
     {
-        // The report may have been overtaken by a retry, or the app sends again what is there.
-        var isStored = state.FindCollection(upload.Folder)?.Items.Find(upload.Name.Value) is { } item
-            && (upload.Length is null ? item.Length > 0 : item.Length == upload.Length);
-        if (isStored || !state.Devices.ContainsKey(upload.Device.Value))
+        if (!state.Devices.TryGetValue(upload.Device.Value, out var device))
+            return Decision<bool>.Nothing(state.IsNoticeDue);
+        var item = upload.Name.Value == RefusedFile.Unnamed ? null : state.FindCollection(upload.Folder)?.Items.Find(upload.Name.Value);
+        if (upload.Reason == RefusedFileReason.CannotReplace && !(item is { Length: > 0 } && StateViews.ToScope(device.Scope) == DeviceScope.AddPhotos))
+            upload = upload with { Reason = RefusedFileReason.Invalid };
+
+        // The report may have been overtaken by a retry, or the app sends again what is there. A changed photo can have the length of the stored one.
+        var isStored = item is not null && (upload.Length is null ? item.Length > 0 : item.Length == upload.Length);
+        if (isStored && upload.Reason != RefusedFileReason.CannotReplace)
             return Decision<bool>.Nothing(state.IsNoticeDue);
         var (entry, file) = (new EntryContent(), ToStored(upload, time));
         var isNews = IsNews(state, file);
@@ -101,11 +106,14 @@ internal static class PhotoBackupDecider
 
     // Phones reuse names such as IMG_0001.JPG. So a file from another device or in another folder counts only if its size is the same too.
     // File managers create an empty file before they send its bytes, which is no arrival. An upload may be stored under another name than it began with.
+    // Nothing tells which file an unnamed one was, so any resumable upload of its device ends it. The next refusal lists it again.
     private static List<ulong> FindArrived(SubscriberState state, DeviceId sender, List<PutItem> photos) =>
     [
         .. state.RefusedFiles.Where(file => photos.Exists(put => (put.Name.Value == file.Name || UploadTable.FindEndedBy(state, put)?.Name == file.Name)
             && ((file.HasLength && file.Length == LengthOf(put)) || (LengthOf(put) > 0 && file.Id == IdOf(sender, put.Collection, put.Name)))))
             .Select(file => file.Id),
+        .. state.RefusedFiles.Where(file => file.Name == RefusedFile.Unnamed && file.Device == sender.Value
+            && photos.Exists(put => UploadTable.FindEndedBy(state, put) is { IsTransient: false })).Select(file => file.Id),
     ];
 
     private static bool IsNews(SubscriberState state, StoredRefusedFile file)
@@ -119,11 +127,12 @@ internal static class PhotoBackupDecider
         return known.Reason != next.Reason && ((isVague && !next.IsTemporary) || next.At - known.At >= ReasonInterval);
     }
 
+    // An unnamed file has an id for each reason, from a name that no file can have.
     private static StoredRefusedFile ToStored(RefusedUpload upload, DateTimeOffset time)
     {
         var file = new StoredRefusedFile
         {
-            Id = IdOf(upload.Device, upload.Folder, upload.Name),
+            Id = IdOf(upload.Device, upload.Folder, upload.Name.Value == RefusedFile.Unnamed ? new ItemName($"/{(int)upload.Reason}") : upload.Name),
             Device = upload.Device.Value,
             Name = upload.Name.Value,
             AtUnixMs = time.ToUnixTimeMilliseconds(),

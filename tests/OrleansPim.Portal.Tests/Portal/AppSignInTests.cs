@@ -94,6 +94,30 @@ public sealed class AppSignInTests(TwoSilos hosts, SharedChromium chromium) : IC
     }
 
     [Fact]
+    public async Task Pages_for_a_photo_password_speak_of_photos_and_give_each_app_its_address()
+    {
+        Host.Cluster.Regions.RequiresReader6 = true;
+        var phone = await Host.NewPhoneAsync();
+        using var browser = await Host.SignInAsync(phone);
+        var devices = await browser.GetAsync("/devices");
+
+        var form = await browser.FollowAsync(devices, "Create a password for photos");
+        var code = await browser.PressAsync(form, "Show QR code");
+        var again = await browser.FollowAsync(code, "New code");
+        var setup = await browser.PressAsync(await browser.FollowAsync(code, "Continue on this device"), "Set up");
+
+        Assert.All([form, code, again], page => Assert.Contains("Back up photos and videos", page.Text, StringComparison.Ordinal));
+        Assert.All([form, code, again], page => Assert.DoesNotContain("Sync your contacts", page.Text, StringComparison.Ordinal));
+        foreach (var page in new[] { devices, setup })
+        {
+            string PathFor(string app) => new Uri(page.Text.Split($"Address for {app} ")[1].Split(' ')[0]).AbsolutePath;
+            Assert.Equal(phone.Photos, PathFor("other WebDAV apps"));
+            Assert.StartsWith("/remote.php/dav/files/", PathFor("rclone"), StringComparison.Ordinal);
+            Assert.Equal(207, (await phone.With(AccountPages.PasswordOn(setup)).PropfindAsync(PathFor("rclone"), 0, "<resourcetype/>")).Code);
+        }
+    }
+
+    [Fact]
     public async Task Consent_is_refused_with_a_reason_until_the_upgrade_is_finalized()
     {
         var phone = await Host.NewPhoneAsync();

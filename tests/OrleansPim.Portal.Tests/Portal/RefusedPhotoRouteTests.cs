@@ -28,6 +28,7 @@ public sealed class RefusedPhotoRouteTests(AccountHost host) : IClassFixture<Acc
         [$"{Remote}, file"] = ("a.mp4 Invalid", (_, app) => app.SendAsync("PUT", $"{app.Files()}missing/a.mp4", "video")),
         [$"{Remote}, name"] = ($"{new string('ä', 127)} Invalid", (_, app) => BeginChunksAsync(app, Uri.EscapeDataString(new string('ä', 200)))),
         [$"{Remote}, begin"] = ("a.mp4 Invalid", (_, app) => BeginChunksAsync(app, "missing/a.mp4")),
+        [$"{Remote}, forbidden"] = ("a.mp4 Invalid", (_, app) => app.SendAsync("MKCOL", Chunks(app), (string?)null, ("Destination", "/dav/photos/bob/a.mp4"))),
         [$"{Remote}, chunk"] =
             ("a.mp4 Interrupted", (gateway, app) => ThenAsync(BeginChunksAsync(app), () => BreakAsync(gateway, app, $"PUT {Chunks(app)}/1"))),
         [$"{Remote}, gap"] = ("a.mp4 Interrupted", (_, app) => ThenAsync(BeginChunksAsync(app), () => app.SendAsync("PUT", $"{Chunks(app)}/7", "video"))),
@@ -101,6 +102,63 @@ public sealed class RefusedPhotoRouteTests(AccountHost host) : IClassFixture<Acc
 
         Assert.Equal(201, (await PutAsync(app, $"{app.Files()}b.jpg", 2 * MiB)).Code);
         Assert.Equal(["a.mp4 NoRoom"], await ListAsync(app));
+    }
+
+    [Fact]
+    public async Task Refused_upload_without_a_name_is_listed_once_for_each_reason_until_a_chunked_upload_of_its_device_finishes()
+    {
+        var phone = await Gateway.NewPhoneAsync();
+        var app = await Gateway.NewPhotoAppAsync(phone);
+        using var owner = await Gateway.SignInAsync(phone);
+        Assert.Equal((413, 507), (await BeginTooLargeAsync(), await OverfillAsync()));
+        var before = await SequenceAsync(app);
+
+        Assert.Equal((413, before), (await BeginTooLargeAsync(), await SequenceAsync(app)));
+        Assert.Equal(507, await OverfillAsync());
+        (await PutAsync(app, $"{app.Files()}b.jpg", 2 * MiB)).EnsureSuccess();
+        await UploadAsync(phone);
+
+        Assert.Equal(["(unnamed large file) TooLarge", "(unnamed large file) NoRoom"], await ListAsync(phone));
+        foreach (var page in new[] { await owner.GetAsync("/"), await owner.GetAsync("/devices") })
+        {
+            string[] texts = ["have no backup", "A large file (the app did not send its name)", "Too large", "There was not enough storage"];
+            Assert.All(texts, text => Assert.Contains(text, page.Text, StringComparison.Ordinal));
+        }
+
+        await UploadAsync(app);
+        Assert.Empty(await ListAsync(phone));
+
+        async Task<int> BeginTooLargeAsync() => (await app.SendAsync("MKCOL", Chunks(app), (string?)null, ("OC-Total-Length", $"{1L << 40}"))).Code;
+
+        async Task<int> OverfillAsync()
+        {
+            (await app.SendAsync("MKCOL", Chunks(app))).EnsureSuccess();
+            (await PutAsync(app, $"{Chunks(app)}/1", 1)).EnsureSuccess();
+            return (await PutAsync(app, $"{Chunks(app)}/2", 13 * MiB)).Code;
+        }
+
+        static async Task UploadAsync(Phone sender)
+        {
+            (await sender.SendAsync("MKCOL", Chunks(sender))).EnsureSuccess();
+            (await PutAsync(sender, $"{Chunks(sender)}/1", 5)).EnsureSuccess();
+            (await FinishChunksAsync(sender)).EnsureSuccess();
+        }
+    }
+
+    [Theory, InlineData(10), InlineData(11), InlineData(MiB)]
+    public async Task Changed_photo_of_a_password_that_only_adds_is_listed_with_what_to_do(int length)
+    {
+        var phone = await Gateway.NewPhoneAsync();
+        var app = await Gateway.NewPhotoAppAsync(phone);
+        using var owner = await Gateway.SignInAsync(phone);
+        (await app.SendAsync("PUT", $"{app.Files()}a.jpg", "0123456789")).EnsureSuccess();
+
+        Assert.Equal(403, (await PutAsync(app, $"{app.Files()}a.jpg", length)).Code);
+
+        var text = (await owner.GetAsync("/devices")).Text;
+        Assert.Equal(["a.jpg CannotReplace"], await ListAsync(phone));
+        Assert.Contains("This password cannot replace photos", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("target folder", text, StringComparison.Ordinal);
     }
 
     [Fact]

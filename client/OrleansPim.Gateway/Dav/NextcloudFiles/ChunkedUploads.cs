@@ -111,6 +111,7 @@ internal sealed class ChunkedUploads(ResumableUploads uploads, LockGuard locks)
     {
         var begin = new BeginUpload { Upload = id, Length = ReadTotal(call) };
         Announce(call, begin.Length);
+        PhotoAttempt.AnnounceUnnamed(call.Http, call.Subscriber, call.Device, begin.Length);
         if (call.Http.Request.Headers.ContainsKey("Destination"))
         {
             var file = AtDestination(call);

@@ -26,6 +26,9 @@ internal sealed record FilesMount(AuthenticatedDevice Device, string Root)
     /// <summary>The user id that the apps put into addresses. It has no plus sign, because the Android app uses it in a regular expression.</summary>
     public static string UserOf(SubscriberId subscriber) => subscriber.Value.Replace('+', '~');
 
+    /// <summary>The address of a subscriber's photos for a program that does not ask for the user id.</summary>
+    public static string RootOf(SubscriberId subscriber) => $"{Entrance}files/{HrefCodec.Encode(UserOf(subscriber))}/";
+
     /// <summary>Reads the target of a request.</summary>
     /// <returns><see langword="null"/> if it is not below <see cref="Prefix"/>.</returns>
     /// <exception cref="HttpRefusal">403: it names another user.</exception>

@@ -88,7 +88,9 @@ internal static class WebDavProperties
             output.Text(name[(name.LastIndexOf('/') + 1)..]);
         else if (resource.Kind != DavPathKind.Root)
             output.Text(context.Subscriber.Value);
+        else if (resource.BaseHref == Hrefs.Server)
+            output.Text($"{context.ProductName} server");
         else
-            output.Text(resource.BaseHref is Hrefs.Server or Hrefs.Root ? context.ProductName : resource.BaseHref.Split('/')[^2]);
+            output.Text(resource.BaseHref == Hrefs.Root ? context.ProductName : resource.BaseHref.Split('/')[^2]);
     }
 }

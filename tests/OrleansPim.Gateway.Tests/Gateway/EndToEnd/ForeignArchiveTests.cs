@@ -20,10 +20,20 @@ public sealed class ForeignArchiveTests(GatewayHost host)
         Assert.Equal((4, 0, 0), answer.Tally());
         Assert.Equal(2, (int)answer["skipped"]!);
         Assert.StartsWith("Photos without a date: 2,", (string)answer["notes"]![0]!, StringComparison.Ordinal);
-        Assert.Contains("1 .html, 1 .json", (string)answer["notes"]![1]!, StringComparison.Ordinal);
+        Assert.EndsWith(": 1 .html.", (string)answer["notes"]![1]!, StringComparison.Ordinal);
         foreach (var (path, text) in new[] { ("Fotos%20von%202025/IMG_1.jpg", "one"), ("M%C3%A1laga/IMG_2.HEIC", "two"), ("IMG_3.mov", "three"), ("Holiday/IMG_4.png", "four") })
             Assert.Equal(text, (await phone.GetAsync(phone.Photos + path)).Text);
         Assert.Equal("image/heic", (await phone.GetAsync(phone.Photos + "M%C3%A1laga/IMG_2.HEIC")).Headers["Content-Type"]);
+    }
+
+    [Fact]
+    public async Task Applied_sidecar_is_not_among_the_unrelated_files_of_the_notes()
+    {
+        var answer = await (await host.NewPhoneAsync()).ImportAsync(Imports.Archive(
+            ("Takeout/Google Photos/Lake/a.jpg", "a"), ("Takeout/Google Photos/Lake/a.jpg.json", """{"photoTakenTime":{"timestamp":"1559995200"}}""")));
+
+        Assert.Equal((1, 0, 0), answer.Tally());
+        Assert.Empty(answer["notes"]!.AsArray());
     }
 
     /// <summary>Goal: no photo is left out because a camera began to count anew. Method: the same name three times, twice with the same photo.</summary>

@@ -257,7 +257,7 @@ public sealed class PhoneAppTests(NextcloudHost fixture) : IClassFixture<Nextclo
     {
         var listing = await (await Host.NewPhoneAsync()).PropfindAsync("/", 1, "<displayname/>");
 
-        Assert.Equal(["OrleansPim", "principals"], listing.Hrefs.Skip(1).Select(href => listing.Property(href, Dav + "displayname")!.Value));
+        Assert.Equal(["OrleansPim server", "OrleansPim", "principals"], listing.Hrefs.Select(href => listing.Property(href, Dav + "displayname")!.Value));
     }
 
     private static string UploadOf(Phone app, string name) => $"/remote.php/dav/uploads/{app.NextcloudUser()}/{name}";

@@ -190,7 +190,7 @@ public sealed partial class PhotoTimelineTests(GatewayHost host)
         using var owner = await Owner.NewAsync(host);
 
         var text = await owner.ReadAsync("/devices");
-        var address = new Uri(text.Split("WebDAV address ")[1].Split(' ')[0]);
+        var address = new Uri(text.Split("other WebDAV apps ")[1].Split(' ')[0]);
         await owner.PutAsync($"{address.AbsolutePath}a.jpg", Photo("2021:03:02"));
 
         Assert.Contains("Signed in with “Initial password”", text, StringComparison.Ordinal);
