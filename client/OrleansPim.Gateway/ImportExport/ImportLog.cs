@@ -62,7 +62,7 @@ internal sealed class ImportLog(ImportLogFiles files, ImportTally tally, ImportM
         return true;
     }
 
-    /// <summary>The log cannot tell a deletion from a loss, so whoever imports to get items back must learn why they are not.</summary>
+    /// <summary>The log cannot tell a deletion from a loss, so a subscriber who imports to restore items must learn why they are skipped.</summary>
     public void WarnOfSkipped()
     {
         if (_skipped > 0)

@@ -237,7 +237,7 @@ internal sealed class UnprovenRegisters
             return [.. _unproven.Keys.OrderBy(name => name.Key)];
         var key = _unproven.Values.GroupBy(record => record.Key.Id).MaxBy(same => same.Count())!.First().Key;
 
-        // Whoever can write to one region can cause this too, and a key that is declared lost would make those records count.
+        // An attacker with access to one region can cause this too, and a key that is declared lost would make those records count.
         var warning = _unproven.Values.Select(record => record.Region).Distinct().ToList() is [var region]
             ? $"All of them are in region {region}. If that key was never yours, the region was tampered with: do not declare the key lost, "
                 + "but see docs/disaster-recovery.md, \"Region under an unknown key\". Otherwise: "

@@ -42,7 +42,7 @@ public sealed class AppSignInTests(TwoSilos hosts, SharedChromium chromium) : IC
     }
 
     [Fact]
-    public async Task Whoever_sees_the_address_of_the_page_can_neither_poll_nor_redirect_the_backup()
+    public async Task Reader_of_the_address_of_the_page_can_neither_poll_nor_redirect_the_backup()
     {
         var (ann, eve) = (await Host.NewPhoneAsync(), await Host.NewPhoneAsync());
         var (login, token) = await BeginAsync(ann, "<b>App</b>");
