@@ -55,7 +55,12 @@ internal sealed class ServerEndpoints(
     {
         ["version"] = new JsonObject
         {
-            ["major"] = Version, ["minor"] = 0, ["micro"] = 0, ["string"] = VersionText, ["edition"] = string.Empty, ["extendedSupport"] = true,
+            ["major"] = Version,
+            ["minor"] = 0,
+            ["micro"] = 0,
+            ["string"] = VersionText,
+            ["edition"] = string.Empty,
+            ["extendedSupport"] = true,
         },
         ["capabilities"] = new JsonObject
         {
