@@ -148,12 +148,19 @@ internal sealed class TermScenario(ulong seed, bool isTraced) : InterleavingScen
     {
         await ProvisionAsync(1);
         CutFromLagging(Other);
-        await PutAsync(Other);
-        foreach (var region in AllRegions.Except(Lagging))
-            World.Stores[region].Damage(TermsKey, bytes => bytes[..^1]);
-        await PutAsync(await StartAsync(), subscriber: 1);
-        await RequireCurrentAsync();
-        await KeepAgainAsync();
+
+        // A commit that meets the damage removes the home's id anyway. A silo that only enters the register does not.
+        foreach (var enters in (bool[])[false, true])
+        {
+            await PutAsync(Other);
+            foreach (var region in AllRegions.Except(Lagging))
+                World.Stores[region].Damage(TermsKey, bytes => bytes[..^1]);
+            var third = await StartAsync();
+            await (enters ? third.NewLedgerSettings(SubscriberBook.Options).Terms.EnterAsync(keeper: 1, "third") : PutAsync(third, subscriber: 1));
+            await RequireCurrentAsync();
+            await KeepAgainAsync();
+        }
+
         Array.ForEach(World.Stores, store => store.Lose(TermsKey));
         await PutAsync(await StartAsync());
         await RequireCurrentAsync();
