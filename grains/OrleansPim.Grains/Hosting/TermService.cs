@@ -22,7 +22,7 @@ internal sealed class TermService : BackgroundService
         (_settings, _silos, _self, _prefix) = (settings, silos, self.SiloAddress, $"{cluster.Value.ClusterId}/");
         settings.Terms.IsGone = IsGone;
         var (meter, keeper) = (meters.Create("OrleansPim.Grains"), settings.Keeper);
-        meter.CreateObservableGauge("pim.kept_heads.size", () => keeper?.Size ?? 0, "By", "The memory of the heads that this silo keeps for polls.");
+        meter.CreateObservableGauge("pim.kept_heads.size", () => keeper?.UsableSize ?? 0, "By", "The memory of the kept heads that may answer polls.");
         meter.CreateObservableGauge("pim.kept_heads.limit", () => keeper?.Budget ?? 0, "By", "The memory that the kept heads may take.");
         meter.CreateObservableCounter("pim.kept_heads.refused", () => keeper?.Refusals ?? 0, description: "Committed heads that did not fit.");
         meter.CreateObservableCounter("pim.kept_heads.answers", () => keeper?.Answers ?? 0, description: "Times that a kept head replaced a region read.");

@@ -39,8 +39,11 @@ internal sealed class TermKeeper(LedgerSettings settings, TermOptions options)
     /// <summary>How often a kept head has replaced a read.</summary>
     public long Answers => Interlocked.Read(ref _answers);
 
-    /// <summary>The memory of the kept heads that may answer, in bytes.</summary>
-    public long Size => Current?.Size ?? 0;
+    /// <inheritdoc cref="Tenure.Size"/>
+    public long Size => _tenure?.Size ?? 0;
+
+    /// <summary>The same, but 0 while the heads may not answer and only wait to be dropped.</summary>
+    public long UsableSize => Current?.Size ?? 0;
 
     /// <summary>The limit of <see cref="Size"/>.</summary>
     public long Budget => options.Budget;

@@ -138,7 +138,7 @@ public sealed class KeptHeadTests : IDisposable
             silo.Settings.Regions.Learn(new ClusterRecovery(_cluster.Ids.NextId(), _cluster.Time.GetUtcNow(), RecoveryCause.Returning));
         if (doubt == "expired")
             await PassAsync(KeptSlice.Lifetime);
-        Assert.Equal(doubt is "configuration" or "recovery", silo.Settings.Keeper!.Size == 0);
+        Assert.Equal(doubt is "configuration" or "recovery", silo.Settings.Keeper!.UsableSize == 0);
         await using var grain = silo.NewGrain();
 
         var consistency = doubt == "linearizable" ? ReadConsistency.Linearizable : ReadConsistency.Bounded;
