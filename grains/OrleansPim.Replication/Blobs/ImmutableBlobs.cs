@@ -217,9 +217,9 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         try
         {
             using var stop = new CancellationTokenSource(options.BlobTimeout, time);
-            if (await Patience.AskBrieflyAsync(() => region.Store.TryWriteAsync(key, content, expected: null, stop.Token), time, stop.Token) is not null)
+            if (await Retry.BrieflyAsync(() => region.Store.TryWriteAsync(key, content, expected: null, stop.Token), time, stop.Token) is not null)
                 return new RegionAnswer(region.Name, Failure: null);
-            var existing = await Patience.AskBrieflyAsync(() => region.Store.ReadAsync(key, stop.Token), time, stop.Token);
+            var existing = await Retry.BrieflyAsync(() => region.Store.ReadAsync(key, stop.Token), time, stop.Token);
             if (existing is { } blob && blob.Content.Span.SequenceEqual(content.Span))
                 return new RegionAnswer(region.Name, Failure: null);
 

@@ -84,7 +84,7 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Delet
             await region.Store.TryDeleteAsync(new LedgerKeys(id).Content(default), version, timeout.Token);
             return true;
         }
-        catch (RegionUnavailableException exception) when (!Patience.MayPass(exception))
+        catch (RegionUnavailableException exception) when (!exception.IsTransient)
         {
             result.Failures.TryAdd(region.Name.Value, $"{exception.Reason}: {exception.Message}");
             return false;

@@ -78,7 +78,7 @@ internal sealed record LedgerSettings(
     }
 
     /// <summary>A region's store, for who has much to ask of it.</summary>
-    public PatientRegionStore NewStore(Region region) => new(region, NewContext(Options.BlobTimeout));
+    public RetryingRegionStore NewStore(Region region) => new(region, NewContext(Options.BlobTimeout));
 
     /// <summary>For what repairs and changes regions.</summary>
     public RepairContext NewContext() => NewContext(RegisterOptions.ReplicaTimeout);

@@ -43,9 +43,37 @@ internal sealed class RegionPacing(TimeProvider time, IIdSource ids, TimeSpan ti
             IsDispensable = () => HasQuorumWithout(region),
         };
         _paces.Add(region, pace);
-        return new PacedRegionStore(store, pace, time, timeout) { Setting = setting };
+        return new RetryingRegionStore(store, new Policy(pace, timeout, setting), new ReplicaClock(time, timeout))
+        {
+            IsPaced = true,
+            NeedsExactOutcome = static key => !LedgerKeys.IsImmutable(key),
+        };
     }
 
     private bool HasQuorumWithout(RegionName name) => Regions is { } regions
         && regions.Regions.Count(other => other.Name != name && other.Standing.HasVote && _paces[other.Name].IsReliable) >= regions.Quorum.Size;
+
+    /// <summary>Sends requests at a region's pace, and names the setting in the message of a misconfiguration.</summary>
+    private sealed class Policy(StorePace pace, TimeSpan timeout, string? setting) : IRetryPolicy
+    {
+        public async ValueTask<T> SendAsync<T>(bool isWrite, Func<TimeSpan, ValueTask<T>> attempt, CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await pace.SendAsync(isWrite, () => attempt(timeout).AsTask(), Classify, cancellationToken);
+            }
+            catch (RegionUnavailableException failure) when (Describe(failure) != failure.Message)
+            {
+                throw new RegionUnavailableException(failure.Reason, Describe(failure), failure);
+            }
+        }
+
+        private StoreFailure? Classify(Exception exception) =>
+            exception is RegionUnavailableException failure ? new StoreFailure(failure.Answer, Describe(failure), failure.RetryAfter) : null;
+
+        private string Describe(RegionUnavailableException failure) =>
+            failure is { Reason: RegionFailure.Denied or RegionFailure.Missing, IsClockSkew: false } && setting is not null
+                ? $"{failure.Message} Check {setting}."
+                : failure.Message;
+    }
 }

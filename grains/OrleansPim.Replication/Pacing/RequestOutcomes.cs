@@ -9,7 +9,7 @@ internal sealed class RequestOutcomes(string noun, TimeProvider time)
     private long _sent;
     private long _failed;
 
-    public RequestWindow Window { get; } = new();
+    public RequestWindow Window { get; } = RequestWindow.ForStore();
 
     /// <summary>The message of the newest failure.</summary>
     public string Cause { get; private set; } = string.Empty;
@@ -27,7 +27,7 @@ internal sealed class RequestOutcomes(string noun, TimeProvider time)
 
     public void Fail(StoreFailure failure, long sentAt)
     {
-        Failures.Extend(failure.Answer, sentAt);
+        Failures.Extend(failure, sentAt);
         (Cause, TriedAt, _sent, _failed) = (failure.Message, time.GetTimestamp(), _sent + 1, _failed + 1);
     }
 
@@ -56,11 +56,11 @@ internal sealed class FailureRun(TimeProvider time)
 
     public void End() => _run = null;
 
-    public void Extend(StoreAnswer answer, long sentAt)
+    public void Extend(StoreFailure failure, long sentAt)
     {
         var now = time.GetTimestamp();
         _run = _run is { } run && time.GetElapsedTime(run.Last, sentAt) < LongestGap
-            ? (run.First, answer == StoreAnswer.Throttled ? now : run.FirstUnanswered, now)
+            ? (run.First, failure.IsOverload ? now : run.FirstUnanswered, now)
             : (now, now, now);
     }
 }
@@ -69,4 +69,8 @@ internal sealed class FailureRun(TimeProvider time)
 /// <param name="Answer">Its meaning.</param>
 /// <param name="Message">Its message, for the operator.</param>
 /// <param name="RetryAfter">The pause that the store asked for.</param>
-internal readonly record struct StoreFailure(StoreAnswer Answer, string Message, TimeSpan? RetryAfter);
+internal readonly record struct StoreFailure(StoreAnswer Answer, string Message, TimeSpan? RetryAfter)
+{
+    /// <summary>Whether the store itself said that it is busy.</summary>
+    public bool IsOverload => Answer is StoreAnswer.Throttled or StoreAnswer.ServerTimeout;
+}

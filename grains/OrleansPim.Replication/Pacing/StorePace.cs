@@ -2,7 +2,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Pacing;
 
-/// <summary>Sends the requests of a long job to one store as fast as the store takes them, and repeats those that fail while it is busy.</summary>
+/// <summary>The retry policy of a restore, a repair or a pruning: requests go to a store as fast as it takes them, and wait while it is busy.</summary>
 /// <remarks>
 /// <para>Reads and writes have a <see cref="RequestWindow"/> each, because providers limit them separately. The store is given up only in these cases:</para>
 /// <para>1. It has never responded, which points to a wrong address.</para>
@@ -59,40 +59,41 @@ internal sealed class StorePace(string name, TimeProvider time, IIdSource ids, F
     /// <param name="attempt">Sends the request once, with a timeout of its own. The wait for its turn has no limit.</param>
     /// <param name="classify">Returns the meaning of an exception; <see langword="null"/> if it is to be thrown at once.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    public async Task<T> SendAsync<T>(bool isWrite, Func<Task<T>> attempt, Func<Exception, StoreFailure?> classify, CancellationToken cancellationToken)
+    public Task<T> SendAsync<T>(bool isWrite, Func<Task<T>> attempt, Func<Exception, StoreFailure?> classify, CancellationToken cancellationToken)
     {
-        var (outcomes, failedAt) = (isWrite ? _writes : _reads, default(long?));
-        for (var failures = 0; ; failures++)
+        var (outcomes, failures, failedAt, restOfPause) = (isWrite ? _writes : _reads, 0, default(long?), default(TimeSpan?));
+        return Retry.RunAsync(SendInTurnAsync, (_, _) => restOfPause, time, cancellationToken).AsTask();
+
+        // The pause is chosen here, because its first part is spent in the window.
+        async ValueTask<T> SendInTurnAsync()
         {
+            restOfPause = null;
             var isTrial = Admit(outcomes, mayTry: true);
-            var (ticket, pause) = (await outcomes.Window.EnterAsync(cancellationToken), TimeSpan.Zero);
-            var sentAt = time.GetTimestamp();
+            var ticket = await outcomes.Window.EnterAsync(cancellationToken);
+            var (sentAt, isSent) = (time.GetTimestamp(), false);
             try
             {
                 if (!isTrial)
                     Admit(outcomes, mayTry: false);
-                try
-                {
-                    var result = await attempt();
-                    Succeed(outcomes, ticket);
-                    return result;
-                }
-                catch (Exception exception) when (classify(exception) is { } failure)
-                {
-                    failedAt = failure.Answer == StoreAnswer.Throttled ? null : failedAt ?? sentAt;
-                    if (!Fail(outcomes, ticket, failure, sentAt) || IsHopeless(failure, failures, time.GetElapsedTime(failedAt ?? time.GetTimestamp())))
-                        throw;
-                    pause = PauseAfter(failures, failure.RetryAfter);
-                }
-
+                isSent = true;
+                var result = await attempt();
+                Succeed(outcomes, ticket);
+                return result;
+            }
+            catch (Exception exception) when (isSent && classify(exception) is { } failure)
+            {
+                failedAt = failure.IsOverload ? null : failedAt ?? sentAt;
+                if (!Fail(outcomes, ticket, failure, sentAt) || IsHopeless(failure, failures, time.GetElapsedTime(failedAt ?? time.GetTimestamp())))
+                    throw;
+                var pause = PauseAfter(failures++, failure.RetryAfter);
                 await Task.Delay(pause < HeldPause ? pause : HeldPause, time, cancellationToken);
+                restOfPause = pause > HeldPause ? pause - HeldPause : TimeSpan.Zero;
+                throw;
             }
             finally
             {
                 outcomes.Window.Leave();
             }
-
-            await Task.Delay(pause > HeldPause ? pause - HeldPause : TimeSpan.Zero, time, cancellationToken);
         }
     }
 
@@ -170,8 +171,8 @@ internal sealed class StorePace(string name, TimeProvider time, IIdSource ids, F
         lock (_gate)
         {
             outcomes.Fail(failure, sentAt);
-            _failures.Extend(failure.Answer, sentAt);
-            _hasAnswered |= failure.Answer == StoreAnswer.Throttled;
+            _failures.Extend(failure, sentAt);
+            _hasAnswered |= failure.IsOverload;
             if (FailingFor(outcomes) >= Silence)
                 _troubledAt = time.GetTimestamp();
             return true;
@@ -187,7 +188,8 @@ internal sealed class StorePace(string name, TimeProvider time, IIdSource ids, F
                 return failures > 0 && failing >= FirstContact;
         }
 
-        return failures >= Doublings && failing >= Stall && (IsDispensable() || (failure.Answer == StoreAnswer.Failed && failing >= Outage));
+        return failures >= Doublings && failing >= Stall
+            && (IsDispensable() || (failure.Answer is StoreAnswer.Failed or StoreAnswer.Locked && failing >= Outage));
     }
 
     private TimeSpan FailingFor(RequestOutcomes outcomes) => outcomes.Failures.Length > _failures.Length ? outcomes.Failures.Length : _failures.Length;

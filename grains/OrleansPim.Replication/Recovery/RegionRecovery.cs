@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
@@ -54,8 +55,8 @@ internal sealed class RegionRecovery(RepairContext context)
         foreach (var member in members)
             await ConfirmAsync(member, cancellationToken);
         await _renewal.RunAsync(members, survivors, cancellationToken);
-        return await new Patience().AskAsync(
-            async _ => await ChooseAsync(members, markers, survivors, recovery, cancellationToken), context, cancellationToken);
+        return await new BoundedRetry(context).RunAsync(
+            async () => await ChooseAsync(members, markers, survivors, recovery, cancellationToken), cancellationToken);
     }
 
     // Under the token of the look: if another process has marked it since, perhaps as a whole store that votes, that look is worth nothing.
@@ -83,7 +84,7 @@ internal sealed class RegionRecovery(RepairContext context)
 
     private Region Join(Region region, StoreIncarnation incarnation)
     {
-        var member = region.NewIncarnation(new PatientRegionStore(region, context));
+        var member = region.NewIncarnation(new RetryingRegionStore(region, context));
         member.Judge(RegionStanding.Voting(incarnation));
         return member;
     }
@@ -98,7 +99,7 @@ internal sealed class RegionRecovery(RepairContext context)
     {
         var registers = new RegisterUnion(members, survivors.Configuration.ConfigurationId, survivors.NextVersion, context);
         var blobs = new BlobUnion(members, context);
-        using var pace = new RebuildPace();
+        var window = RequestWindow.ForBackground();
         BlobKey? after = null;
         do
         {
@@ -110,7 +111,7 @@ internal sealed class RegionRecovery(RepairContext context)
                 .Where(line => after is not { } end || line.Key.CompareTo(end) <= 0)
                 .Where(line => BlobCatalog.MethodOf(line.Key) != RepairMethod.OfTheStore)
                 .ToLookup(line => line.Key, line => line.Member);
-            await pace.ForEachAsync([.. holders], context.Time, async line =>
+            await window.ForEachAsync([.. holders], context.Time, async line =>
             {
                 await (BlobCatalog.MethodOf(line.Key) == RepairMethod.Register
                     ? registers.UniteAsync(new RegisterName(line.Key), cancellationToken)
@@ -119,7 +120,7 @@ internal sealed class RegionRecovery(RepairContext context)
             }, cancellationToken);
         }
         while (after is not null);
-        await pace.ForEachAsync(registers.Unproven.Judge(), context.Time, name => registers.UniteProvenAsync(name, cancellationToken), cancellationToken);
+        await window.ForEachAsync(registers.Unproven.Judge(), context.Time, name => registers.UniteProvenAsync(name, cancellationToken), cancellationToken);
     }
 
     private async Task<ClusterConfiguration> ChooseAsync(

@@ -138,7 +138,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
 
     // What says whose a store is may be lost, and everything else be there.
     private async Task<bool> IsEmptyAsync(RegionName name, CancellationToken cancellationToken) =>
-        await new PatientRegionStore(regions.Regions.Single(region => region.Name == name), context).ListAsync(string.Empty, null, 1, cancellationToken) is { Blobs.Count: 0, After: null };
+        await new RetryingRegionStore(regions.Regions.Single(region => region.Name == name), context).ListAsync(string.Empty, null, 1, cancellationToken) is { Blobs.Count: 0, After: null };
 
     private static async Task<(AcceptedAt Accepted, ClusterConfiguration Configuration)?> ReadConfigurationAsync(Region region, CancellationToken cancellationToken)
     {

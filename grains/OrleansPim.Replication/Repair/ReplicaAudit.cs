@@ -30,7 +30,7 @@ public sealed class ReplicaAudit(RegionSet regions, TimeProvider time, RegisterO
     /// <exception cref="RegionUnavailableException">A region did not respond, so it is unknown whether it matches the others.</exception>
     public async Task<ReplicaAuditResult> RunAsync(CancellationToken cancellationToken)
     {
-        var stores = regions.Regions.Select(region => (IRegionStore)new PatientRegionStore(region, _context) { ReturnsUnreadableAsDamaged = true }).ToList();
+        var stores = regions.Regions.Select(region => (IRegionStore)new RetryingRegionStore(region, _context) { ReturnsUnreadableAsDamaged = true }).ToList();
         var inventory = new BlobInventory(_context);
         var keys = new SortedSet<BlobKey>();
         foreach (var region in regions.Regions)

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Encryption;
@@ -105,13 +106,12 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
             await RetryAsync(() => keeper.RotateAsync(order.Key, order.RewritesPhotos, cancellationToken), cancellationToken);
     }
 
-    private async Task RetryAsync(Func<Task> work, CancellationToken cancellationToken) => await new Patience().AskAsync(
-        async _ =>
+    private async Task RetryAsync(Func<Task> work, CancellationToken cancellationToken) => await new BoundedRetry(context).RunAsync(
+        async () =>
         {
             await work();
             return true;
         },
-        context,
         cancellationToken);
 
     private async Task MarkAsync(CancellationToken cancellationToken)
@@ -131,10 +131,10 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
     {
         var found = 0;
         var walk = new KeyWalk(regions, context);
-        using var pace = new RebuildPace();
+        var window = RequestWindow.ForBackground();
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
-            await pace.ForEachAsync([.. stretch.Keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Register)], context.Time, async key =>
+            await window.ForEachAsync([.. stretch.Keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Register)], context.Time, async key =>
             {
                 var name = new RegisterName(key);
                 if (!await IsSealedAsync(name, cancellationToken))

@@ -39,13 +39,16 @@ public sealed class RegionUnavailableException(RegionFailure reason, string mess
     /// </summary>
     internal bool IsKeyOutsideRing { get; init; }
 
+    /// <summary>Whether the same request may succeed a moment later.</summary>
+    internal bool IsTransient => Answer is StoreAnswer.Throttled or StoreAnswer.ServerTimeout or StoreAnswer.Silent or StoreAnswer.Failed;
+
     /// <summary>The meaning of the failure.</summary>
     internal StoreAnswer Answer => Reason switch
     {
         RegionFailure.Busy => StoreAnswer.Throttled,
-        RegionFailure.TimedOut => IsResponse ? StoreAnswer.Throttled : StoreAnswer.Silent,
+        RegionFailure.TimedOut => IsResponse ? StoreAnswer.ServerTimeout : StoreAnswer.Silent,
         RegionFailure.Unreachable => IsResponse ? StoreAnswer.Failed : StoreAnswer.Silent,
-        RegionFailure.Locked => StoreAnswer.Failed,
+        RegionFailure.Locked => StoreAnswer.Locked,
         RegionFailure.Corrupt or RegionFailure.Archived or RegionFailure.Unreadable or RegionFailure.Quarantined => StoreAnswer.Unusable,
         _ => StoreAnswer.Misconfigured,
     };

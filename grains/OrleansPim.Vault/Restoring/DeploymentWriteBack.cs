@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Stores;
 using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Reading;
@@ -117,31 +118,27 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     private async Task<Outcome?> RetryAsync(RestorePhase phase, SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
     {
         _failures.TryRemove(backup.Subscriber.Value, out _);
-        for (var attemptNumber = 1; ; attemptNumber++)
+        try
         {
-            try
-            {
-                return phase == RestorePhase.Current
+            return await Retry.RunAsync(
+                async () => phase == RestorePhase.Current
                     ? await TryRestoreAsync(backup, isLight, cancellationToken)
-                    : await TryRepairAsync(backup, includesPast: phase == RestorePhase.History, isLight, cancellationToken);
-            }
-            catch (ReplicationException) when (attemptNumber < MaximumAttempts)
-            {
-                await Task.Delay(RetryDelay * attemptNumber, settings.Time, cancellationToken);
-            }
-            catch (CorruptReplicasException exception) when (!exception.IsTooNew)
-            {
-                // Case 5. Throwing would stop the shard again at every resume. Silos find the same damage, and keep the subscriber on hold.
-                ReportMissingData(
-                    $"{backup.Subscriber.Value} is missing data, because its ledger in the new regions is damaged: {exception.Message.TrimEnd('.')}. "
-                    + "Restore it with pim vault restore and its id.");
-                return new Outcome(IsRestored: false, Lacks: true) { IsPending = phase == RestorePhase.History };
-            }
-            catch (ReplicationException exception) when (phase != RestorePhase.Current && _failures.Count < MaximumFailures)
-            {
-                _failures[backup.Subscriber.Value] = exception;
-                return new Outcome(IsRestored: false, Lacks: false) { IsPending = true };
-            }
+                    : await TryRepairAsync(backup, includesPast: phase == RestorePhase.History, isLight, cancellationToken),
+                static (failure, failures) => failure is ReplicationException && failures + 1 < MaximumAttempts ? RetryDelay * (failures + 1) : null,
+                settings.Time, cancellationToken);
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            // Case 5. Throwing would stop the shard again at every resume. Silos find the same damage, and keep the subscriber on hold.
+            ReportMissingData(
+                $"{backup.Subscriber.Value} is missing data, because its ledger in the new regions is damaged: {exception.Message.TrimEnd('.')}. "
+                + "Restore it with pim vault restore and its id.");
+            return new Outcome(IsRestored: false, Lacks: true) { IsPending = phase == RestorePhase.History };
+        }
+        catch (ReplicationException exception) when (phase != RestorePhase.Current && _failures.Count < MaximumFailures)
+        {
+            _failures[backup.Subscriber.Value] = exception;
+            return new Outcome(IsRestored: false, Lacks: false) { IsPending = true };
         }
     }
 

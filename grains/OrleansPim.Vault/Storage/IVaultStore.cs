@@ -75,7 +75,7 @@ internal sealed class VaultUnavailableException(string message, Exception? inner
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>Whether the storage throttled the request or did not respond. That says nothing about the file.</summary>
-    public bool IsBusy => Answer is StoreAnswer.Throttled or StoreAnswer.Silent;
+    public bool IsBusy => Answer is StoreAnswer.Throttled or StoreAnswer.ServerTimeout or StoreAnswer.Silent;
 
     /// <summary>Whether <see cref="PacedVault"/> found the file unreadable; <see langword="null"/> if it has not examined the failure.</summary>
     public bool? IsUnreadable { get; init; }

@@ -55,7 +55,8 @@ internal sealed class PacedVault(IPrunableVault store, TimeProvider time, IIdSou
             {
                 return await ReadWhileBusyAsync(name, offset, length, cancellationToken);
             }
-            catch (VaultUnavailableException failure) when (failure is { Answer: StoreAnswer.Failed } or { Answer: null, InnerException: IOException })
+            catch (VaultUnavailableException failure) when (
+                failure is { Answer: StoreAnswer.Failed or StoreAnswer.Locked } or { Answer: null, InnerException: IOException })
             {
                 if (IsUnreadable(name, isProven: alone >= UnreadableAfter) || inOutage >= StorePace.Outage)
                     throw Conclude(name, failure, isUnreadable: inOutage < StorePace.Outage);

@@ -64,7 +64,7 @@ internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await Patience.AskBrieflyAsync(() => region.Store.ListAsync(StoreProbe.ExistencePrefix, after, limit, either.Token), time, either.Token);
+            return await Retry.BrieflyAsync(() => region.Store.ListAsync(StoreProbe.ExistencePrefix, after, limit, either.Token), time, either.Token);
         }
         catch (RegionUnavailableException)
         {

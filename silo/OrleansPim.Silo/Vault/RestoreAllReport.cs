@@ -79,8 +79,8 @@ internal sealed class RestoreAllReport(TextWriter console)
     public void TellLack(string lack) => _console.WriteLine($"Incomplete: {lack}");
 
     /// <summary>Says why a step is repeated.</summary>
-    public Task TellRetryAsync(int attempt, int attempts, Exception failure) =>
-        _console.WriteLineAsync($"Retrying a request to the regions after attempt {Count(attempt)} of {Count(attempts)}: {failure.Message}");
+    public void TellRetry(int attempt, int attempts, Exception failure) =>
+        _console.WriteLine($"Retrying a request to the regions after attempt {Count(attempt)} of {Count(attempts)}: {failure.Message}");
 
     /// <summary>Says that the vault is newer than this machine's clock.</summary>
     public Task TellClockAsync(DateTimeOffset newest, DateTimeOffset now) => _console.WriteLineAsync(

@@ -23,21 +23,14 @@ internal sealed class RestoreRetry(RestoreShard shard, RestoreAllReport report, 
     /// <summary>Runs a step, which must be idempotent.</summary>
     /// <exception cref="ReplicationException">The last attempt failed.</exception>
     /// <exception cref="RegionUnavailableException">The last attempt failed.</exception>
-    public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken) =>
+        await Retry.RunAsync(() => new ValueTask<T>(step()), PauseAfter, time, cancellationToken);
+
+    private TimeSpan? PauseAfter(Exception failure, int failures)
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await step();
-            }
-            catch (Exception exception) when (
-                exception is ReplicationException or RegionUnavailableException { Reason: not RegionFailure.Denied } && attempt < MaximumAttempts)
-            {
-                await report.TellRetryAsync(attempt, MaximumAttempts, exception);
-                var limit = TimeSpan.FromSeconds(Math.Min(1 << (attempt - 1), SecondsPerShard * shard.Count));
-                await Task.Delay(limit * ids.NextFraction(), time, cancellationToken);
-            }
-        }
+        if (failure is not (ReplicationException or RegionUnavailableException { Reason: not RegionFailure.Denied }) || failures + 1 == MaximumAttempts)
+            return null;
+        report.TellRetry(failures + 1, MaximumAttempts, failure);
+        return TimeSpan.FromSeconds(Math.Min(1 << failures, SecondsPerShard * shard.Count)) * ids.NextFraction();
     }
 }

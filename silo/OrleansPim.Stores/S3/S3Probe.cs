@@ -256,18 +256,9 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         WhileBusyAsync(() => bucket.TryDeleteAsync(name, expected, cancellationToken), cancellationToken);
 
     // The probe has some fifty requests. If each throttled one ended it, a busy bucket would never pass.
-    private async Task<T> WhileBusyAsync<T>(Func<Task<T>> send, CancellationToken cancellationToken)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await send().ConfigureAwait(false);
-            }
-            catch (RegionUnavailableException failure) when (failure.Reason == RegionFailure.Busy && attempt < S3Limits.ProbeAttempts)
-            {
-                await Task.Delay(S3Limits.ProbePause, time, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    private Task<T> WhileBusyAsync<T>(Func<Task<T>> send, CancellationToken cancellationToken) =>
+        Retry.RunAsync(() => new ValueTask<T>(send()), PauseAfter, time, cancellationToken).AsTask();
+
+    private static TimeSpan? PauseAfter(Exception failure, int failures) =>
+        failure is RegionUnavailableException { Answer: StoreAnswer.Throttled } && failures + 1 < S3Limits.ProbeAttempts ? S3Limits.ProbePause : null;
 }

@@ -79,7 +79,7 @@ public sealed class ThrottlingTests
     private Task<double[]> PausesAsync(RegionUnavailableException failure) => Task.Run(async () =>
     {
         var times = new List<DateTimeOffset>();
-        var asking = Patience.AskBrieflyAsync<int>(
+        var asking = Retry.BrieflyAsync<int>(
             () =>
             {
                 times.Add(_cluster.Time.GetUtcNow());

@@ -14,7 +14,7 @@ internal static class BackgroundMutants
         new("background: quick loss check ignores a snapshot's chunks", new MutantEdit("Verification/QuickLossCheck.cs",
             "|| !HasChunks(newest))",
             "|| !HasChunks(newest) || MUTANT)")) { IsOfBackground = true },
-        new("background: unreadable blob is taken for an outage", new MutantEdit("Register/PatientRegionStore.cs",
+        new("background: unreadable blob is taken for an outage", new MutantEdit("Register/RetryingRegionStore.cs",
             "when (MayBeOfBlob(failure))",
             "when (MayBeOfBlob(failure) && !MUTANT)")) { IsOfBackground = true },
         new("background: unreadable record is never overwritten", new MutantEdit("Register/Leading/ReplicaWriter.cs",

@@ -65,8 +65,8 @@ internal static class RepairMutants
             "cancellationToken))\n            _contested.Add(MUTANT ? throw new QuorumUnavailableException(\"The race was lost.\") : key);"))
         { IsOfBusyRebuilds = true },
         new("rebuild copies a record without a fresh ballot", new MutantEdit(Refill,
-            "await _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken);",
-            "await (MUTANT ? Mutation.CopyAsync(name, regions, target, context) : _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken));"),
+            "await _retry.RunAsync(() => register.RepairAsync(cancellationToken), cancellationToken);",
+            "await (MUTANT ? Mutation.CopyAsync(name, regions, target, context) : _retry.RunAsync(() => register.RepairAsync(cancellationToken), cancellationToken));"),
             new MutantEdit(Refill,
             "return await register.FenceAsync(cancellationToken) is { } chosen",
             "return await (MUTANT ? Mutation.CopyAsync(name, others, target, context) : register.FenceAsync(cancellationToken)) is { } chosen")),

@@ -19,7 +19,7 @@ public sealed class AzureListingTests
     [Fact]
     public async Task A_listing_that_advances_is_resumed_however_often_it_is_interrupted()
     {
-        var pages = Enumerable.Range(1, 2 * Patience.MaximumTries).ToList();
+        var pages = Enumerable.Range(1, 2 * BoundedRetry.MaximumAttempts).ToList();
         await using var server = new ScriptedServer(pages.SelectMany(page => new[] { Page("", $"m{page}"), Busy }).Append(Page(Line, "")));
         using var store = NewStore(server);
         await using var wrapped = new FaultInjectionStore(store, TimeProvider.System);
@@ -33,7 +33,7 @@ public sealed class AzureListingTests
     [Fact]
     public async Task A_listing_that_stops_advancing_fails_and_the_next_listing_skips_nothing()
     {
-        await using var server = new ScriptedServer([Page("", "m1"), .. Enumerable.Repeat(Busy, 2 * Patience.MaximumTries), Page(Line, "")]);
+        await using var server = new ScriptedServer([Page("", "m1"), .. Enumerable.Repeat(Busy, 2 * BoundedRetry.MaximumAttempts), Page(Line, "")]);
         using var store = NewStore(server);
         var patient = Patient(store);
 
@@ -89,11 +89,11 @@ public sealed class AzureListingTests
     private static AzureRegionStore NewStore(ScriptedServer server) =>
         new(new AzureRegionStoreOptions { ConnectionString = server.ConnectionString, Container = "region" });
 
-    private static PatientRegionStore Patient(IRegionStore store)
+    private static RetryingRegionStore Patient(IRegionStore store)
     {
         var options = new RegisterOptions { LaneMaximumDelay = TimeSpan.FromMilliseconds(1) };
         var clock = new ReplicaClock(TimeProvider.System, TimeSpan.FromMinutes(1));
-        return new PatientRegionStore(
+        return new RetryingRegionStore(
             new Region(new RegionName("r0"), store), new RepairContext(new RandomIdSource(), TimeProvider.System, options, clock, NullLogger.Instance));
     }
 }

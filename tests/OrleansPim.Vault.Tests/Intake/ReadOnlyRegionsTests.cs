@@ -12,7 +12,7 @@ namespace OrleansPim.Tests.Vault.Intake;
 /// <summary>Goal: the vault's listings get past slow empty pages. Method: a store that times out after each empty page.</summary>
 public sealed class ReadOnlyRegionsTests
 {
-    private const int EmptyPages = 2 * Patience.MaximumTries;
+    private const int EmptyPages = 2 * BoundedRetry.MaximumAttempts;
 
     [Fact]
     public Task A_listing_resumes_after_empty_pages_instead_of_restarting() => GrainScheduler.RunAsync(async () =>

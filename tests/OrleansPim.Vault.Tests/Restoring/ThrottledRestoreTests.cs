@@ -129,6 +129,7 @@ public sealed class ThrottledRestoreTests : IClassFixture<ThrottledRestoreTests.
     }
 
     [Theory, InlineData(nameof(StoreAnswer.Failed), 100), InlineData(nameof(StoreAnswer.Throttled), 1_000)]
+    [InlineData(nameof(StoreAnswer.Locked), 100), InlineData(nameof(StoreAnswer.ServerTimeout), 1_000)]
     public void Packs_that_fail_for_a_while_are_restored(string answer, int seconds)
     {
         _vault.Fails = name => name.StartsWith("packs/", StringComparison.Ordinal) && _run.Now.TotalSeconds < seconds ? Enum.Parse<StoreAnswer>(answer) : null;

@@ -50,7 +50,7 @@ internal sealed class BlobConversion(Region region, IRegionStore store, RepairCo
             await store.TryWriteAsync(key, blob.Content, blob.Version, cancellationToken);
             return true;
         }
-        catch (RegionUnavailableException exception) when (exception.Answer is not (StoreAnswer.Silent or StoreAnswer.Throttled))
+        catch (RegionUnavailableException exception) when (exception.Answer is not (StoreAnswer.Silent or StoreAnswer.Throttled or StoreAnswer.ServerTimeout))
         {
             // A store that cannot be written must still be verified.
             if (Interlocked.Increment(ref _refusals) == 1)

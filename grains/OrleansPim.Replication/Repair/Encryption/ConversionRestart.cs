@@ -50,9 +50,10 @@ internal sealed class ConversionRestart(Region target, ConfigurationRegister con
     {
         if (configuration.Known?.KeyRing is { } known && IsRestarted(known, incarnation, hasPlaintext))
             return;
+        var attempts = 0;
         try
         {
-            await new Patience().AskAsync<ClusterConfiguration>(ChangeAsync, context, cancellationToken);
+            await new BoundedRetry(context).RunAsync<ClusterConfiguration>(ChangeAsync, cancellationToken);
         }
         catch (ReplicationException exception)
         {
@@ -62,10 +63,10 @@ internal sealed class ConversionRestart(Region target, ConfigurationRegister con
 
         EncryptionLog.Restarted(context.Logger, target.Name);
 
-        async ValueTask<ClusterConfiguration> ChangeAsync(Attempt attempt)
+        async ValueTask<ClusterConfiguration> ChangeAsync()
         {
             // The configuration may need this store's vote. On that register it needs only its new marker, so the rebuild does not wait for itself.
-            if (!attempt.IsFirst)
+            if (attempts++ > 0)
                 await configuration.LookAsync(cancellationToken);
             return await configuration.ChangeAsync(before => Restart(before, incarnation, hasPlaintext), cancellationToken);
         }

@@ -23,7 +23,7 @@ internal sealed class BlobInventory(RepairContext context)
     public async Task<List<BlobInfo>> ListBlobsAsync(
         Region region, KeyStretch stretch, ListingPace? pace, CancellationToken cancellationToken)
     {
-        var store = new PatientRegionStore(region, context);
+        var store = new RetryingRegionStore(region, context);
         var blobs = new List<BlobInfo>();
         var after = stretch.After;
         do

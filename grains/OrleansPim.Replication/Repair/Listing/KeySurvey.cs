@@ -51,7 +51,7 @@ internal sealed class KeySurvey(RepairContext context)
                 throw new QuorumUnavailableException($"No other region can be listed.{failure}");
             try
             {
-                return await new PatientRegionStore(region, context).ListAsync(string.Empty, after, _pace.Size, cancellationToken);
+                return await new RetryingRegionStore(region, context).ListAsync(string.Empty, after, _pace.Size, cancellationToken);
             }
             catch (RegionUnavailableException exception)
             {

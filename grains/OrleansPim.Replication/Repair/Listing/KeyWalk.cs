@@ -100,7 +100,7 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farP
 
     private async Task<BlobPage> ListInPiecesAsync(Region region, CancellationToken cancellationToken)
     {
-        var store = new PatientRegionStore(region, context);
+        var store = new RetryingRegionStore(region, context);
         var blobs = new List<BlobInfo>();
         var after = _after;
         do

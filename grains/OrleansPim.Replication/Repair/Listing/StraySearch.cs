@@ -63,7 +63,7 @@ internal sealed class StraySearch(Quorum quorum, RepairContext context)
             {
                 foreach (var name in names)
                 {
-                    if (await new PatientRegionStore(region, context).ReadAsync(name.Key, cancellationToken) is { } blob && IsRecord(blob, name, region))
+                    if (await new RetryingRegionStore(region, context).ReadAsync(name.Key, cancellationToken) is { } blob && IsRecord(blob, name, region))
                         return true;
                 }
 

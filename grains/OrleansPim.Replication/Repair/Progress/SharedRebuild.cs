@@ -192,7 +192,7 @@ internal sealed class SharedRebuild(RegionName region, StoreIncarnation incarnat
             if (register is not null)
             {
                 // Without the retries, silos that lose their races would all take the same range.
-                _state = await (_isDetached ? StoreAsync(default) : new Patience().AskAsync(StoreAsync, context, cancellationToken));
+                _state = await (_isDetached ? StoreAsync() : new BoundedRetry(context).RunAsync(StoreAsync, cancellationToken));
                 _isDetached = false;
                 return;
             }
@@ -206,7 +206,7 @@ internal sealed class SharedRebuild(RegionName region, StoreIncarnation incarnat
 
         _state = Apply(stored: null);
 
-        async ValueTask<RebuildState> StoreAsync(Attempt _) => await register.ChangeAsync(Apply, cancellationToken);
+        async ValueTask<RebuildState> StoreAsync() => await register.ChangeAsync(Apply, cancellationToken);
 
         RebuildState Apply(RebuildState? stored)
         {

@@ -25,7 +25,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     private const int ContestedRounds = 8;
 
     // Of the registers: what the regions do not answer together, whoever of them fails.
-    private readonly Patience _patience = new() { RetriesLostRaces = reason != RepairReason.Rebuild };
+    private readonly BoundedRetry _retry = new(context) { RetriesLostRaces = reason != RepairReason.Rebuild };
 
     private readonly RegisterOptions _options = reason == RepairReason.Rebuild ? context.Options.LimitAcquireAttempts(RebuildAcquireAttempts) : context.Options;
 
@@ -35,7 +35,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     private readonly ConcurrentDictionary<Region, bool> _silent = [];
 
     /// <summary>The store itself, for what no register asks of it.</summary>
-    public PatientRegionStore Store { get; } = new(target, context) { ReturnsUnreadableAsDamaged = true };
+    public RetryingRegionStore Store { get; } = new(target, context) { ReturnsUnreadableAsDamaged = true };
 
     /// <summary>A region that leaves, and may have the last good copy of a blob; <see langword="null"/> if none does.</summary>
     public Region? Leaving { get; init; }
@@ -66,7 +66,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
 
         // Twice, since a hole that is found by the first is a blank then, and is filled by the second.
         await using var register = NewRegister(new RegisterName(key));
-        return await _patience.AskAsync(_ => register.HealAsync(context.Clock.ReplicaTimeout, cancellationToken), context, cancellationToken);
+        return await _retry.RunAsync(() => register.HealAsync(context.Clock.ReplicaTimeout, cancellationToken), cancellationToken);
     }
 
     /// <summary>Deletes a record of a former incarnation that no other store knows of; the store has no vote.</summary>
@@ -169,7 +169,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             RegisterRecord? decided;
             try
             {
-                decided = await _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken);
+                decided = await _retry.RunAsync(() => register.RepairAsync(cancellationToken), cancellationToken);
             }
             catch (ReplicationException exception) when (exception is not QuorumUnavailableException { IsLostRace: true })
             {
@@ -248,8 +248,8 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <exception cref="RegionUnavailableException">It does not answer.</exception>
     public async Task ConfirmIncarnationAsync(CancellationToken cancellationToken)
     {
-        var patience = new Patience(target.Silence);
-        if (!await patience.AskAsync(_ => ReplicaReader.HasMarkerAsync(Timed, target.Standing, cancellationToken), context, cancellationToken))
+        var retry = new BoundedRetry(context, target.Silence);
+        if (!await retry.RunAsync(() => ReplicaReader.HasMarkerAsync(Timed, target.Standing, cancellationToken), cancellationToken))
             throw new QuorumUnavailableException($"Region {target.Name} has started an incarnation other than the one being rebuilt.");
     }
 
@@ -323,7 +323,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         {
             try
             {
-                if (await new PatientRegionStore(region, context).ReadAsync(key, cancellationToken) is not { } blob)
+                if (await new RetryingRegionStore(region, context).ReadAsync(key, cancellationToken) is not { } blob)
                     continue;
                 if (IsIntact(key, blob.Content.Span))
                     return blob.Content;

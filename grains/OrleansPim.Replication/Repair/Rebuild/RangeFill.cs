@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Encryption;
@@ -13,7 +14,7 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 
 /// <summary>Does this silo's share of one pass of a rebuild, a step at a time.</summary>
 /// <remarks>One call at a time; <see cref="Unrecorded"/> from any thread.</remarks>
-internal sealed class RangeFill : IDisposable
+internal sealed class RangeFill
 {
     /// <summary>How often a stretch is listed in the store. The second listing verifies what was written after the first.</summary>
     private const int ChecksPerStretch = 2;
@@ -29,7 +30,7 @@ internal sealed class RangeFill : IDisposable
     private readonly ContestedRegisters _contested;
     private readonly LeftoverGarbage _leftovers;
     private readonly ListingPace _listingPace = new();
-    private readonly RebuildPace _pace = new();
+    private readonly RequestWindow _window = RequestWindow.ForBackground();
     private readonly ConcurrentDictionary<BlobKey, bool> _skipped = [];
     private long _unrecorded;
 
@@ -130,12 +131,6 @@ internal sealed class RangeFill : IDisposable
         EnsureVote();
     }
 
-    public void Dispose()
-    {
-        _batch.Dispose();
-        _pace.Dispose();
-    }
-
     private void EnsureVote()
     {
         if (!_standing.IsSameVote(_target.Standing))
@@ -161,7 +156,7 @@ internal sealed class RangeFill : IDisposable
             _skipped[key] = true;
         missing.RemoveAll(_skipped.ContainsKey);
         if (Pass == RebuildPass.CatchUp)
-            await _pace.ForEachAsync(missing, _context.Time, key => CatchUpOneAsync(key, cancellationToken), cancellationToken);
+            await _window.ForEachAsync(missing, _context.Time, key => CatchUpOneAsync(key, cancellationToken), cancellationToken);
         else
             await FillAndVerifyAsync(stretch, missing, stored, cancellationToken);
         return missing.Count > 0;
@@ -186,7 +181,7 @@ internal sealed class RangeFill : IDisposable
             var single = keys.Where(stored.ContainsKey).ToList();
             foreach (var chunk in keys.Where(key => !stored.ContainsKey(key)).Chunk(RefillBatch.Size))
                 single.AddRange(await _batch.FillBatchAsync(chunk));
-            await _pace.ForEachAsync(single, _context.Time, key => FillOneAsync(key, cancellationToken), cancellationToken);
+            await _window.ForEachAsync(single, _context.Time, key => FillOneAsync(key, cancellationToken), cancellationToken);
             if (check == ChecksPerStretch)
                 return;
             stored = await ListTargetAsync(stretch, cancellationToken);
@@ -243,7 +238,7 @@ internal sealed class RangeFill : IDisposable
 
         async Task CopyAsync()
         {
-            await _pace.ForEachAsync(bodies, _context.Time, key => TryCopyAsync(key, _refill.FillBlobAsync(key, cancellationToken)), cancellationToken);
+            await _window.ForEachAsync(bodies, _context.Time, key => TryCopyAsync(key, _refill.FillBlobAsync(key, cancellationToken)), cancellationToken);
             bodies.Clear();
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -32,7 +33,7 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// </para>
 /// <para>What lies there is known from the token of each write; <see cref="FindUnverified"/> compares a listing with it at the end.</para>
 /// </remarks>
-internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill refill, TimeProvider time, CancellationToken cancellationToken) : IDisposable
+internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill refill, TimeProvider time, CancellationToken cancellationToken)
 {
     /// <summary>How many blobs go through one step together.</summary>
     public const int Size = KeyWalk.Length;
@@ -45,7 +46,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
 
     private readonly GroupPace _targetPace = new();
     private readonly GroupPace _othersPace = new();
-    private readonly RebuildPace _blobPace = new();
+    private readonly RequestWindow _window = RequestWindow.ForBackground();
     private readonly RebuildUrgency _urgency = new(time);
 
     private readonly HashSet<(BlobKey, BlobVersion)> _verified = [];
@@ -62,7 +63,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         var left = new ConcurrentBag<BlobKey>();
         var blanks = new ConcurrentDictionary<BlobKey, BlobVersion>();
         var immutable = keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable).ToList();
-        await _blobPace.ForEachAsync(immutable, time, key => FillBlobAsync(key, left), cancellationToken);
+        await _window.ForEachAsync(immutable, time, key => FillBlobAsync(key, left), cancellationToken);
         await InGroupsAsync(_targetPace, [.. keys.Except(immutable)], (key, _) => MakeBlankAsync(key, blanks, left));
         await refill.ConfirmIncarnationAsync(cancellationToken);
         var held = new ConcurrentDictionary<BlobKey, byte[]>();
@@ -105,8 +106,6 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         lock (_verified)
             _verified.Clear();
     }
-
-    public void Dispose() => _blobPace.Dispose();
 
     // Neighbours in a group: they lie side by side in the stores, too, and share pages.
     private async Task InGroupsAsync(GroupPace pace, List<BlobKey> keys, Func<BlobKey, AsyncBarrier, Task> work)

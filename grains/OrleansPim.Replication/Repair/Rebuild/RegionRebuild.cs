@@ -102,7 +102,7 @@ internal sealed class RegionRebuild(
         if (await SharedRebuild.FindUnfinishedAsync(target.Name, regions, context, cancellationToken) is not var (incarnation, pass)
             || await _renewal.TryJoinAsync(target, incarnation, known, cancellationToken) is not { } renewed)
             return;
-        using var fill = NewFill(pass, renewed, await NewViewAsync(renewed, known, cancellationToken), cancellationToken);
+        var fill = NewFill(pass, renewed, await NewViewAsync(renewed, known, cancellationToken), cancellationToken);
         await SharedFor(incarnation).RunAsync(fill, cancellationToken);
     }
 
@@ -118,7 +118,7 @@ internal sealed class RegionRebuild(
             : [RebuildPass.CatchUp, RebuildPass.CheckContent];
         foreach (var pass in passes)
         {
-            using var fill = NewFill(pass, target, regions, cancellationToken);
+            var fill = NewFill(pass, target, regions, cancellationToken);
             await shared.RunAsync(fill, cancellationToken);
         }
 
@@ -141,7 +141,7 @@ internal sealed class RegionRebuild(
         var view = await NewViewAsync(renewed, known, cancellationToken);
         foreach (var pass in passes)
         {
-            using var fill = NewFill(pass, renewed, view, cancellationToken);
+            var fill = NewFill(pass, renewed, view, cancellationToken);
             await SharedFor(incarnation).RunAsync(fill, cancellationToken);
         }
 
@@ -149,7 +149,7 @@ internal sealed class RegionRebuild(
         // stores still have the configuration.
         if (_renewal.IsOfNewcomer)
         {
-            using var fill = NewFill(passes[^1], renewed, view, cancellationToken);
+            var fill = NewFill(passes[^1], renewed, view, cancellationToken);
             await fill.FillOneToEndAsync(ConfigurationRegister.Name.Key, cancellationToken);
         }
 

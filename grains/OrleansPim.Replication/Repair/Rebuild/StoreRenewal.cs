@@ -40,17 +40,16 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
     /// <remarks>Transient failures are retried, because the whole rebuild depends on this step. Each attempt starts from the current configuration.</remarks>
     public async Task<ClusterConfiguration> AdmitAsync(
         StoreIncarnation incarnation, bool lacksContent, ClusterConfiguration known, CancellationToken cancellationToken) =>
-        await new Patience().AskAsync(async _ => await AdmitOnceAsync(incarnation, lacksContent, known, cancellationToken), context, cancellationToken);
+        await new BoundedRetry(context).RunAsync(async () => await AdmitOnceAsync(incarnation, lacksContent, known, cancellationToken), cancellationToken);
 
     /// <summary>Records in the configuration that this incarnation of the target has all its content. A later incarnation keeps its mark.</summary>
-    public async Task CompleteAsync(StoreIncarnation incarnation, CancellationToken cancellationToken) => await new Patience().AskAsync(
-        async _ =>
+    public async Task CompleteAsync(StoreIncarnation incarnation, CancellationToken cancellationToken) => await new BoundedRetry(context).RunAsync(
+        async () =>
         {
             await configuration.LookAsync(cancellationToken);
             return await configuration.ChangeAsync(
                 before => before?.WithContent(target, incarnation) ?? throw new CorruptReplicasException("The configuration is missing."), cancellationToken);
         },
-        context,
         cancellationToken);
 
     private static Region NewView(Region region, TimedRegionStore store, StoreIncarnation incarnation)

@@ -45,7 +45,7 @@ internal sealed class NewcomerPromotion(RegionSet regions, ConfigurationRegister
         // Once more, by somebody who knows that the store is named: only then it is asked for the configuration.
         await configuration.LookAsync(cancellationToken);
         await configuration.RefillAsync(region.Name, cancellationToken);
-        var store = new PatientRegionStore(region, context);
+        var store = new RetryingRegionStore(region, context);
         if (await store.ReadAsync(StoreMarker.Key, cancellationToken) is { } found
             && StoreMarker.TryRead(found.Content.Span, region.Seals) is { Role: MarkerRole.Newcomer or MarkerRole.Survivor } marker
             && configuration.Known is { } known && IsNamed(marker, known))

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -35,8 +36,8 @@ internal sealed class RecordRelabelling(
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
-    private readonly PatientRegionStore _store = new(old, context);
-    private readonly Patience _patience = new();
+    private readonly RetryingRegionStore _store = new(old, context);
+    private readonly BoundedRetry _retry = new(context);
     private long _done;
     private long _total;
 
@@ -54,8 +55,8 @@ internal sealed class RecordRelabelling(
         var keys = (await new BlobInventory(context).ListAsync(old, cancellationToken))
             .Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Register || key == ConfigurationRegister.Name.Key).ToList();
         Interlocked.Exchange(ref _total, keys.Count);
-        using var pace = new RebuildPace();
-        await pace.ForEachAsync(keys, context.Time, async key =>
+        var window = RequestWindow.ForBackground();
+        await window.ForEachAsync(keys, context.Time, async key =>
         {
             await RelabelAsync(new RegisterName(key), cancellationToken);
             Interlocked.Increment(ref _done);
@@ -124,7 +125,7 @@ internal sealed class RecordRelabelling(
         leaving.Judge(RegionStanding.Voting(incarnation));
         var everybody = next.With(next.Regions.Select(region => region == newcomer ? leaving : region));
         await using var register = new QuorumRegister(name, everybody, context.Ids, context.Time, context.Options, context.Logger);
-        await _patience.AskAsync(_ => register.HealAsync(context.Clock.ReplicaTimeout, cancellationToken), context, cancellationToken);
+        await _retry.RunAsync(() => register.HealAsync(context.Clock.ReplicaTimeout, cancellationToken), cancellationToken);
     }
 
     private async Task ConfirmRetiredAsync(CancellationToken cancellationToken)

@@ -229,7 +229,7 @@ internal sealed class RegionReplacement
 
     private async Task<StoreIncarnation> RetireAsync(ClusterConfiguration known, CancellationToken cancellationToken)
     {
-        var leaving = new PatientRegionStore(_old, _context);
+        var leaving = new RetryingRegionStore(_old, _context);
         var incarnation = known.Incarnations[_change.Old];
         if (await leaving.ReadAsync(StoreMarker.Key, cancellationToken) is not { } found || StoreMarker.TryRead(found.Content.Span, _old.Seals) is not { } marker
             || marker.Deployment != known.Deployment || marker.Region != _change.Old)

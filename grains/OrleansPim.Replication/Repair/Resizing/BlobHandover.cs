@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
+using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -36,7 +37,7 @@ internal sealed class BlobHandover(RegionSet voters, IReadOnlyList<Region> stayi
         _refills = [.. staying.Select(region => new BlobRefill(region, voters, context, RepairReason.Scrub) { Sources = listed })];
         var walk = new KeyWalk(voters, context) { Stores = listed, Range = new KeyRange(_after, null) };
         var leftovers = new LeftoverGarbage(voters, context);
-        using var pace = new RebuildPace();
+        var window = RequestWindow.ForBackground();
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
             var held = stretch.KeysByRegion();
@@ -45,9 +46,9 @@ internal sealed class BlobHandover(RegionSet voters, IReadOnlyList<Region> stayi
             var blobs = stretch.Keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable)
                 .ToLookup(key => staying.All(region => held[region].Contains(key)));
             var lacking = blobs[false].Except(await leftovers.FindAsync(blobs[false], held.Values, cancellationToken)).ToList();
-            await pace.ForEachAsync(lacking, context.Time, key => CopyAsync(key, cancellationToken), cancellationToken);
+            await window.ForEachAsync(lacking, context.Time, key => CopyAsync(key, cancellationToken), cancellationToken);
             if (voters.Regions.Count == RegionResize.Stores && held.Count > staying.Count)
-                await pace.ForEachAsync([.. blobs[true]], context.Time, key => VerifyAsync(key, cancellationToken), cancellationToken);
+                await window.ForEachAsync([.. blobs[true]], context.Time, key => VerifyAsync(key, cancellationToken), cancellationToken);
             _after = stretch.Last ?? _after;
             await walk.RestAsync(cancellationToken);
         }

@@ -16,7 +16,7 @@ internal sealed class RegisterMove
 {
     private readonly RegionSet _next;
     private readonly RepairContext _context;
-    private readonly Patience _patience = new();
+    private readonly BoundedRetry _retry;
     private readonly bool _isCancelled;
     private volatile BlobRefill? _joining;
 
@@ -28,6 +28,7 @@ internal sealed class RegisterMove
     public RegisterMove(RegionSet regions, RegionResize resize, RepairContext context)
     {
         var ((current, next), step) = (regions.Voters, resize.Step!);
+        _retry = new BoundedRetry(context);
         _isCancelled = !resize.Target.Contains(step.Region);
         (_next, _context) = (next?.ConfigurationId == step.ConfigurationId ? next : throw ResizeStepRun.OtherStep(), context);
         if (_next.Regions.Except(current.Regions).FirstOrDefault() is { Standing.HasVote: true } joining)
@@ -57,7 +58,7 @@ internal sealed class RegisterMove
         {
             await FillJoiningAsync(name, cancellationToken);
             await using var register = new QuorumRegister(name, _next, _context.Ids, _context.Time, _context.Options, _context.Logger);
-            await _patience.AskAsync(_ => register.RepairAsync(cancellationToken), _context, cancellationToken);
+            await _retry.RunAsync(() => register.RepairAsync(cancellationToken), cancellationToken);
             await register.FlushAsync(_context.Clock.Patience);
             return true;
         }

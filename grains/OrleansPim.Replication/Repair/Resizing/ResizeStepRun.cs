@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -82,7 +83,7 @@ internal sealed class ResizeStepRun(RegionSet regions, ConfigurationRegister con
             return $"Region {region.Name} has no vote: {standing.Reason}";
         try
         {
-            var store = new PatientRegionStore(region, context);
+            var store = new RetryingRegionStore(region, context);
             if (await store.ReadAsync(StoreMarker.Key, cancellationToken) is not { } blob
                 || StoreMarker.TryRead(blob.Content.Span, region.Seals) is not { } marker || marker.Incarnation != known.Incarnations[region.Name])
                 return $"Region {region.Name} has lost its marker.";
@@ -102,10 +103,10 @@ internal sealed class ResizeStepRun(RegionSet regions, ConfigurationRegister con
     private async Task MoveAllAsync(KeyWalk walk, CancellationToken cancellationToken)
     {
         var move = new RegisterMove(regions, known.Resize!, context);
-        using var pace = new RebuildPace();
+        var window = RequestWindow.ForBackground();
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
-            await pace.ForEachAsync([.. stretch.Keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Register)], context.Time, async key =>
+            await window.ForEachAsync([.. stretch.Keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Register)], context.Time, async key =>
             {
                 await move.RunAsync(new RegisterName(key), cancellationToken);
                 Interlocked.Increment(ref _moved);

@@ -30,7 +30,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     // Where in a page this process begins: all that are told to verify at once would otherwise repair each blob at the same moment.
     private readonly byte _turn = context.Ids.NextId().ToByteArray()[^1];
 
-    private readonly PatientRegionStore _store = new(region, context) { ChecksTimeouts = true };
+    private readonly RetryingRegionStore _store = new(region, context) { ChecksTimeouts = true };
     private BlobKey? _unreadable;
     private int _unreadableInARow;
     private long _bytes;

@@ -180,7 +180,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
     {
         try
         {
-            return await new PatientRegionStore(region, context) { ChecksTimeouts = true }.ReadAsync(key, cancellationToken) is { } found
+            return await new RetryingRegionStore(region, context) { ChecksTimeouts = true }.ReadAsync(key, cancellationToken) is { } found
                 ? Judge(found, region, key)
                 : new Answer(region, null, IsDamaged: false, IsUndecided: false);
         }

@@ -16,7 +16,7 @@ internal static class MarkerReader
         using var deadline = clock.StartDeadline(cancellationToken);
         try
         {
-            var blob = await Patience.AskBrieflyAsync(() => region.Store.ReadAsync(StoreMarker.Key, deadline.Token), clock.Time, deadline.Token);
+            var blob = await Retry.BrieflyAsync(() => region.Store.ReadAsync(StoreMarker.Key, deadline.Token), clock.Time, deadline.Token);
             if (blob is not { } found)
                 return new MarkerFinding(MarkerState.Absent, null, "The store has no marker: it was wiped or recreated.");
             if (JudgeSeal(found.Content.Span, region) is { } stranger)

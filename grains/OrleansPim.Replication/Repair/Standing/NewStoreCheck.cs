@@ -22,7 +22,7 @@ internal static class NewStoreCheck
         try
         {
             // A store may return empty pages before the first blob.
-            var (store, page) = (new PatientRegionStore(region, context), default(BlobPage));
+            var (store, page) = (new RetryingRegionStore(region, context), default(BlobPage));
             do
                 page = await store.ListAsync(string.Empty, page?.After, 1, cancellationToken);
             while (page is { Blobs.Count: 0, After: not null });

@@ -35,7 +35,7 @@ internal static class RetiredKeyReader
         var name = new RegisterName(StoreBlobs.Configuration);
         try
         {
-            if (await Patience.AskBrieflyAsync(() => region.Store.ReadAsync(name.Key, deadline.Token), clock.Time, deadline.Token) is { } blob
+            if (await Retry.BrieflyAsync(() => region.Store.ReadAsync(name.Key, deadline.Token), clock.Time, deadline.Token) is { } blob
                 && RegisterRecordCodec.TryRead(blob.Content, name, region.Seals, out var record) == RecordDamage.None && !record!.IsBlank)
                 return (true, ClusterConfiguration.Read(record.Payload) with { Version = record.Accepted.Version });
             return (true, null);

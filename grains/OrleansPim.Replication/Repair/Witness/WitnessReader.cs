@@ -25,7 +25,7 @@ internal static class WitnessReader
         using var deadline = clock.StartDeadline(cancellationToken);
         try
         {
-            if (await Patience.AskBrieflyAsync(() => region.Store.ReadAsync(key, deadline.Token), clock.Time, deadline.Token) is not { } blob)
+            if (await Retry.BrieflyAsync(() => region.Store.ReadAsync(key, deadline.Token), clock.Time, deadline.Token) is not { } blob)
                 return new WitnessReading(WitnessState.Absent, null, null);
             var record = WitnessRecord.TryRead(blob.Content.Span, region.Seals, out var isTooNew);
             if (isTooNew)

@@ -1,4 +1,4 @@
-using OrleansPim.Replication.Pacing;
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Listing;
 
@@ -20,7 +20,8 @@ internal static class StoreProbe
     /// <returns>What was found; a store's failure is never thrown.</returns>
     public static async Task<StoreFinding> LookAsync(IRegionStore store, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(store is PacedRegionStore ? System.Threading.Timeout.InfiniteTimeSpan : Timeout, time);
+        using var timeout = new CancellationTokenSource(
+            store is RetryingRegionStore { IsPaced: true } ? System.Threading.Timeout.InfiniteTimeSpan : Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {

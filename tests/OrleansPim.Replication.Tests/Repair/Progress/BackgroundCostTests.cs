@@ -59,7 +59,7 @@ public sealed class BackgroundCostTests(ITestOutputHelper output)
         var world = await ScrubWorld.CreateAsync(seed: 3);
         var silo = world.StartAndScrub();
         var (key, failures) = (ScrubWorld.Segment(subscriber: 7, number: 99), 0);
-        silo.Stores[2].BeforeWrite = (written, _, _) => FailIf(written == key && ++failures <= Patience.MaximumBriefTries);
+        silo.Stores[2].BeforeWrite = (written, _, _) => FailIf(written == key && ++failures <= Retry.MaximumBriefAttempts);
         var blobs = new ImmutableBlobs(silo.Regions, new LedgerOptions(), silo.Clock, silo);
 
         silo.Begin(() => blobs.WriteAsync(key, ScrubWorld.Content(99), CancellationToken.None));

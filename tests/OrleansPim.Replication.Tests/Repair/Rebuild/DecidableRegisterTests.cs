@@ -28,8 +28,8 @@ public sealed class DecidableRegisterTests
     }
 
     /// <summary>Seeds 79 and 10139. With one lagging replica, the undecided mark put the subscriber on hold until an operator accepted a loss.</summary>
-    [Theory, InlineData(Patience.MaximumTries), InlineData(Patience.MaximumTries + 1), InlineData(Patience.MaximumTries + 2)]
-    [InlineData(3 * Patience.MaximumTries)]
+    [Theory, InlineData(BoundedRetry.MaximumAttempts), InlineData(BoundedRetry.MaximumAttempts + 1), InlineData(BoundedRetry.MaximumAttempts + 2)]
+    [InlineData(3 * BoundedRetry.MaximumAttempts)]
     public async Task Transient_failure_beside_a_damaged_record_does_not_leave_the_register_undecided(int failedReads)
     {
         await DamageAndWipeAsync(isLagging: true, Head);

@@ -6,7 +6,7 @@ using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Replication.Repair.Rebuild;
 
-public sealed class RefillBatchTests : IDisposable
+public sealed class RefillBatchTests
 {
     private static readonly CancellationToken Stop = CancellationToken.None;
     private static readonly BlobKey Known = new("heads/known");
@@ -56,8 +56,6 @@ public sealed class RefillBatchTests : IDisposable
 
         Assert.Equal([Known], _batch.FindUnverified(await ListAsync()));
     }
-
-    public void Dispose() => _batch.Dispose();
 
     private async Task FillAsync(BlobKey key)
     {

@@ -8,7 +8,7 @@ using OrleansPim.TestKit.Stores;
 namespace OrleansPim.Tests.Replication.Pacing;
 
 /// <summary>Goal: a repeated write has a true outcome, and the concurrency follows the store. Method: a throttle on a simulated clock.</summary>
-public sealed class PacedRegionStoreTests
+public sealed class RegionPacingTests
 {
     private static readonly BlobKey Key = new("heads/ann");
 
@@ -17,7 +17,7 @@ public sealed class PacedRegionStoreTests
     private readonly Throttle _writes;
     private readonly IRegionStore _paced;
 
-    public PacedRegionStoreTests()
+    public RegionPacingTests()
     {
         _writes = _run.NewThrottle();
         _paced = new RegionPacing(_run.Time, new SeededIdSource(70), TimeSpan.FromSeconds(5))
@@ -72,7 +72,7 @@ public sealed class PacedRegionStoreTests
     [Fact]
     public void Window_halves_under_overload_and_grows_slowly_although_a_fifth_is_still_refused() => _run.Run(async () =>
     {
-        var window = new RequestWindow();
+        var window = RequestWindow.ForStore();
         await SendRoundsAsync(window, rounds: 3, refusedOfFive: 5);
         Assert.Equal(RequestWindow.MaximumSize / 8, window.Size);
 
@@ -86,7 +86,7 @@ public sealed class PacedRegionStoreTests
     [Fact]
     public void Canceled_wait_takes_no_place_in_the_window() => _run.Run(async () =>
     {
-        var window = new RequestWindow();
+        var window = RequestWindow.ForStore();
         await Task.WhenAll(Enumerable.Range(0, RequestWindow.MaximumSize).Select(_ => window.EnterAsync(Stop)));
         using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(1), _run.Time);
         var (canceled, next) = (window.EnterAsync(stop.Token), window.EnterAsync(Stop));

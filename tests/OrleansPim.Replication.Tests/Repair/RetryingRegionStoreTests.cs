@@ -7,7 +7,7 @@ using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Replication.Repair;
 
-public sealed class PatientRegionStoreTests
+public sealed class RetryingRegionStoreTests
 {
     private static readonly CancellationToken Stop = CancellationToken.None;
     private static readonly BlobKey Key = new("heads/s");
@@ -15,13 +15,13 @@ public sealed class PatientRegionStoreTests
 
     private readonly SimulatedCluster _cluster = new(3, seed: 7);
     private readonly HookedRegionStore _hooks;
-    private readonly PatientRegionStore _store;
+    private readonly RetryingRegionStore _store;
     private int _asked;
 
-    public PatientRegionStoreTests()
+    public RetryingRegionStoreTests()
     {
         _hooks = new HookedRegionStore(_cluster.Faults[0]);
-        _store = new PatientRegionStore(new Region(new RegionName("r0"), _hooks), NewContext());
+        _store = new RetryingRegionStore(new Region(new RegionName("r0"), _hooks), NewContext());
     }
 
     [Fact]
@@ -49,6 +49,7 @@ public sealed class PatientRegionStoreTests
     }
 
     [Theory, InlineData(RegionFailure.Denied), InlineData(RegionFailure.Missing), InlineData(RegionFailure.Full), InlineData(RegionFailure.Corrupt)]
+    [InlineData(RegionFailure.Locked)]
     public async Task What_will_not_pass_is_not_tried_again(RegionFailure failure)
     {
         _hooks.BeforeRead = _ => Task.FromResult(_asked++);
