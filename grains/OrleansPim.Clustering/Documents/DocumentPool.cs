@@ -58,7 +58,7 @@ internal sealed class DocumentPool(RegionSet regions, IIdSource ids, TimeProvide
     public Task<WriteResult> TryWriteAsync(RegisterName name, long expected, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
         TryWriteAboveAsync(name, expected, payload, atLeast: 0, cancellationToken);
 
-    /// <summary>The same with a version that is not below a given one.</summary>
+    /// <summary>Like <see cref="TryWriteAsync"/>, with a new version of at least <paramref name="atLeast"/>.</summary>
     /// <inheritdoc cref="RegisterDocument.TryWriteAboveAsync"/>
     public async Task<WriteResult> TryWriteAboveAsync(
         RegisterName name, long expected, ReadOnlyMemory<byte> payload, long atLeast, CancellationToken cancellationToken)
@@ -71,6 +71,21 @@ internal sealed class DocumentPool(RegionSet regions, IIdSource ids, TimeProvide
         finally
         {
             await LeaveAsync(place);
+        }
+    }
+
+    /// <summary>Applies a change to one document, and returns its result once a quorum has its payload. A null payload writes nothing.</summary>
+    /// <inheritdoc cref="UpdateLoop.RunConditionalAsync"/>
+    public Task<T> ChangeAsync<T>(
+        RegisterName name, UpdateLoop loop, Func<RegisterValue?, (byte[]? Payload, T Result)> change, CancellationToken cancellationToken)
+    {
+        return loop.RunConditionalAsync($"{name}", AttemptAsync, cancellationToken);
+
+        async Task<(bool, T)> AttemptAsync()
+        {
+            var value = await ReadAsync(name, cancellationToken);
+            var (payload, result) = change(value);
+            return (payload is null || (await TryWriteAsync(name, value?.Version ?? 0, payload, cancellationToken)).IsDone, result);
         }
     }
 

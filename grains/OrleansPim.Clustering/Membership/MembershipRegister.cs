@@ -8,26 +8,25 @@ namespace OrleansPim.Clustering.Membership;
 
 /// <summary>One cluster's table in its register, and the heartbeats of its silos in registers of their own.</summary>
 /// <remarks>
-/// All rows and the version are one value, so every change of the table is atomic. Heartbeats lie apart: each silo leads the register
-/// of its own, so that a heartbeat costs one round trip and disturbs neither the table nor the other silos. A place for heartbeats is
-/// used again by the next silo, so there are never more of them than silos that lived at the same time. Thread-safe.
+/// All rows and the version are one value, so every change of the table is atomic. Each silo leads its own heartbeat register, its <i>place</i>,
+/// so a heartbeat costs one round trip and disturbs neither the table nor other silos. A later silo reuses a free place, so there are never more places
+/// than silos that ran at the same time. Thread-safe.
 /// </remarks>
 /// <param name="cluster">The cluster's id: several may share the regions.</param>
 /// <param name="documents">The registers.</param>
 internal sealed class MembershipRegister(string cluster, DocumentPool documents)
 {
-    /// <summary>The key of every table begins with it.</summary>
+    /// <summary>The key prefix of tables.</summary>
     public const string TablePrefix = "membership/";
 
-    /// <summary>The key of every heartbeat begins with it.</summary>
+    /// <summary>The key prefix of heartbeats.</summary>
     public const string HeartbeatPrefix = "heartbeats/";
 
-    /// <summary>How often a change is decided anew because somebody else changed the table between.</summary>
-    public const int MaximumAttempts = 5;
+    private static readonly UpdateLoop Loop = UpdateLoop.AtMostOnce(attempts: 5);
 
     private readonly RegisterName _table = new(new BlobKey(TablePrefix + KeyText.Of(cluster)));
 
-    // Where this process published last. One silo lives in a process; with more of them it is only slower.
+    // The place of this process's last heartbeat. Several silos in one process would only cause more reads.
     private volatile OwnPlace? _own;
 
     /// <summary>The key of one heartbeat of the cluster whose table has the key <paramref name="table"/>.</summary>
@@ -37,12 +36,12 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
     /// <summary>The table of a cluster on the same regions.</summary>
     public MembershipRegister Of(string other) => other == cluster ? this : new MembershipRegister(other, documents);
 
-    /// <summary>The table now, without newer heartbeats.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now; least of all that nobody is there.</exception>
-    public async Task<MembershipTable> ReadTableAsync(CancellationToken cancellationToken) => (await ReadAsync(cancellationToken)).Table;
+    /// <summary>Reads the table, without newer heartbeats.</summary>
+    /// <exception cref="ReplicationException">The table cannot be read now, and must not be treated as empty.</exception>
+    public async Task<MembershipTable> ReadTableAsync(CancellationToken cancellationToken) => Parse(await documents.ReadAsync(_table, cancellationToken));
 
-    /// <summary>The table now, with the newest heartbeat of every silo that is not dead.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads the table, with the newest heartbeat of every silo that is not dead.</summary>
+    /// <exception cref="ReplicationException">A register cannot be read now.</exception>
     public async Task<MembershipTableData> ReadAllAsync(CancellationToken cancellationToken)
     {
         var table = await ReadTableAsync(cancellationToken);
@@ -51,7 +50,7 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
     }
 
     /// <summary>One row, with the silo's newest heartbeat, and the version of the table.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <exception cref="ReplicationException">A register cannot be read now.</exception>
     public async Task<MembershipTableData> ReadRowAsync(SiloAddress silo, CancellationToken cancellationToken)
     {
         var table = await ReadTableAsync(cancellationToken);
@@ -61,45 +60,34 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
     }
 
     /// <summary>Changes the table.</summary>
-    /// <param name="change">Pure; the table then, or <see langword="null"/> if the change does not apply to this one.</param>
-    /// <param name="cancellationToken">Stops it before anything is sent.</param>
-    /// <returns>Whether it was changed.</returns>
-    /// <exception cref="QuorumUnavailableException">Nothing was done.</exception>
-    /// <exception cref="OutcomeUnknownException">May or may not be done; read the table again.</exception>
+    /// <param name="change">A pure function that returns the new table, or <see langword="null"/> if the change does not apply.</param>
+    /// <param name="cancellationToken">Cancels the call before anything is sent.</param>
+    /// <returns>Whether the table was changed.</returns>
+    /// <exception cref="QuorumUnavailableException">The call had no effect.</exception>
+    /// <exception cref="OutcomeUnknownException">The change may or may not be stored; read the table again.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
-    public async Task<bool> TryChangeAsync(Func<MembershipTable, MembershipTable?> change, CancellationToken cancellationToken)
-    {
-        for (var attempt = 0; attempt < MaximumAttempts; attempt++)
-        {
-            var (version, table) = await ReadAsync(cancellationToken);
-            if (change(table) is not { } next)
-                return false;
-            var result = await documents.TryWriteAsync(_table, version, next.ToBytes(), cancellationToken);
-            if (result.IsDone)
-                return true;
-        }
+    public Task<bool> TryChangeAsync(Func<MembershipTable, MembershipTable?> change, CancellationToken cancellationToken) =>
+        documents.ChangeAsync<bool>(_table, Loop, value => change(Parse(value)) is { } next ? (next.ToBytes(), true) : (null, false), cancellationToken);
 
-        throw new QuorumUnavailableException($"The membership table update lost to concurrent writers {MaximumAttempts} times.");
-    }
-
-    /// <summary>Publishes a heartbeat; one write for each region, and no read, as long as nobody else uses its place.</summary>
+    /// <summary>Publishes a heartbeat; one write for each region, and no read, as long as no other silo uses its place.</summary>
     /// <returns>Whether the silo has a row and is not dead; otherwise nothing is published.</returns>
-    /// <exception cref="ReplicationException">It may or may not be published; the next one will do.</exception>
+    /// <exception cref="ReplicationException">The heartbeat may or may not be stored. The next one replaces it.</exception>
     public async Task<bool> BeatAsync(Heartbeat heartbeat, CancellationToken cancellationToken)
     {
         if (_own is { } own && own.Silo.Equals(heartbeat.Silo) && await TryBeatAsync(own.Place, own.Version, heartbeat, cancellationToken))
             return true;
-        for (var attempt = 0; attempt < MaximumAttempts; attempt++)
+        return await Loop.RunConditionalAsync($"The heartbeat of silo {heartbeat.Silo}", AttemptAsync, cancellationToken);
+
+        async Task<(bool IsDone, bool IsAlive)> AttemptAsync()
         {
             if ((await ReadTableAsync(cancellationToken)).Find(heartbeat.Silo) is not { } row || row.Entry.Status == SiloStatus.Dead)
-                return false;
-            var there = await documents.ReadAsync(PlaceOf(row.Place), cancellationToken);
-            if (await TryBeatAsync(row.Place, there?.Version ?? 0, heartbeat, cancellationToken))
-                return true;
+                return (IsDone: true, IsAlive: false);
+            var stored = await documents.ReadAsync(PlaceOf(row.Place), cancellationToken);
+            return (await TryBeatAsync(row.Place, stored?.Version ?? 0, heartbeat, cancellationToken), IsAlive: true);
         }
-
-        throw new QuorumUnavailableException($"The heartbeat of silo {heartbeat.Silo} was overwritten by concurrent writers {MaximumAttempts} times.");
     }
+
+    private static MembershipTable Parse(RegisterValue? value) => value is null ? MembershipTable.Empty : MembershipTable.Read(value.Payload);
 
     private async Task<bool> TryBeatAsync(int place, long version, Heartbeat heartbeat, CancellationToken cancellationToken)
     {
@@ -108,12 +96,6 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
         if (result.IsDone)
             _own = new OwnPlace(heartbeat.Silo, place, result.Version);
         return result.IsDone;
-    }
-
-    private async Task<(long Version, MembershipTable Table)> ReadAsync(CancellationToken cancellationToken)
-    {
-        var value = await documents.ReadAsync(_table, cancellationToken);
-        return value is null ? (0, MembershipTable.Empty) : (value.Version, MembershipTable.Read(value.Payload));
     }
 
     private async Task<Tuple<MembershipEntry, string>> NewestAsync(MembershipEntry entry, string tag, int place, CancellationToken cancellationToken)

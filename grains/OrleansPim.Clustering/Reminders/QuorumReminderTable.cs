@@ -9,7 +9,7 @@ using OrleansPim.Replication.Stores;
 namespace OrleansPim.Clustering.Reminders;
 
 /// <summary>Keeps the reminders of all grains on a quorum of regions, in 256 registers by the first bits of the grains' hashes.</summary>
-/// <remarks>A reminder that cannot be read is never a missing one: then every call fails, and Orleans asks again. Thread-safe.</remarks>
+/// <remarks>A reminder that cannot be read is never treated as missing: the call fails, and Orleans retries it. Thread-safe.</remarks>
 /// <param name="service">The application's service id.</param>
 /// <param name="documents">The registers.</param>
 internal sealed class QuorumReminderTable(string service, DocumentPool documents) : IReminderTable
@@ -20,35 +20,36 @@ internal sealed class QuorumReminderTable(string service, DocumentPool documents
     private const uint Reader = 1;
     private const int ShareBits = 24;
     private const int AtOnce = 16;
-    private const int MaximumRaces = 20;
 
-    // Changes of one silo follow one another: an application that starts sets all its reminders at once, and they would only overtake each other.
+    private static readonly UpdateLoop Loop = UpdateLoop.AtMostOnce(attempts: 20);
+
+    // A silo changes each register one call at a time. A starting application sets all its reminders at once, and those writes would race.
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, Shares).Select(_ => new SemaphoreSlim(1, 1))];
 
     /// <inheritdoc/>
     public async Task<ReminderTableData> ReadRows(GrainId grainId) =>
-        new((await ReadAsync(ShareOf(grainId.GetUniformHashCode()))).Message.Rows.Where(row => row.Grain == grainId.ToString()).Select(Read));
+        new((await ReadAsync(ShareOf(grainId.GetUniformHashCode()))).Rows.Where(row => row.Grain == grainId.ToString()).Select(Read));
 
     /// <inheritdoc/>
     public async Task<ReminderTableData> ReadRows(uint begin, uint end)
     {
-        // Above the beginning up to the end; where the end is not above it, all around.
+        // The range excludes its beginning and includes its end. It wraps around unless the end is above the beginning.
         var isAround = begin >= end;
         var shares = Enumerable.Range(0, Shares).Where(share => isAround
             ? share >= ShareOf(begin) || share <= ShareOf(end)
             : share >= ShareOf(begin) && share <= ShareOf(end));
         var found = new List<ReminderEntry>();
         foreach (var group in shares.Chunk(AtOnce))
-            found.AddRange((await Task.WhenAll(group.Select(ReadAsync))).SelectMany(share => share.Message.Rows).Select(Read));
+            found.AddRange((await Task.WhenAll(group.Select(ReadAsync))).SelectMany(share => share.Rows).Select(Read));
         return new ReminderTableData(found.Where(entry => entry.GrainId.GetUniformHashCode() is var hash && (isAround ? hash > begin || hash <= end : hash > begin && hash <= end)));
     }
 
     /// <inheritdoc/>
     public async Task<ReminderEntry?> ReadRow(GrainId grainId, string reminderName) =>
-        Find((await ReadAsync(ShareOf(grainId.GetUniformHashCode()))).Message, grainId, reminderName) is { } row ? Read(row) : null;
+        Find((await ReadAsync(ShareOf(grainId.GetUniformHashCode()))), grainId, reminderName) is { } row ? Read(row) : null;
 
     /// <inheritdoc/>
-    /// <exception cref="ReplicationException">May or may not be done; the same may be tried again.</exception>
+    /// <exception cref="ReplicationException">The change may or may not be stored; repeat the call.</exception>
     public Task<string?> UpsertRow(ReminderEntry entry) => ChangeAsync(ShareOf(entry.GrainId.GetUniformHashCode()), share =>
     {
         if (Find(share, entry.GrainId, entry.ReminderName) is { } before)
@@ -65,7 +66,7 @@ internal sealed class QuorumReminderTable(string service, DocumentPool documents
     });
 
     /// <inheritdoc/>
-    /// <exception cref="ReplicationException">May or may not be done; the same may be tried again.</exception>
+    /// <exception cref="ReplicationException">The change may or may not be stored; repeat the call.</exception>
     public Task<bool> RemoveRow(GrainId grainId, string reminderName, string eTag) => ChangeAsync(ShareOf(grainId.GetUniformHashCode()), share =>
     {
         var isThere = Find(share, grainId, reminderName) is { } row && TagOf(row.Change) == eTag && share.Rows.Remove(row);
@@ -103,44 +104,38 @@ internal sealed class QuorumReminderTable(string service, DocumentPool documents
         ETag = TagOf(row.Change),
     };
 
-    /// <summary>Changes one register, again from what is there now if somebody else was faster.</summary>
     private async Task<T> ChangeAsync<T>(int share, Func<ShareMessage, (bool IsChanged, T Result)> change)
     {
         await _turns[share].WaitAsync();
         try
         {
-            return await ChangeInTurnAsync(share, change);
+            return await documents.ChangeAsync(NameOf(share), Loop, value => Apply(Parse(share, value)), CancellationToken.None);
         }
         finally
         {
             _turns[share].Release();
         }
-    }
 
-    private async Task<T> ChangeInTurnAsync<T>(int share, Func<ShareMessage, (bool IsChanged, T Result)> change)
-    {
-        for (var race = 0; race < MaximumRaces; race++)
+        (byte[]?, T) Apply(ShareMessage message)
         {
-            var (version, message) = await ReadAsync(share);
             message.Change++;
             message.MinimumReader = Reader;
             var (isChanged, result) = change(message);
-            if (!isChanged || (await documents.TryWriteAsync(NameOf(share), version, message.ToByteArray(), CancellationToken.None)).IsDone)
-                return result;
+            return (isChanged ? message.ToByteArray() : null, result);
         }
-
-        throw new QuorumUnavailableException($"Register {NameOf(share)}: the write lost to concurrent writers {MaximumRaces} times.");
     }
 
-    private async Task<(long Version, ShareMessage Message)> ReadAsync(int share)
+    private async Task<ShareMessage> ReadAsync(int share) => Parse(share, await documents.ReadAsync(NameOf(share), CancellationToken.None));
+
+    private ShareMessage Parse(int share, RegisterValue? value)
     {
-        if (await documents.ReadAsync(NameOf(share), CancellationToken.None) is not { } value)
-            return (0, new ShareMessage());
+        if (value is null)
+            return new ShareMessage();
         try
         {
             var message = ShareMessage.Parser.ParseFrom(value.Payload.Span);
             return message.MinimumReader <= Reader
-                ? (value.Version, message)
+                ? message
                 : throw new CorruptReplicasException($"Register {NameOf(share)} was written by a newer version. Upgrade to read it.") { IsTooNew = true };
         }
         catch (InvalidProtocolBufferException exception)

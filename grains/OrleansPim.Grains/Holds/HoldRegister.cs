@@ -27,8 +27,7 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
 
     public static readonly RegisterName Name = new(new BlobKey("trust/holds"));
 
-    private const int MaximumRaces = 10;
-
+    private static readonly UpdateLoop Loop = new(attempts: 10);
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     // Reads and writes take turns, so an older result never replaces the copy of a newer one.
@@ -230,37 +229,26 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     private async Task<HoldRecord> WriteAsync(Action<HoldRecord> change, bool acceptsLoss, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(Name);
-        for (var race = 1; ; race++)
+        var stored = await new RegisterUpdate(register, settings.Ids, Loop) { AcceptsLoss = _ => acceptsLoss }.ChangeAsync(Apply, cancellationToken);
+        await register.FlushAsync(FlushTimeout);
+        return stored;
+
+        (byte[]?, HoldRecord) Apply(CurrentValue current)
         {
-            var record = await AcquireAsync(register, acceptsLoss, cancellationToken);
+            var record = Parse(current.Value);
+            if (current.IsAfterLoss)
+                AddLastCopy(record);
             change(record);
-            try
-            {
-                await register.WriteAsync(record.ToByteArray(), settings.Ids.NextId(), cancellationToken);
-                await register.FlushAsync(FlushTimeout);
-                return record;
-            }
-            catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && race < MaximumRaces)
-            {
-                // Another silo may have been faster, so the change is applied to its value.
-            }
+            return (record.ToByteArray(), record);
         }
     }
 
     // What remains of an undecided register may be old, so this silo's last copy is added. A revocation that was applied meanwhile has no further effect (L4).
-    private async Task<HoldRecord> AcquireAsync(QuorumRegister register, bool acceptsLoss, CancellationToken cancellationToken)
+    private void AddLastCopy(HoldRecord record)
     {
-        try
-        {
-            return Parse(await register.AcquireAsync(cancellationToken));
-        }
-        catch (ReplicationException) when (acceptsLoss)
-        {
-            var (record, known) = (Parse(await register.AcquireAfterLossAsync(cancellationToken)), _copy?.Record ?? new HoldRecord());
-            record.Revocations.AddRange(known.Revocations.Except(record.Revocations).Take(MaximumRevocations - record.Revocations.Count).ToList());
-            record.UnprovenClaimUnixMs = Math.Max(record.UnprovenClaimUnixMs, known.UnprovenClaimUnixMs);
-            return record;
-        }
+        var known = _copy?.Record ?? new HoldRecord();
+        record.Revocations.AddRange(known.Revocations.Except(record.Revocations).Take(MaximumRevocations - record.Revocations.Count).ToList());
+        record.UnprovenClaimUnixMs = Math.Max(record.UnprovenClaimUnixMs, known.UnprovenClaimUnixMs);
     }
 
     private sealed record Copy(HoldRecord Record)

@@ -23,27 +23,22 @@ internal sealed class OutboxShard(LedgerSettings settings, BlobKey key) : IAsync
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly QuorumRegister _register = settings.NewRegister(new RegisterName(key));
-    private int _acquisitions;
 
     /// <summary>Whether this instance has lost a leadership, which usually means that another process writes the shard too.</summary>
-    public bool IsContested => _acquisitions > 1;
+    public bool IsContested => Update.Acquisitions > 1;
+
+    // An edit is idempotent, so an unknown outcome is retried. The entries are only reminders, so a shard that lost its quorum continues from what remains.
+    private RegisterUpdate Update => field ??= new(_register, settings.Ids, new(MaximumAttempts) { BeforeRetryAsync = BackOffAsync })
+    {
+        AcceptsLoss = static failure => failure is CorruptReplicasException { IsTooNew: false },
+    };
 
     /// <summary>The shard that a number selects.</summary>
     public static BlobKey KeyOf(ulong number) => new($"{OutboxIndex.Prefix}{number % OutboxIndex.Shards:x2}");
 
     /// <summary>Reads the entries linearizably, or what remains of them if the register has lost its quorum.</summary>
     /// <exception cref="ReplicationException">The shard cannot be read now.</exception>
-    public async Task<List<PendingOutbox>> ReadAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return Parse(await _register.ReadAsync(cancellationToken));
-        }
-        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
-        {
-            return await AcquireAsync(cancellationToken);
-        }
-    }
+    public async Task<List<PendingOutbox>> ReadAsync(CancellationToken cancellationToken) => Parse((await Update.ReadAsync(cancellationToken)).Value);
 
     /// <summary>Removes the entries that have ended, and then adds those that are missing. It writes only if that changes anything.</summary>
     /// <returns>The entries that a quorum has now.</returns>
@@ -51,27 +46,21 @@ internal sealed class OutboxShard(LedgerSettings settings, BlobKey key) : IAsync
     public async Task<List<PendingOutbox>> ChangeAsync(
         IReadOnlyCollection<PendingOutbox> added, Predicate<PendingOutbox> hasEnded, CancellationToken cancellationToken)
     {
-        // The edit is idempotent, so an unknown outcome is retried like a lost race.
-        for (var attempt = 1; ; attempt++)
+        try
         {
-            try
-            {
-                var before = await LeadAsync(cancellationToken);
-                List<PendingOutbox> after = [.. before.Where(entry => !hasEnded(entry)).Union(added)];
-                if (after.Count > Math.Max(Capacity, before.Count))
-                    throw new UnavailableException("Too many invitations wait for delivery. Try again later.");
-                if (!after.SequenceEqual(before))
-                    await _register.WriteAsync(Format(after), settings.Ids.NextId(), cancellationToken);
-                return after;
-            }
-            catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && attempt < MaximumAttempts)
-            {
-                await Task.Delay(Backoff * attempt * settings.Ids.NextFraction(), settings.Time, cancellationToken);
-            }
-            catch (ReplicationException exception)
-            {
-                throw new UnavailableException($"The index of pending invitations cannot be written. {exception.Message}", exception);
-            }
+            return await Update.ChangeAsync(current => Edit(Parse(current.Value)), cancellationToken);
+        }
+        catch (ReplicationException exception)
+        {
+            throw new UnavailableException($"The index of pending invitations cannot be written. {exception.Message}", exception);
+        }
+
+        (byte[]?, List<PendingOutbox>) Edit(List<PendingOutbox> before)
+        {
+            List<PendingOutbox> after = [.. before.Where(entry => !hasEnded(entry)).Union(added)];
+            if (after.Count > Math.Max(Capacity, before.Count))
+                throw new UnavailableException("Too many invitations wait for delivery. Try again later.");
+            return (after.SequenceEqual(before) ? null : Format(after), after);
         }
     }
 
@@ -93,21 +82,6 @@ internal sealed class OutboxShard(LedgerSettings settings, BlobKey key) : IAsync
                 : throw new CorruptReplicasException("A shard of the index of pending outboxes cannot be parsed.")),
     ];
 
-    // A leadership may have rested for days. It continues only after a read of all regions has shown no higher promise (rules V2d and B5).
-    private async Task<List<PendingOutbox>> LeadAsync(CancellationToken cancellationToken) =>
-        _register.IsLeader && await ReadAsync(cancellationToken) is var entries && _register.IsLeader ? entries : await AcquireAsync(cancellationToken);
-
-    // The entries are only reminders, so a shard that lost its quorum continues from what remains.
-    private async Task<List<PendingOutbox>> AcquireAsync(CancellationToken cancellationToken)
-    {
-        _acquisitions++;
-        try
-        {
-            return Parse(await _register.AcquireAsync(cancellationToken));
-        }
-        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
-        {
-            return Parse(await _register.AcquireAfterLossAsync(cancellationToken));
-        }
-    }
+    private Task BackOffAsync(int attempt, ReplicationException failure, CancellationToken cancellationToken) =>
+        Task.Delay(Backoff * attempt * settings.Ids.NextFraction(), settings.Time, cancellationToken);
 }

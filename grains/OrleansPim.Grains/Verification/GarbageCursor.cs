@@ -165,12 +165,12 @@ internal sealed class GarbageCursorStore(LedgerSettings settings)
     public async Task WriteAsync(GarbageCursor cursor, long? version, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(Name);
-        if (version is null)
-            await register.AcquireAfterLossAsync(cancellationToken);
-        else if (((await register.AcquireAsync(cancellationToken))?.Version ?? 0) != version)
-            return;
-        await register.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(cursor), settings.Ids.NextId(), cancellationToken);
-        await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+        var update = new RegisterUpdate(register, settings.Ids, new(attempts: 1)) { AcceptsLoss = _ => version is null };
+        if (await update.ChangeAsync(Replace, cancellationToken))
+            await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+
+        (byte[]?, bool IsWritten) Replace(CurrentValue current) =>
+            version is null || version == (current.Value?.Version ?? 0) ? (JsonSerializer.SerializeToUtf8Bytes(cursor), true) : (null, false);
     }
 
     private GarbageCursor Parse(ReadOnlyMemory<byte> payload)

@@ -62,20 +62,16 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
     public async Task<ByteString> NoteAsync(Func<Task<ByteString>> find, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(_name);
-        for (var attempt = 1; ; attempt++)
+        return await UpdateLoop.AtMostOnce(MaximumNoteAttempts).RunAsync(_ => AttemptAsync(), cancellationToken);
+
+        // Another writer's note may be older or newer, so each attempt reads the ledger again.
+        async Task<ByteString> AttemptAsync()
         {
             var recorded = NoteOf(await AcquireAsync(register, ExistenceStage.Active, cancellationToken));
             var note = await find();
-            try
-            {
-                if (note != recorded)
-                    await CommitAndFlushAsync(register, ExistenceStage.Active, note, cancellationToken);
-                return note;
-            }
-            catch (FencedException) when (attempt < MaximumNoteAttempts)
-            {
-                // The write had no effect. The other writer's note may be older or newer, so the ledger is read again.
-            }
+            if (note != recorded)
+                await CommitAndFlushAsync(register, ExistenceStage.Active, note, cancellationToken);
+            return note;
         }
     }
 

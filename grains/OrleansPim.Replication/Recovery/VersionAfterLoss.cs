@@ -67,20 +67,14 @@ internal static class VersionAfterLoss
         ChangeAsync(regions, context, change, outranked: 0, cancellationToken);
 
     // During a recovery, other silos and the rebuilds of regions write this register too, and may overtake an attempt.
-    private static async Task<ClusterConfiguration> ChangeAsync(
+    private static Task<ClusterConfiguration> ChangeAsync(
         RegionSet regions, RepairContext context, Func<ClusterConfiguration, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken)
     {
-        for (var attempt = 1; ; attempt++)
+        var loop = new UpdateLoop(MaximumAttempts)
         {
-            try
-            {
-                return await ChangeOnceAsync(regions, context, change, outranked, cancellationToken);
-            }
-            catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && attempt < MaximumAttempts)
-            {
-                await context.Clock.DelayAsync(context.Options.LaneDelay * (1 << attempt) * context.Ids.NextFraction(), cancellationToken);
-            }
-        }
+            BeforeRetryAsync = (attempt, _, stop) => context.Clock.DelayAsync(context.Options.LaneDelay * (1 << attempt) * context.Ids.NextFraction(), stop),
+        };
+        return loop.RunAsync(_ => ChangeOnceAsync(regions, context, change, outranked, cancellationToken), cancellationToken);
     }
 
     private static async Task<ClusterConfiguration> ChangeOnceAsync(

@@ -6,6 +6,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Register;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
 using OrleansPim.Vault.Restoring;
@@ -69,22 +70,13 @@ internal sealed class MissingDataRound(SubscriberListing subscribers, LedgerSett
 
     private async Task DropAsync(LedgerId id, CancellationToken cancellationToken)
     {
-        for (var attempt = 1; ; attempt++)
+        try
         {
-            try
-            {
-                await LostHistory.DropPendingAsync(settings, id, cancellationToken);
-                return;
-            }
-            catch (FencedException) when (attempt < MaximumAttempts)
-            {
-                // The grain committed first.
-            }
-            catch (ReplicationException exception) when (exception.IsAbsence())
-            {
-                // The ledger is damaged. That was listed, and is for pim subscriber accept-loss.
-                return;
-            }
+            await UpdateLoop.AtMostOnce(MaximumAttempts).RunAsync(_ => LostHistory.DropPendingAsync(settings, id, cancellationToken), cancellationToken);
+        }
+        catch (ReplicationException exception) when (exception.IsAbsence())
+        {
+            // The ledger is damaged. That was listed, and is for pim subscriber accept-loss.
         }
     }
 }

@@ -14,6 +14,7 @@ internal sealed class HeadsHaveOneWriter : ISourceRule
         new(Path, "class One { void Go() { var register = settings.NewRegister(keys.Head); register.WriteAsync(payload, id, stop); } }"),
         new(Path, "class One { void Go() { var again = new QuorumRegister(new LedgerKeys(id).Head, regions); again.AcquireAfterLossAsync(stop); } }"),
         new(Path, "class One { void Go() { var register = settings.NewRestingRegister(keys.Head); var write = new UncertainWrite(register, ids); } }"),
+        new(Path, "class One { void Go() { var register = settings.NewRegister(keys.Head); var update = new RegisterUpdate(register, ids, loop); } }"),
         new(Path, "class One { object Go() => BlobFrame.Write(BlobKind.Head, record); }"),
     ];
 
@@ -25,7 +26,7 @@ internal sealed class HeadsHaveOneWriter : ISourceRule
         var calls = file.Nodes<MemberAccessExpressionSyntax>()
             .Where(access => Writes.Contains(access.Name.Identifier.Text) && registers.Contains($"{access.Expression}"));
         var wrappers = file.Nodes<ObjectCreationExpressionSyntax>()
-            .Where(creation => $"{creation.Type}" == "UncertainWrite" && registers.Contains($"{creation.ArgumentList?.Arguments[0]}"));
+            .Where(creation => $"{creation.Type}" is "UncertainWrite" or "RegisterUpdate" && registers.Contains($"{creation.ArgumentList?.Arguments[0]}"));
         var payloads = file.Nodes<InvocationExpressionSyntax>().Where(call => $"{call}".StartsWith("BlobFrame.Write(BlobKind.Head", StringComparison.Ordinal));
         return calls.Concat<ExpressionSyntax>(wrappers).Concat(payloads).Select(node => file.At(node, "Write heads through HeadRegister."));
     }

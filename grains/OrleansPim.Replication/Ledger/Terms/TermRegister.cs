@@ -94,6 +94,9 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
     private static bool Apply(List<Change> changes, TermList list, int attempt) =>
         changes.Aggregate(false, (isChanged, change) => change(list, attempt >= FirstContendedAttempt) | isChanged);
 
+    private static bool IsRetried(ReplicationException failure) =>
+        failure is FencedException or OutcomeUnknownException or QuorumUnavailableException { IsLostRace: true } or CorruptReplicasException;
+
     private QuorumRegister NewRegister(RegisterOptions limits) => new(Name, regions, ids, time, limits, logger) { Ballots = _ballots };
 
     // The first caller of a batch to get the turn runs it for all, so nobody waits for more than two batches. A batch's reads begin after its last call.
@@ -132,7 +135,8 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
     {
         try
         {
-            batch.Changed = await WriteAsync(batch.Changes);
+            var loop = new UpdateLoop(MaximumAttempts) { Retries = IsRetried, BeforeRetryAsync = PrepareRetryAsync };
+            batch.Changed = await loop.RunAsync(attempt => WriteAsync(batch.Changes, attempt), CancellationToken.None);
             lock (_gate)
                 _known = batch.Changed;
         }
@@ -142,29 +146,23 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
         }
     }
 
-    private async Task<TermList> WriteAsync(List<Change> changes)
+    private async Task<TermList> WriteAsync(List<Change> changes, int attempt)
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            await using var register = NewRegister(_yielding);
-            try
-            {
-                var list = TermList.Read(await register.ReadAsync(CancellationToken.None));
-                if (Apply(changes, list, attempt) && Apply(changes, list = TermList.Read(await register.AcquireAsync(CancellationToken.None)), attempt))
-                    await register.WriteAsync(list.Write(), ids.NextId(), CancellationToken.None);
-                return list;
-            }
-            catch (CorruptReplicasException exception) when (attempt < MaximumAttempts)
-            {
-                await register.OverwriteWithEmptyAsync(CancellationToken.None);
-                TermLog.Emptied(logger, exception.Message);
-            }
-            catch (ReplicationException exception) when (attempt < MaximumAttempts
-                && exception is FencedException or OutcomeUnknownException or QuorumUnavailableException { IsLostRace: true })
-            {
-                await Task.Delay(options.LaneDelay * attempt * ids.NextFraction(), time);
-            }
-        }
+        await using var register = NewRegister(_yielding);
+        var list = TermList.Read(await register.ReadAsync(CancellationToken.None));
+        if (Apply(changes, list, attempt) && Apply(changes, list = TermList.Read(await register.AcquireAsync(CancellationToken.None)), attempt))
+            await register.WriteAsync(list.Write(), ids.NextId(), CancellationToken.None);
+        return list;
+    }
+
+    private Task PrepareRetryAsync(int attempt, ReplicationException failure, CancellationToken cancellationToken) =>
+        failure is CorruptReplicasException ? EmptyAsync(failure) : Task.Delay(options.LaneDelay * attempt * ids.NextFraction(), time, cancellationToken);
+
+    private async Task EmptyAsync(ReplicationException cause)
+    {
+        await using var register = NewRegister(_yielding);
+        await register.OverwriteWithEmptyAsync(CancellationToken.None);
+        TermLog.Emptied(logger, cause.Message);
     }
 
     private sealed class Batch

@@ -11,8 +11,7 @@ internal sealed class ProgressRegister<TState>(
     RegisterName name, MessageParser<TState> parser, Func<TState, byte[]> serialize, RegionSet regions, RepairContext context)
     where TState : class, IMessage<TState>
 {
-    /// <summary>How often a change is attempted while other silos overtake it.</summary>
-    private const int MaximumRaces = 5;
+    private const int MaximumAttempts = 5;
 
     /// <summary>Whether the last change did not reach every region. The repair queues ignore the scrub's register, so its writer must repeat it.</summary>
     public bool IsLagging { get; private set; }
@@ -34,20 +33,17 @@ internal sealed class ProgressRegister<TState>(
     public async Task<TState> ChangeAsync(Func<TState?, TState> change, CancellationToken cancellationToken)
     {
         await using var register = NewRegister();
-        for (var race = 1; ; race++)
+        var update = new RegisterUpdate(register, context.Ids, new(MaximumAttempts)) { AcceptsLoss = failure => failure is CorruptReplicasException };
+        var stored = await update.ChangeAsync(Apply, cancellationToken);
+        IsLagging = !await register.FlushAsync(AreAllRegionsUsable ? context.Clock.ReplicaTimeout : context.Clock.Patience);
+        return stored;
+
+        // What remains after a loss may be old, and would hide a crash. Starting again makes everything due.
+        (byte[]?, TState) Apply(CurrentValue current)
         {
-            var state = change(await AcquireAsync(register, cancellationToken));
-            try
-            {
-                IsLagging = true;
-                await register.WriteAsync(serialize(state), context.Ids.NextId(), cancellationToken);
-                IsLagging = !await register.FlushAsync(AreAllRegionsUsable ? context.Clock.ReplicaTimeout : context.Clock.Patience);
-                return state;
-            }
-            catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && race < MaximumRaces)
-            {
-                // Another silo may have been faster, so the change is applied to its value.
-            }
+            var state = change(current.IsAfterLoss ? null : Parse(current.Value));
+            IsLagging = true;
+            return (serialize(state), state);
         }
     }
 
@@ -68,20 +64,6 @@ internal sealed class ProgressRegister<TState>(
 
     private async Task<AcceptedAt> ReadAcceptedAsync(Region region, CancellationToken cancellationToken) =>
         (await ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)).Record?.Accepted ?? AcceptedAt.Nothing;
-
-    private async Task<TState?> AcquireAsync(QuorumRegister register, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return Parse(await register.AcquireAsync(cancellationToken));
-        }
-        catch (CorruptReplicasException)
-        {
-            // What remains may be old, and would hide a crash. Starting again makes everything due.
-            await register.AcquireAfterLossAsync(cancellationToken);
-            return null;
-        }
-    }
 
     private TState? Parse(RegisterValue? value)
     {

@@ -5,56 +5,48 @@ using OrleansPim.Replication.Register;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
-/// <summary>Takes votes away by order, and gives them back where nothing could be decided without them.</summary>
+/// <summary>Suspends a region's vote on an operator's order, and restores the vote if no quorum remains without it.</summary>
 /// <remarks>
-/// Orders meet in the configuration: it is one register, so of two orders at once the second is decided by what the first has left. The store
-/// itself stays as it is. It forgot nothing (rule V3), so it goes on voting on the configuration, and who does not know of the order may count it.
+/// Orders are stored in the configuration register, so the second of two concurrent orders sees the first. The region's store is not changed. It has lost
+/// no data (rule V3), so it still votes on the configuration, and a process that has not seen the order may safely count it.
 /// </remarks>
 internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister configuration, RegionOrders orders, RepairContext context)
 {
-    private const int MaximumAttempts = 10;
+    private static readonly UpdateLoop Loop = new(attempts: 10);
 
-    /// <summary>Takes a region's vote away in every process, until it is rebuilt by order.</summary>
+    /// <summary>Suspends a region's vote in every process, until an operator has the region rebuilt.</summary>
     /// <param name="region">The region.</param>
     /// <param name="isUnderUnknownKey">Whether this process cannot use the store anyway, so that the order leaves no fewer votes than it has now.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>Why not; <see langword="null"/> if it was done.</returns>
-    /// <exception cref="ReplicationException">It cannot be told whether it was done; ask again.</exception>
-    public async Task<string?> WithholdAsync(Region region, bool isUnderUnknownKey, CancellationToken cancellationToken)
-    {
-        for (var attempt = 1; ; attempt++)
+    /// <returns>The reason for a refusal; <see langword="null"/> if the vote is suspended.</returns>
+    /// <exception cref="ReplicationException">The outcome is unknown; repeat the call.</exception>
+    public Task<string?> WithholdAsync(Region region, bool isUnderUnknownKey, CancellationToken cancellationToken) => Loop.RunAsync<string?>(
+        async _ =>
         {
             var findings = await configuration.LookAsync(cancellationToken);
             string? obstacle = null;
-            try
-            {
-                var after = await (isUnderUnknownKey
-                    ? configuration.ChangeOnQuorumAsync(Change, regions.Version + ClusterRecovery.VersionMargin, cancellationToken)
-                    : configuration.ChangeAsync(Change, cancellationToken));
-                if (obstacle is null)
-                    Withhold(region, isUnderUnknownKey, after);
-                return obstacle;
-            }
-            catch (ReplicationException exception) when (attempt < MaximumAttempts && exception is FencedException or OutcomeUnknownException)
-            {
-                // Another order came first, or this one did and nobody heard of it: the next attempt finds out.
-            }
+            var after = await (isUnderUnknownKey
+                ? configuration.ChangeOnQuorumAsync(Change, regions.Version + ClusterRecovery.VersionMargin, cancellationToken)
+                : configuration.ChangeAsync(Change, cancellationToken));
+            if (obstacle is null)
+                Withhold(region, isUnderUnknownKey, after);
+            return obstacle;
 
             // Rule B6. If the key is found again, the store's records must outrank neither this order nor the changes that follow it.
             ClusterConfiguration Change(ClusterConfiguration? before) =>
                 (obstacle = FindObstacle(region, isUnderUnknownKey, before, findings)) is not null ? before!
                 : before!.Withholding(region.Name) with { Version = before.Version + (isUnderUnknownKey ? ClusterRecovery.VersionMargin : 0) };
-        }
-    }
+        },
+        cancellationToken);
 
-    /// <summary>Gives back what was taken away by order, if too many others forgot meanwhile: an order holds as long as a quorum votes without it.</summary>
-    /// <param name="findings">From the last look.</param>
+    /// <summary>Restores suspended votes if so many other regions have lost data that no quorum remains.</summary>
+    /// <param name="findings">The results of the last inspection.</param>
     /// <param name="known">The configuration.</param>
-    /// <param name="byItself">Whether that needs no order.</param>
+    /// <param name="byItself">Whether a vote may be restored without an operator's order.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task YieldAsync(IReadOnlyList<MarkerFinding> findings, ClusterConfiguration known, bool byItself, CancellationToken cancellationToken)
     {
-        // One that only does not answer comes back by itself.
+        // A region that is only unreachable is not counted, because it returns without a rebuild.
         var voters = regions.Widest;
         var forgetful = voters.Regions.Count(region => region.Standing is { IsQuarantined: true, IsWithheld: false });
         var held = regions.Regions
@@ -80,7 +72,7 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
         if (isUnderUnknownKey)
             return null;
 
-        // One that is silent keeps its vote, but nothing can be decided with it.
+        // An unreachable region keeps its vote, but cannot be part of a quorum now.
         var left = regions.Regions.Where(
             (other, index) => other != region && other.Standing.HasVote && !before.Withholds(other.Name) && findings[index].IsListedIn(before));
         if (left.Count(other => !before.LacksContent(other.Name)) is var complete && complete < regions.Quorum.Size && complete < left.Count())
