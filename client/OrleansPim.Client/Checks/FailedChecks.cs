@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using OrleansPim.Contracts.Limits;
 
 namespace OrleansPim.Client.Checks;
 
@@ -13,17 +14,14 @@ internal sealed partial class FailedChecks
     /// <summary>A bad version may fail every request, and must not fill the log.</summary>
     private const int LogsPerMinute = 60;
 
-    private readonly Lock _lock = new();
     private readonly Counter<long> _failures;
-    private readonly TimeProvider _time;
+    private readonly KeyedCounter<bool> _logged;
     private readonly ILogger _logger;
-    private long _minuteStart;
-    private int _logged;
     private long _count;
 
     public FailedChecks(Meter meter, TimeProvider time, ILogger logger)
     {
-        (_time, _logger, _minuteStart) = (time, logger, time.GetTimestamp());
+        (_logged, _logger) = (new(TimeSpan.FromMinutes(1), capacity: 1, time), logger);
         _failures = meter.CreateCounter<long>("pim.failed_checks", description: "Results that were withheld because an independent check disagreed.");
 
         // Every series starts at zero, so that the first failure is an increase.
@@ -48,23 +46,12 @@ internal sealed partial class FailedChecks
     {
         _failures.Add(1, Label(kind));
         Interlocked.Increment(ref _count);
-        if (TryLog())
+        if (_logged.TryTake(true, LogsPerMinute))
             LogFailed(kind, route, subscriber.Value, finding);
         return ExceptionOf(finding);
     }
 
     private static KeyValuePair<string, object?> Label(CheckKind kind) => new("reason", kind.ToString().ToLowerInvariant());
-
-    private bool TryLog()
-    {
-        lock (_lock)
-        {
-            if (_time.GetElapsedTime(_minuteStart) >= TimeSpan.FromMinutes(1))
-                (_minuteStart, _logged) = (_time.GetTimestamp(), 0);
-            _logged = Math.Min(_logged + 1, LogsPerMinute + 1);
-            return _logged <= LogsPerMinute;
-        }
-    }
 
     // The subscriber is written like the key of its grain, which a node replaces by the pseudonym.
     [LoggerMessage(8010, LogLevel.Error, "The {Kind} check failed in {Route} for subscriber/{Subscriber}: {Failure}. This is a bug: roll this version back.")]

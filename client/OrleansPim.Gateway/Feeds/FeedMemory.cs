@@ -1,5 +1,3 @@
-using OrleansPim.Gateway.Limits;
-
 namespace OrleansPim.Gateway.Feeds;
 
 /// <summary>A gateway's cache of feeds and links. Everything in it can be made again.</summary>

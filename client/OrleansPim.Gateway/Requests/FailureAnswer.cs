@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Requests;

@@ -27,8 +27,7 @@ internal sealed class OverloadThrottle(TimeProvider time, Func<long>? backlog = 
     private const int ShortestRetry = 2, LongestRetry = 30;
 
     private readonly Lock _gate = new();
-    private double _excess;
-    private long _changedAt;
+    private readonly LeakyBucket _excess = new(Threshold, Recovery);
     private int _backloggedPolls;
     private long? _shedAt;
 
@@ -65,11 +64,6 @@ internal sealed class OverloadThrottle(TimeProvider time, Func<long>? backlog = 
     private double Add(int change)
     {
         lock (_gate)
-        {
-            var now = time.GetTimestamp();
-            var left = Math.Max(0, _excess - (Threshold * (time.GetElapsedTime(_changedAt, now) / Recovery)));
-            (_excess, _changedAt) = (Math.Clamp(left + change, 0, 2 * Threshold), now);
-            return _excess;
-        }
+            return _excess.Add(change, time.GetMonotonicTime(), ceiling: 2 * Threshold);
     }
 }

@@ -1,5 +1,4 @@
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Mail;
 

@@ -37,14 +37,14 @@ internal sealed class DevicePace : Pace
     /// <summary>The limit for the pause of a device that is over its quota.</summary>
     public static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
 
+    private readonly LeakyBucket _sent = new(1, Leak);
     private TimeSpan _due;
-    private TimeSpan _emptyAt;
     private TimeSpan _pausedUntil;
     private TimeSpan _lastPause;
 
     public override TimeSpan Due => Max(_due, _pausedUntil);
 
-    public override TimeSpan Expiry => Max(_emptyAt, _pausedUntil + _lastPause);
+    public override TimeSpan Expiry => Max(_sent.EmptyAt, _pausedUntil + _lastPause);
 
     /// <summary>Pauses a device that is over its quota, for twice as long each time until a message is accepted. A daily quota returns only slowly.</summary>
     public void Record(PushAnswer answer, TimeSpan now)
@@ -61,8 +61,8 @@ internal sealed class DevicePace : Pace
 
     public override void Count(TimeSpan now)
     {
-        _emptyAt = Max(_emptyAt, now) + Leak;
-        var level = Math.Ceiling((_emptyAt - now) / Leak);
+        _sent.Add(1, now);
+        var level = Math.Ceiling((_sent.EmptyAt - now) / Leak);
         _due = now + TimeSpan.FromSeconds(Math.Min(Math.Pow(2, level), Leak.TotalSeconds));
     }
 }
@@ -91,7 +91,7 @@ internal sealed class HostPace(string name, int perMinute) : Pace
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
 
     private readonly TimeSpan _interval = TimeSpan.FromMinutes(1) / perMinute;
-    private TimeSpan _next;
+    private readonly LeakyBucket _sent = new(1, TimeSpan.FromMinutes(1) / perMinute);
     private TimeSpan _pausedUntil;
     private TimeSpan _lastPause;
     private int _credit;
@@ -102,11 +102,11 @@ internal sealed class HostPace(string name, int perMinute) : Pace
     /// <summary>One hour's messages, and at most half of the queue, so that a slow host leaves capacity for the others.</summary>
     public int MaximumWaiting => Math.Min(60 * perMinute, HintQueue<int, string>.Capacity / 2);
 
-    public override TimeSpan Due => Max(_pausedUntil, _next - Max(TimeSpan.Zero, Burst - _interval));
+    public override TimeSpan Due => Max(_pausedUntil, _sent.EmptyAt - Max(TimeSpan.Zero, Burst - _interval));
 
-    public override TimeSpan Expiry => Max(_pausedUntil, _next) + LongestPause;
+    public override TimeSpan Expiry => Max(_pausedUntil, _sent.EmptyAt) + LongestPause;
 
-    public override void Count(TimeSpan now) => _next = Max(_next, now) + _interval;
+    public override void Count(TimeSpan now) => _sent.Add(1, now);
 
     /// <summary>Records a response. A 429 counts against the host only if another subscriber got one within the last minute of sending.</summary>
     public void Record(SubscriberId subscriber, PushAnswer answer, TimeSpan now)

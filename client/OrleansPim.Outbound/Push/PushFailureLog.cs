@@ -1,5 +1,3 @@
-using OrleansPim.Gateway.Limits;
-
 namespace OrleansPim.Gateway.Push;
 
 /// <summary>Logs why push messages fail: each reason once an hour for each host. Thread-safe.</summary>

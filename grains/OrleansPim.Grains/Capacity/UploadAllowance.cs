@@ -39,8 +39,8 @@ internal sealed class UploadAllowance(TimeProvider time)
     {
         lock (_gate)
         {
-            if (_buckets.Count + 2 > MaximumBuckets)
-                DropEmptiest();
+            // The sender may need two new buckets.
+            _buckets.MakeRoom(MaximumBuckets - 1, static bucket => bucket.Bytes);
             var (device, account) = (Get(sender.Subscriber, sender.Device, isPhoto), Get(sender.Subscriber, null, isPhoto));
             if (!device.Allows(position) || !account.Allows(position))
                 return false;
@@ -74,23 +74,13 @@ internal sealed class UploadAllowance(TimeProvider time)
     private Bucket Get(SubscriberId subscriber, DeviceId? device, bool isPhoto) => _buckets.GetValueOrDefault((subscriber, device, isPhoto))
         ?? (_buckets[(subscriber, device, isPhoto)] = new Bucket(device is null ? AccountFactor : 1, time));
 
-    private void DropEmptiest()
-    {
-        foreach (var (key, _) in _buckets.OrderBy(pair => pair.Value.Bytes).Take(MaximumBuckets / 4).ToList())
-            _buckets.Remove(key);
-    }
-
     private sealed class Bucket(int factor, TimeProvider time)
     {
         // The largest uploads since the bucket was last empty. An interrupted upload and its retry are two elements, because both have filled the bucket.
         private readonly List<(ChunkId First, long Bytes)> _uploads = [];
-        private long _changedAt;
+        private readonly LeakyBucket _bytes = new(factor * DeviceBytes, TimeSpan.FromHours(1));
 
-        public double Bytes
-        {
-            get => field == 0 ? 0 : Math.Max(0, field - (factor * DeviceBytes * time.GetElapsedTime(_changedAt).TotalHours));
-            private set => (field, _changedAt) = (value, time.GetTimestamp());
-        }
+        public double Bytes => _bytes.LevelAt(time.GetMonotonicTime());
 
         public bool Allows(UploadPosition? position)
         {
@@ -102,7 +92,7 @@ internal sealed class UploadAllowance(TimeProvider time)
 
         public void Add(long length, UploadPosition? position)
         {
-            Bytes += length;
+            _bytes.Add(length, time.GetMonotonicTime());
             if (position is null)
                 return;
             _uploads.Remove((position.First, position.Offset));
@@ -116,7 +106,7 @@ internal sealed class UploadAllowance(TimeProvider time)
         {
             foreach (var content in contents.Where(content => content.Chunks.Count > 0))
                 _uploads.Remove((content.Chunks[0], content.Length));
-            return Bytes = Math.Max(0, Bytes - contents.Sum(content => content.Length));
+            return _bytes.Add(-contents.Sum(content => content.Length), time.GetMonotonicTime());
         }
     }
 }

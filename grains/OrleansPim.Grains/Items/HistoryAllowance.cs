@@ -1,42 +1,41 @@
 namespace OrleansPim.Grains.Items;
 
-/// <summary>How much each device may have kept for it: whatever it stores stays in the history, in every region, also what it stores again and again.</summary>
+/// <summary>Limits the bytes that each device adds to the history, which keeps every version of an item in every region.</summary>
 /// <remarks>
-/// A device with a fault may store one contact hundreds of times a second, and the quota sees one contact. So each device has an allowance that no
-/// person needs: twice the quota at once, as for everything it has and for all of that anew, and as much as the quota in each day after. Only that device
-/// is refused, deletions never are, and it may go on as soon as it is slower. Known to this activation only. Not thread-safe: all calls on
-/// the grain's scheduler.
+/// A faulty device may store one contact hundreds of times a second, while the quota counts one contact. So a device may store twice the quota at once,
+/// enough to upload everything twice, and then one quota a day. Other devices and deletions are never refused. Only this activation knows the levels.
+/// Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class HistoryAllowance(TimeProvider time)
 {
-    /// <summary>What every device may store each second, however low the quota is: 4 KiB.</summary>
+    /// <summary>The bytes that every device may store each second, however low the quota is.</summary>
     public const long MinimumRate = 4 * 1024;
 
-    /// <summary>As many as a subscriber may have, and their successors; then all are forgotten.</summary>
+    /// <summary>Enough for all devices of a subscriber, and a replacement for each.</summary>
     private const int MaximumDevices = 2 * State.SubscriberLimits.Devices;
 
-    private readonly Dictionary<DeviceId, (double Bytes, long At)> _stored = [];
+    private readonly Dictionary<DeviceId, LeakyBucket> _buckets = [];
 
-    /// <summary>Whether a device has to wait.</summary>
-    /// <param name="device">The device.</param>
-    /// <param name="quota">What the subscriber may store, in bytes; <see langword="null"/> for no limit.</param>
-    public bool IsSpent(DeviceId device, long? quota) => quota is { } limit && StoredBy(device, limit) > 2.0 * limit;
+    /// <summary>Returns whether a device has to wait. The quota is in bytes; <see langword="null"/> means no limit.</summary>
+    public bool IsSpent(DeviceId device, long? quota) => quota is { } limit && BucketOf(device, limit).LevelAt(time.GetMonotonicTime()) > 2.0 * limit;
 
-    /// <summary>A device has made the regions store something.</summary>
-    /// <param name="device">The device.</param>
-    /// <param name="quota">What the subscriber may store, in bytes; <see langword="null"/> for no limit.</param>
-    /// <param name="bytes">How much.</param>
+    /// <summary>Counts bytes that a device has stored.</summary>
     public void Spend(DeviceId device, long? quota, long bytes)
     {
-        if (quota is not { } limit)
-            return;
-        var stored = StoredBy(device, limit) + bytes;
-        if (_stored.Count >= MaximumDevices && !_stored.ContainsKey(device))
-            _stored.Clear();
-        _stored[device] = (stored, time.GetTimestamp());
+        if (quota is { } limit)
+            BucketOf(device, limit).Add(bytes, time.GetMonotonicTime());
     }
 
-    private double StoredBy(DeviceId device, long quota) => _stored.TryGetValue(device, out var stored)
-        ? Math.Max(0, stored.Bytes - (time.GetElapsedTime(stored.At).TotalSeconds * Math.Max(MinimumRate, quota / TimeSpan.FromDays(1).TotalSeconds)))
-        : 0;
+    private LeakyBucket BucketOf(DeviceId device, long quota)
+    {
+        if (!_buckets.TryGetValue(device, out var bucket))
+        {
+            _buckets.MakeRoom(MaximumDevices, other => other.EmptyAt);
+            _buckets[device] = bucket = new LeakyBucket(MinimumRate, TimeSpan.FromSeconds(1));
+        }
+
+        // The quota may have changed since the last call.
+        bucket.Leak = Math.Max(MinimumRate, (double)quota / TimeSpan.SecondsPerDay);
+        return bucket;
+    }
 }

@@ -9,11 +9,10 @@ namespace OrleansPim.Grains.Scheduling;
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects effects)
 {
-    // Today's recorded responses by token, so that one guest cannot use up the limit of all. A guest who keeps responding also keeps the activation.
-    private readonly Dictionary<GuestToken, int> _responses = [];
+    // The recorded responses by token and day, so that one guest cannot use up the limit of all. A guest who keeps responding also keeps the activation.
+    private readonly KeyedCounter<(GuestToken, int Day)> _responses = new(TimeSpan.FromDays(1), 2 * SchedulingLimits.DailyResponses, context.Time);
     private readonly OpenedInvitations _opened = new(context.Time);
     private readonly AddressLookup _lookup = new(context);
-    private int _day;
 
     /// <inheritdoc cref="ISchedulingGrain.OpenInvitationAsync"/>
     public async Task<GuestInvitation?> OpenAsync(GuestToken token, CancellationToken cancellationToken)
@@ -75,17 +74,12 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
     private static AccountNotice AsUnshared(AccountNotice notice) =>
         notice.Reason == NoticeReason.EventGone ? notice with { Reason = NoticeReason.Unshared } : notice;
 
+    private static int DayOf(DateTimeOffset time) => SchedulingState.Empty.CountsAt(time).Day;
+
     private bool IsLimited(SubscriberState state, GuestToken token, DateTimeOffset time) =>
         IsLimited(token, time) || state.Scheduling.CountsAt(time).Responses >= SchedulingLimits.DailyResponses;
 
-    private bool IsLimited(GuestToken token, DateTimeOffset time)
-    {
-        var day = SchedulingState.Empty.CountsAt(time).Day;
-        if (_day != day)
-            _responses.Clear();
-        _day = day;
-        return _responses.GetValueOrDefault(token) >= SchedulingLimits.DailyResponsesOfGuest;
-    }
+    private bool IsLimited(GuestToken token, DateTimeOffset time) => _responses.CountOf((token, DayOf(time))) >= SchedulingLimits.DailyResponsesOfGuest;
 
     private async Task<TokenIssuer?> FindIssuerAsync(GuestToken token, ReadConsistency consistency, CancellationToken cancellationToken) =>
         token.OrganizerDigest == GuestToken.DigestOf(context.Subscriber.Id)
@@ -110,7 +104,7 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
             return GuestResponseOutcome.Limited;
         }
 
-        _responses[token] = _responses.GetValueOrDefault(token) + 1;
+        _responses.Add((token, DayOf(context.Time.GetUtcNow())));
         return GuestResponseOutcome.Told;
     }
 
@@ -175,7 +169,7 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
         // A request may be decided twice, so it counts once it is committed.
         return Decision<GuestResponseOutcome>.Commit(entry, _ =>
         {
-            _responses[token] = _responses.GetValueOrDefault(token) + 1;
+            _responses.Add((token, DayOf(time)));
             return outcome;
         });
     }

@@ -13,17 +13,16 @@ internal sealed class OpenedInvitations(TimeProvider time)
     private const int MaximumKept = 16;
 
     private readonly List<(GuestToken Token, ItemTag Tag, CalendarUser? Own, GuestInvitation Invitation)> _kept = [];
-    private (long Start, long Bytes)? _minute;
+    private readonly KeyedCounter<bool> _parsed = new(TimeSpan.FromMinutes(1), capacity: 1, time);
 
     /// <exception cref="UnavailableException">The minute's work is used up.</exception>
     public async Task<GuestInvitation> GetAsync(GuestToken token, CalendarEvent stored, CalendarUser? own, Func<Task<GuestInvitation>> render)
     {
         if (_kept.Find(one => (one.Token, one.Tag, one.Own) == (token, stored.Tag, own)).Invitation is { } known)
             return known;
-        var (start, bytes) = _minute is { } minute && time.GetElapsedTime(minute.Start) < TimeSpan.FromMinutes(1) ? minute : (time.GetTimestamp(), 0L);
-        if (bytes >= BytesPerMinute)
+        if (_parsed.CountOf(true) >= BytesPerMinute)
             throw new UnavailableException("This organizer's invitations were opened too often. Try again in a minute.");
-        _minute = (start, bytes + stored.Item.Length);
+        _parsed.Add(true, stored.Item.Length);
         var invitation = await render();
         _kept.RemoveAll(one => one.Token == token);
         _kept.Add((token, stored.Tag, own, invitation));

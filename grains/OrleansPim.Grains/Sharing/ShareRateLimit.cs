@@ -1,16 +1,16 @@
 namespace OrleansPim.Grains.Sharing;
 
-/// <summary>Limits what other subscribers make this ledger store outside its quota: a token bucket for each of them and each kind of write.</summary>
+/// <summary>Limits what other subscribers make this ledger store outside its quota: a leaky bucket for each of them and each kind of write.</summary>
 /// <remarks>
 /// Their committed items count for the quota and for <see cref="Items.HistoryAllowance"/> instead. Known to this activation only.
 /// Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class ShareRateLimit(TimeProvider time)
 {
-    /// <summary>All kinds for everybody who can have a grant or a link.</summary>
+    /// <summary>One bucket of each kind for every possible grant and link.</summary>
     private const int MaximumBuckets = 3 * (SharingInfo.MaximumGrants + SharingInfo.MaximumLinks);
 
-    private readonly Dictionary<(SubscriberId Sender, Rate Rate), (double Used, long At)> _buckets = [];
+    private readonly Dictionary<(SubscriberId Sender, Rate Rate), LeakyBucket> _buckets = [];
 
     /// <summary>Answers, reminder switches and offers. Each repeats the subscriber's whole record in an entry.</summary>
     public static Rate Entries { get; } = new(40, TimeSpan.FromMinutes(200), "40 share changes at once, then one every 5 minutes");
@@ -24,30 +24,23 @@ internal sealed class ShareRateLimit(TimeProvider time)
     /// <summary>Counts a write, unless it is beyond the limit.</summary>
     public bool TryTake(SubscriberId sender, Rate rate, long amount)
     {
-        var key = (sender, rate);
-        var used = UsedOf(key) + amount;
-        if (used > rate.Burst)
-            return false;
-        if (_buckets.Count == MaximumBuckets && !_buckets.ContainsKey(key))
-            _buckets.Remove(_buckets.Keys.MinBy(other => UsedOf(other) / other.Rate.Burst));
-        _buckets[key] = (used, time.GetTimestamp());
-        return true;
+        var now = time.GetMonotonicTime();
+        if (!_buckets.TryGetValue((sender, rate), out var bucket))
+        {
+            _buckets.MakeRoom(MaximumBuckets, other => other.LevelAt(now) / other.Leak);
+            _buckets[(sender, rate)] = bucket = new LeakyBucket(rate.Burst, rate.Refill);
+        }
+
+        return bucket.TryAdd(amount, now, rate.Burst);
     }
 
-    /// <summary>Takes back what was counted.</summary>
-    public void Return(SubscriberId sender, Rate rate, long amount)
-    {
-        if (_buckets.ContainsKey((sender, rate)))
-            _buckets[(sender, rate)] = (Math.Max(0, UsedOf((sender, rate)) - amount), time.GetTimestamp());
-    }
-
-    private double UsedOf((SubscriberId Sender, Rate Rate) key) =>
-        _buckets.TryGetValue(key, out var bucket) ? Math.Max(0, bucket.Used - (key.Rate.Burst * (time.GetElapsedTime(bucket.At) / key.Rate.Refill))) : 0;
+    /// <summary>Stops counting an amount.</summary>
+    public void Return(SubscriberId sender, Rate rate, long amount) => _buckets.GetValueOrDefault((sender, rate))?.Add(-amount, time.GetMonotonicTime());
 
     /// <summary>The limit of one kind of write.</summary>
     /// <param name="Burst">How much is allowed at once.</param>
     /// <param name="Refill">In what time that much is allowed again.</param>
-    /// <param name="Text">The same in words.</param>
+    /// <param name="Text">The limit as text, for the error message.</param>
     public sealed record Rate(long Burst, TimeSpan Refill, string Text)
     {
         public InvalidException Refuse() => new(InvalidReason.RateLimited, $"Another subscriber's account accepts from you at most {Text}. Try again later.");

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Traffic;
-using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Requests.Limits;
 

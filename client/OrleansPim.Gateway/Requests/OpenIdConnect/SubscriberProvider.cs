@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Claims;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Requests.OpenIdConnect;

@@ -3,7 +3,6 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 

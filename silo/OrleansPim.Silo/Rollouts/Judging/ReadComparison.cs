@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Limits;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
@@ -29,17 +30,20 @@ internal sealed class ReadComparison(LedgerSettings ledgers)
     /// <summary>How far the clock of a ledger's writer may be behind this silo's.</summary>
     private static readonly TimeSpan MaximumSkew = TimeSpan.FromHours(1);
 
-    private double _credit = MaximumLength;
-    private long _creditAt = ledgers.Time.GetTimestamp();
+    private readonly LeakyBucket _read = new(BytesPerSecond, TimeSpan.FromSeconds(1));
+
+    private TimeSpan Now => ledgers.Time.GetMonotonicTime();
 
     /// <summary>Compares the samples of one subscriber, and checks the snapshot and the digest that the new version wrote.</summary>
     /// <exception cref="ReplicationException">The ledger cannot be read now.</exception>
     public async Task<ReadFindings> RunAsync(Rollout rollout, IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken)
     {
         var id = new LedgerId(samples[0].Subscriber);
-        if (!TrySpend(HeadCost) || await ledgers.ObserveHeadAsync(id, cancellationToken) is not { LoadLength: <= MaximumLength, Sequence: > 0 } head)
+        if (!_read.TryAdd(HeadCost, Now, MaximumLength))
             return default;
-        _credit -= head.LoadLength;
+        if (await ledgers.ObserveHeadAsync(id, cancellationToken) is not { LoadLength: <= MaximumLength, Sequence: > 0 } head)
+            return default;
+        _read.Add(head.LoadLength, Now);
         var (blobs, isNew) = (ledgers.NewBlobs(id), rollout.IsNew(head.WriterRelease));
         try
         {
@@ -70,7 +74,7 @@ internal sealed class ReadComparison(LedgerSettings ledgers)
         var entries = await LedgerHistory.AggregateAsync(blobs, head, after, DateTimeOffset.MinValue, new List<Entry>(), Append, cancellationToken);
         var recent = entries.SkipWhile(entry => entry.Time < ledgers.Time.GetUtcNow() - MaximumSkew).ToList();
         var isComplete = after == 1 || recent.Count < entries.Count || (recent is [var first, .., var last] && last.Time - first.Time > Reach);
-        _credit -= head.LoadLength + entries.Sum(entry => entry.Bytes.Length);
+        _read.Add(head.LoadLength + entries.Sum(entry => entry.Bytes.Length), Now);
         var oldest = recent.Count == 0 ? newest : await replay.RunAsync(head.Sequence - recent.Count, cancellationToken);
         var state = oldest;
         foreach (var entry in recent)
@@ -91,16 +95,6 @@ internal sealed class ReadComparison(LedgerSettings ledgers)
             all.Add(entry);
             return all;
         }
-    }
-
-    private bool TrySpend(long bytes)
-    {
-        var now = ledgers.Time.GetTimestamp();
-        (_credit, _creditAt) = (Math.Min(MaximumLength, _credit + (ledgers.Time.GetElapsedTime(_creditAt, now).TotalSeconds * BytesPerSecond)), now);
-        if (_credit < bytes)
-            return false;
-        _credit -= bytes;
-        return true;
     }
 }
 

@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Contracts.Limits;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Runtime;

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Options;
+using OrleansPim.Contracts.Limits;
 using OrleansPim.Gateway.Limits;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Security.Roles;

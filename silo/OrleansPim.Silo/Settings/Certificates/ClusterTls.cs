@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Orleans.Configuration;
 using Orleans.Connections.Security;
+using OrleansPim.Contracts.Limits;
 using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Silo.Settings.Certificates;

@@ -1,6 +1,6 @@
+using OrleansPim.Contracts.Limits;
 using OrleansPim.Contracts.Mail;
 using OrleansPim.Contracts.Scheduling;
-using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Silo.Subscribers.Scheduling;
 
@@ -29,13 +29,13 @@ internal sealed class RelayPace(int perMinute, TimeProvider time)
 
     // By class, because invitations have another sender than notices.
     private readonly Dictionary<MailClass, (TimeSpan? AcceptedAt, int RefusedSince)> _results = [];
-    private TimeSpan _next;
+    private readonly LeakyBucket _sent = new(1, TimeSpan.FromMinutes(1) / perMinute);
     private TimeSpan _pausedUntil;
     private TimeSpan _lastPause;
 
     private TimeSpan Now => time.GetElapsedTime(_start);
 
-    private TimeSpan Delay => Max(TimeSpan.Zero, _next - Max(TimeSpan.Zero, Burst - _interval) - Now);
+    private TimeSpan Delay => Max(TimeSpan.Zero, _sent.EmptyAt - Max(TimeSpan.Zero, Burst - _interval) - Now);
 
     /// <summary>Why no mail may be sent now; <see langword="null"/> if one may.</summary>
     public RelayHold? FindHold() => Now < _pausedUntil ? RelayHold.Pause : Delay > MailPermit.LongestDelay ? RelayHold.Pace : null;
@@ -45,7 +45,7 @@ internal sealed class RelayPace(int perMinute, TimeProvider time)
     {
         // Account mail never waits, so its debt needs a bound.
         var delay = Delay;
-        _next = Min(Max(_next, Now), Now + TimeSpan.FromMinutes(1)) + _interval;
+        _sent.Add(1, Now, ceiling: perMinute + 1.0);
         return delay;
     }
 

@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Contracts.Limits;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Gateway.Limits;

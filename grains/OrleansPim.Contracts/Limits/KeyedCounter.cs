@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Limits;
+namespace OrleansPim.Contracts.Limits;
 
 /// <summary>Counts events for each key, in a fixed window that starts with the key's first event.</summary>
 /// <remarks>
@@ -24,19 +24,15 @@ internal sealed class KeyedCounter<TKey>(TimeSpan window, int capacity, TimeProv
     /// <summary>Counts an event, and tells whether it is among the first <paramref name="limit"/> of its window.</summary>
     public bool TryTake(TKey key, int limit) => Add(key) <= limit;
 
-    /// <summary>Counts an event, and returns the key's new count.</summary>
-    public long Add(TKey key)
+    /// <summary>Counts events, and returns the key's new count.</summary>
+    public long Add(TKey key, long count = 1)
     {
         lock (_lock)
         {
             var now = time.GetTimestamp();
-            if (!_entries.TryGetValue(key, out var entry) && _entries.Count >= capacity)
-            {
-                foreach (var (lowest, _) in _entries.OrderBy(one => (CountAt(now, one.Value), one.Value.Since)).Take((capacity + 3) / 4).ToList())
-                    _entries.Remove(lowest);
-            }
-
-            return (_entries[key] = CountAt(now, entry) == 0 ? (1, now) : (entry.Count + 1, entry.Since)).Count;
+            if (!_entries.TryGetValue(key, out var entry))
+                _entries.MakeRoom(capacity, other => (CountAt(now, other), other.Since));
+            return (_entries[key] = CountAt(now, entry) == 0 ? (count, now) : (entry.Count + count, entry.Since)).Count;
         }
     }
 
