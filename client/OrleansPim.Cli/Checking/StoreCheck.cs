@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Cloud;
-using OrleansPim.Stores.Listing;
 using OrleansPim.Stores.S3;
 using static OrleansPim.Cli.Checking.CheckSteps;
 

@@ -6,17 +6,17 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Finds the silos, of whichever cluster on the same regions, that live and run an older release or have other keys.</summary>
+/// <summary>Finds the live silos of all clusters on these regions that run an older release or have other keys.</summary>
 /// <remarks>Gateways and other clients have no heartbeat, and are not found.</remarks>
 internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options)
 {
-    /// <summary>Who was silent for longer has ended, or will find out that it was replaced.</summary>
+    /// <summary>A silo without a heartbeat for this long has stopped, or will learn that it was replaced.</summary>
     public static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(10);
 
-    /// <summary>Finds those that cannot read sealed records.</summary>
+    /// <summary>Finds the silos that cannot read sealed records.</summary>
     /// <returns>Their addresses.</returns>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    /// <exception cref="RegionUnavailableException">The same.</exception>
+    /// <exception cref="ReplicationException">A register cannot be read now.</exception>
+    /// <exception cref="RegionUnavailableException">A region cannot be listed now.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
     {
         var found = new List<string>();
@@ -29,16 +29,16 @@ internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider 
         return found;
     }
 
-    /// <summary>Finds those that have not reported that they read a storage format. A silo counts from joining until its first heartbeat.</summary>
+    /// <summary>Finds the silos that have not reported that they read a storage format. A silo counts from joining until its first heartbeat.</summary>
     /// <returns>Their hosts and addresses.</returns>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    /// <exception cref="RegionUnavailableException">The same.</exception>
+    /// <exception cref="ReplicationException">A register cannot be read now.</exception>
+    /// <exception cref="RegionUnavailableException">A region cannot be listed now.</exception>
     public async Task<IReadOnlyList<string>> FindWithoutFormatAsync(uint format, CancellationToken cancellationToken) =>
         [.. (await FindLiveAsync(cancellationToken)).Where(silo => (silo.Last?.BlobFormat ?? 0) < format).Select(silo => silo.Name)];
 
     /// <summary>Finds all live silos, each with its <see cref="Heartbeat.FirstKey"/>.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    /// <exception cref="RegionUnavailableException">The same.</exception>
+    /// <exception cref="ReplicationException">A register cannot be read now.</exception>
+    /// <exception cref="RegionUnavailableException">A region cannot be listed now.</exception>
     public async Task<IReadOnlyList<(SiloAddress Address, string Name, string? FirstKey)>> FindFirstKeysAsync(CancellationToken cancellationToken) =>
         [.. (await FindLiveAsync(cancellationToken)).Select(silo => (silo.Address, silo.Name, silo.Last?.FirstKey))];
 
@@ -77,14 +77,8 @@ internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider 
         var keys = new HashSet<BlobKey>();
         foreach (var region in regions.Regions)
         {
-            BlobKey? after = null;
-            do
-            {
-                var page = await region.Store.ListAsync(prefix, after, IRegionStore.MaximumPageSize, cancellationToken);
-                keys.UnionWith(page.Blobs.Select(blob => blob.Key));
-                after = page.After;
-            }
-            while (after is not null);
+            await foreach (var blob in region.Store.ListAllAsync(prefix, IRegionStore.MaximumPageSize, cancellationToken))
+                keys.Add(blob.Key);
         }
 
         return keys;

@@ -145,16 +145,17 @@ internal sealed class OutboxSweeper(LedgerSettings settings, Func<SubscriberId, 
         try
         {
             // Other blobs under the prefix are strays, which a few pages tolerate.
-            var (blobs, after) = (new List<BlobInfo>(), (BlobKey?)null);
-            do
+            var blobs = new List<BlobInfo>();
+            await foreach (var page in RegionListing.ReadPagesAsync(
+                after => settings.NewStore(region).ListAsync(OutboxIndex.Prefix, after, 2 * OutboxIndex.Shards, cancellationToken).AsTask()))
             {
-                var page = await settings.NewStore(region).ListAsync(OutboxIndex.Prefix, after, 2 * OutboxIndex.Shards, cancellationToken);
                 blobs.AddRange(page.Blobs);
-                after = page.After;
+                if (page.After is not null && blobs.Count >= 8 * OutboxIndex.Shards)
+                    return null;
             }
-            while (after is not null && blobs.Count < 8 * OutboxIndex.Shards);
+
             blobs.RemoveAll(blob => blob.Key.Value[OutboxIndex.Prefix.Length..] is not [_, _] name || !name.All(char.IsAsciiHexDigitLower));
-            return after is null ? blobs : null;
+            return blobs;
         }
         catch (RegionUnavailableException)
         {

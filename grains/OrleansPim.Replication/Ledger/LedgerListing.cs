@@ -62,16 +62,17 @@ internal sealed class LedgerListing
     public static async Task ReadAsync(
         LedgerSettings settings, Region region, string prefix, Dictionary<BlobKey, BlobInfo> blobs, CancellationToken cancellationToken)
     {
-        BlobKey? after = null;
-        do
+        await foreach (var page in ReadPagesAsync(settings, region, prefix, cancellationToken))
         {
-            var page = await ReadPageAsync(settings, region, prefix, after, cancellationToken);
             foreach (var blob in page.Blobs.Where(blob => LedgerKeys.IsImmutable(blob.Key)))
                 blobs[blob.Key] = blob;
-            after = page.After;
         }
-        while (after is not null);
     }
+
+    /// <summary>Lists all pages of a region's blobs under a prefix.</summary>
+    /// <exception cref="QuorumUnavailableException">The region cannot be listed now.</exception>
+    public static IAsyncEnumerable<BlobPage> ReadPagesAsync(LedgerSettings settings, Region region, string prefix, CancellationToken cancellationToken) =>
+        RegionListing.ReadPagesAsync(after => ReadPageAsync(settings, region, prefix, after, cancellationToken));
 
     /// <summary>Lists one page of a region's blobs under a prefix.</summary>
     /// <exception cref="QuorumUnavailableException">The region cannot be listed now.</exception>

@@ -5,9 +5,9 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Vault.Intake;
 
-/// <summary>Tells from the listings of the regions which ledgers changed since they were last taken.</summary>
+/// <summary>Lists the regions to find the ledgers that have changed since their last backup.</summary>
 /// <remarks>
-/// What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. Not thread-safe.
+/// An acknowledged head is in at least one of any N - Q + 1 stores, so their listings together miss no change. Not thread-safe.
 /// </remarks>
 internal sealed class HeadWatch
 {
@@ -17,14 +17,14 @@ internal sealed class HeadWatch
     private readonly HashSet<string> _open = new(StringComparer.Ordinal);
 
     /// <summary>Lists all heads.</summary>
-    /// <returns>Those that changed, in no order. They count as changed until <see cref="Take"/>.</returns>
+    /// <returns>The changed heads, in no order. They count as changed until <see cref="Take"/>.</returns>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
     public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, CancellationToken cancellationToken)
     {
         var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote).ToList();
         var (changes, failures) = (new Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>>(StringComparer.Ordinal), new List<string>());
 
-        // One after the other: a commit needs a quorum of regions, and so never waits for a listing.
+        // The regions are listed one at a time. A commit needs only a quorum, and so never waits for a listing.
         foreach (var region in voting)
         {
             try
@@ -48,7 +48,7 @@ internal sealed class HeadWatch
         return [.. changes.Select(change => new HeadChange(new LedgerId(change.Key), change.Value))];
     }
 
-    /// <summary>All that this change stands for is in the vault.</summary>
+    /// <summary>Records that the vault contains this change.</summary>
     public void Take(HeadChange change)
     {
         if (_open.Remove(change.Ledger.Value) && _open.Count == 0)
@@ -61,28 +61,26 @@ internal sealed class HeadWatch
         }
     }
 
-    /// <summary>Has a ledger count as changed.</summary>
+    /// <summary>Marks a ledger as changed.</summary>
     public void Forget(LedgerId ledger)
     {
         foreach (var heads in _taken.Values)
             heads.Remove(ledger.Value);
     }
 
-    // Page by page: all heads at once would be garbage that has lived long enough to cost a commit its time.
+    // Each page is handled at once. A list of all heads would reach an old heap generation, whose collection delays commits.
     private async Task FindAsync(
         LedgerSettings settings, Region region, Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>> changes, CancellationToken cancellationToken)
     {
         var taken = _taken.GetValueOrDefault(region.Name)?.GetAlternateLookup<ReadOnlySpan<char>>();
         var open = _open.GetAlternateLookup<ReadOnlySpan<char>>();
-        BlobKey? after = null;
-        do
+        await foreach (var page in LedgerListing.ReadPagesAsync(settings, region, LedgerKeys.HeadPrefix, cancellationToken))
         {
-            var page = await LedgerListing.ReadPageAsync(settings, region, LedgerKeys.HeadPrefix, after, cancellationToken);
             foreach (var head in page.Blobs)
             {
                 var ledger = head.Key.Value.AsSpan(LedgerKeys.HeadPrefix.Length);
 
-                // What somebody left there is no ledger, and must not keep the others out of the vault.
+                // A stray blob must not stop the backup of the ledgers.
                 if (!LedgerId.IsValid(ledger))
                     continue;
                 if (taken is { } known && known.TryGetValue(ledger, out var version) && version == head.Version && !open.Contains(ledger))
@@ -92,14 +90,11 @@ internal sealed class HeadWatch
                     changes.Add(id, versions = []);
                 versions.Add(new(region.Name, head.Version));
             }
-
-            after = page.After;
         }
-        while (after is not null);
     }
 }
 
-/// <summary>A ledger whose head is another than when it was last taken.</summary>
-/// <param name="Ledger">Whose.</param>
-/// <param name="Versions">What the regions that answered hold now.</param>
+/// <summary>A ledger whose head has changed since its last backup.</summary>
+/// <param name="Ledger">The ledger.</param>
+/// <param name="Versions">The head's version in each region that responded.</param>
 internal sealed record HeadChange(LedgerId Ledger, IReadOnlyList<KeyValuePair<RegionName, BlobVersion>> Versions);

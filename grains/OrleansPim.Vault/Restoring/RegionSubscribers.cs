@@ -1,6 +1,5 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Stores;
 using OrleansPim.Vault.Sorted;
 
 namespace OrleansPim.Vault.Restoring;
@@ -18,15 +17,11 @@ internal static class RegionSubscribers
         {
             try
             {
-                BlobKey? after = null;
-                do
+                await foreach (var page in LedgerListing.ReadPagesAsync(settings, region, LedgerKeys.HeadPrefix, cancellationToken))
                 {
-                    var page = await LedgerListing.ReadPageAsync(settings, region, LedgerKeys.HeadPrefix, after, cancellationToken);
                     ids.UnionWith(page.Blobs.Select(blob => blob.Key.Value[LedgerKeys.HeadPrefix.Length..])
                         .Where(id => LedgerId.IsValid(id) && range.Contains(IdRange.PositionOf(id))));
-                    after = page.After;
                 }
-                while (after is not null);
             }
             catch (QuorumUnavailableException exception)
             {

@@ -3,7 +3,6 @@ using Azure.Core.Pipeline;
 using Azure.Storage.Blobs.Specialized;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Cloud;
-using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Stores.Azure;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Stores.Faults;
 

@@ -22,7 +22,7 @@ internal static class OrderMutants
             new MutantEdit(Orders,
             "if (held.Count == 0",
             "if (MUTANT || held.Count == 0")) { Scenario = "two regions are quarantined at once" },
-        new("update loop reports a lost race as success", new MutantEdit("Register/UpdateLoop.cs",
+        new("register update ends after a lost race", new MutantEdit("Register/UpdateLoop.cs",
             "if (BeforeRetryAsync is not null)",
             "if (MUTANT) return default!; else if (BeforeRetryAsync is not null)")) { Scenario = "two regions are quarantined at once" },
     ];

@@ -9,7 +9,7 @@ namespace OrleansPim.Clustering.Storage.Moving;
 /// <summary>Lists the states that a storage on the quorum of regions has registers for.</summary>
 internal static class QuorumStates
 {
-    /// <summary>Lists them; the union of so many regions that none is missed that was acknowledged.</summary>
+    /// <summary>Lists enough regions to find every acknowledged state.</summary>
     /// <exception cref="QuorumUnavailableException">Too few regions can be listed.</exception>
     public static async IAsyncEnumerable<FormerState> ListAsync(
         RegionSet regions, string service, string storage, IReadOnlyList<PersistedState> known, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -44,14 +44,12 @@ internal static class QuorumStates
     {
         try
         {
-            BlobKey? after = null;
-            do
+            await foreach (var blob in store.ListAllAsync(QuorumGrainStorage.KeyPrefix, IRegionStore.MaximumPageSize, cancellationToken))
             {
-                var page = await store.ListAsync(QuorumGrainStorage.KeyPrefix, after, IRegionStore.MaximumPageSize, cancellationToken);
-                keys.UnionWith(page.Blobs.Select(blob => blob.Key.Value).Where(key => key.Contains(end, StringComparison.Ordinal)));
-                after = page.After;
+                if (blob.Key.Value.Contains(end, StringComparison.Ordinal))
+                    keys.Add(blob.Key.Value);
             }
-            while (after is not null);
+
             return true;
         }
         catch (RegionUnavailableException)

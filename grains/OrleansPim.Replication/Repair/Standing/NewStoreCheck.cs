@@ -21,12 +21,9 @@ internal static class NewStoreCheck
                     : $"it belongs to region {other.Region}.");
         try
         {
-            // A store may return empty pages before the first blob.
-            var (store, page) = (new PatientRegionStore(region, context), default(BlobPage));
-            do
-                page = await store.ListAsync(string.Empty, page?.After, 1, cancellationToken);
-            while (page is { Blobs.Count: 0, After: not null });
-            return page is { Blobs: [var first, ..] } ? $"The store of region {region.Name} must be empty, but contains {first.Key}." : null;
+            await foreach (var first in new PatientRegionStore(region, context).ListAllAsync(string.Empty, pageSize: 1, cancellationToken))
+                return $"The store of region {region.Name} must be empty, but contains {first.Key}.";
+            return null;
         }
         catch (RegionUnavailableException exception)
         {

@@ -1,6 +1,5 @@
 using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Silo.Regions.Start;
 
