@@ -26,7 +26,6 @@ public sealed class TrafficExchange
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var suspensions = _grains.GetGrain<ITrafficGrain>(0).ExchangeAsync(_gateway, _traffic.TakeCounts(), cancellationToken);
-        suspensions.Ignore();
-        _traffic.Apply(await suspensions.WaitAsync(Interval, _time, cancellationToken));
+        _traffic.Apply(await suspensions.WaitOrAbandonAsync(Interval, _time, cancellationToken));
     }
 }

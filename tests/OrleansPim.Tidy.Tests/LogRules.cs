@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace OrleansPim.Tests.Tidy;
 
-/// <summary>Goal: whoever looks for an event in the log finds that one only. Method: read the ids of all messages.</summary>
+/// <summary>Goal: a search of the log for an event id finds only that event. Method: read the ids of all messages.</summary>
 public sealed partial class LogRules
 {
     [Fact]
@@ -16,6 +16,6 @@ public sealed partial class LogRules
     private static IEnumerable<string> UsedTwice(IEnumerable<string> texts) =>
         texts.SelectMany(text => EventId().Matches(text)).Select(match => match.Groups[1].Value).GroupBy(id => id).Where(same => same.Count() > 1).Select(same => same.Key);
 
-    [GeneratedRegex(@"(?:\[LoggerMessage\((?:EventId = )?|FailureEvent => )(\d+)")]
+    [GeneratedRegex(@"(?:\[LoggerMessage\((?:EventId = )?|FailureEvent(?: =>| =|:) )(\d+)")]
     private static partial Regex EventId();
 }

@@ -1,11 +1,12 @@
 using System.Net;
 using Microsoft.Extensions.Options;
+using OrleansPim.Client;
 using OrleansPim.Clustering.Membership;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Cluster;
 
-/// <summary>Asks silos, again and again, which silos take calls, for a gateway that cannot read it in the regions.</summary>
+/// <summary>Polls the silos for the list of active silos, for a gateway that cannot read the membership from the regions.</summary>
 internal sealed class SiloRoll(
     IClusterClient client, NamedSilos silos, IHostApplicationLifetime lifetime, IOptions<PimMembershipOptions> membership, TimeProvider time) : IPeriodicJob
 {
@@ -27,8 +28,7 @@ internal sealed class SiloRoll(
 
         // Orleans keeps calls to one grain on one silo; with another key each time, one that hangs is not asked twice in a row.
         var answer = client.GetGrain<IManagementGrain>(_turn++).GetDetailedHosts(onlyActive: true, cancellationToken);
-        answer.Ignore();
-        var hosts = await answer.WaitAsync(Patience, time, cancellationToken);
+        var hosts = await answer.WaitOrAbandonAsync(Patience, time, cancellationToken);
         silos.Learn(hosts.Where(host => host.ProxyPort > 0).Select(host => new IPEndPoint(host.SiloAddress.Endpoint.Address, host.ProxyPort)));
     }
 

@@ -14,7 +14,7 @@ namespace OrleansPim.Silo.Hosting;
 /// <summary>Adds the front end of phones, and the port on which it listens.</summary>
 internal static class GatewayHosting
 {
-    /// <summary>Tries the ports of the role, and listens for phones where it serves them.</summary>
+    /// <summary>Checks that the ports of the role are free, and listens for phones if the role serves them.</summary>
     public static void AddListener(this WebApplicationBuilder builder, NodeSettings settings)
     {
         if (!settings.Node.Role.RunsOnce())
@@ -42,7 +42,7 @@ internal static class GatewayHosting
         {
             if (string.IsNullOrEmpty(gateway.SyncTokenKey) && settings.Node.Role != NodeRole.All)
                 gateway.SyncTokenKey = SecretFile.ReadOrCreate(NodeFiles.SyncTokenKey(settings.Node));
-        }).AddPimPortal().AddPimHeicThumbnails(typeof(GatewayHosting).Assembly).AddPeriodicJob<TrafficJob>();
+        }).AddPimPortal().AddPimHeicThumbnails(typeof(GatewayHosting).Assembly);
         if (settings.Node.Role == NodeRole.All && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey))
             services.AddOptions<GatewayOptions>().PostConfigure<SyncTokenKeyFile>((gateway, file) => gateway.SyncTokenKey = file.Key);
     }
@@ -61,7 +61,7 @@ internal static class GatewayHosting
         }
     }
 
-    /// <summary>Adds a gateway that knows no regions. It listens before it has found a silo, and says 503 until then.</summary>
+    /// <summary>Adds a gateway that knows no regions. It listens before it has found a silo, and responds with 503 until then.</summary>
     public static void AddGatewayAlone(this WebApplicationBuilder builder, NodeSettings settings)
     {
         builder.Services.Configure<HostOptions>(host => host.ServicesStartConcurrently = true);
@@ -71,6 +71,6 @@ internal static class GatewayHosting
         builder.Services.AddHostedService(node => node.GetRequiredService<AdministrationServer>());
         builder.AddOrleansClient(settings);
         builder.Services.AddGateway(settings);
-        builder.Services.AddPeriodicJob<ProcessBeat>();
+        builder.Services.AddProcessReport(settings);
     }
 }

@@ -27,13 +27,13 @@ namespace OrleansPim.Silo.Hosting;
 /// <summary>Puts the parts of the node together, in the order in which they start.</summary>
 internal static class NodeBuilder
 {
-    /// <summary>When the parts of a stopping node are told to hurry; most need no more than the rest of <see cref="StopLimit.ShutdownTimeout"/>.</summary>
+    /// <summary>When the graceful stop of the services is cancelled. Most then end within the rest of <see cref="StopLimit.ShutdownTimeout"/>.</summary>
     public static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(22);
 
-    /// <summary>Begins a node: its configuration, from the defaults, the file beside the program, the environment and the arguments.</summary>
+    /// <summary>Creates a builder with the configuration from the defaults, the file beside the program, the environment and the arguments.</summary>
     public static WebApplicationBuilder Create(string[] arguments)
     {
-        // The settings file lies beside the program, not in whatever folder the program was started from.
+        // The settings file is beside the program, not in the working directory.
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = arguments, ContentRootPath = AppContext.BaseDirectory });
         if (NodeSettings.NamesSilos(builder.Configuration))
             return builder;
@@ -43,7 +43,7 @@ internal static class NodeBuilder
     }
 
     /// <summary>
-    /// Adds what the role asks for; hosted services start in this order and stop in the reverse one, the gateway's listener being the last to start.
+    /// Adds the services of the role. Hosted services start in this order and stop in reverse. The gateway's listener starts last.
     /// </summary>
     public static void AddNode(this WebApplicationBuilder builder, NodeSettings settings)
     {
@@ -82,7 +82,7 @@ internal static class NodeBuilder
         if (role.HoldsLedgers())
             services.AddFaults();
 
-        // Between the regions and the silo: at a stop, it takes what phones stored last.
+        // The vault stops after the silo and before the regions, so that it backs up the last changes.
         services.AddVault(settings);
         services.AddWitness(settings.Node);
         if (role is NodeRole.All or NodeRole.Silo)
@@ -100,6 +100,7 @@ internal static class NodeBuilder
         if (role is NodeRole.All or NodeRole.Silo)
             services.AddScheduling();
         services.AddSingleton<DemoSubscriber>();
+        services.AddProcessReport(settings);
         services.AddProcessWatches(role);
         services.AddCapacity(settings);
         services.AddGarbageJobs(settings);
@@ -113,13 +114,13 @@ internal static class NodeBuilder
         builder.Services.AddWebhookCatchUp(settings);
     }
 
-    // A process of a cluster that is told all its secrets keeps nothing, and may run on a disk that it cannot write.
+    // A process of a cluster whose settings contain all its secrets stores no files, and may run on a read-only disk.
     private static bool NeedsFolder(this WebApplicationBuilder builder, NodeSettings settings) =>
         settings.Node.Role is NodeRole.All or NodeRole.Init or NodeRole.Restore
         || (!settings.Node.Role.RunsOnce() && settings.KnowsRegions && string.IsNullOrEmpty(settings.Administration.Token))
         || (settings.Node.Role == NodeRole.Gateway && string.IsNullOrEmpty(builder.Configuration[$"{GatewayEndpointOptions.Section}:SyncTokenKey"]));
 
-    // A grain needs a replica timeout to say that its regions do not answer: until then it is not silent, and must not be asked once more.
+    // A grain needs a replica timeout to report that its regions do not respond. The client must not repeat the call before then.
     private static void LetRegionsBeWaitedFor(PimClientOptions client, IOptions<ReplicationOptions> replication)
     {
         var needed = 1.5 * replication.Value.ReplicaTimeout;

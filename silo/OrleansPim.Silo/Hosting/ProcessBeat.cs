@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using OrleansPim.Client;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Seals;
@@ -12,46 +13,30 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>Says now and then that this process lives, so that operators find it, and miss a gateway that does not.</summary>
+/// <summary>Sends this process's heartbeat, so that operators can list the processes and notice a missing gateway.</summary>
 internal sealed class ProcessBeat(
     IGrainFactory grains, NodeSettings settings, AdministrationServer administration, IServer phones, IHostApplicationLifetime lifetime, TimeProvider time,
-    IServiceProvider node, RecentFailedChecks checks, ILocalSiloDetails? silo = null) : IPeriodicJob
+    IServiceProvider node, RecentFailedChecks checks, ILocalSiloDetails? silo = null)
 {
-    /// <summary>How long one sign is waited for: a silo that hangs must not make this process look silent, or keep it from ending.</summary>
+    /// <summary>A silo that hangs must not delay the next heartbeat, or keep this process from stopping.</summary>
     private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(2);
 
     private volatile ProcessNote? _note;
 
-    public TimeSpan Period => ProcessListGrain.HeartbeatInterval;
+    private IProcessListGrain List => grains.GetGrain<IProcessListGrain>(0);
 
-    public int FailureEvent => 5501;
-
-    public bool RunsAtStart => true;
-
-    /// <inheritdoc/>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task SendAsync(CancellationToken cancellationToken)
     {
         var hasFailedCheck = checks.Exist();
         if ((_note ??= await DescribeAsync(cancellationToken)) is not { } note)
             return;
-        await TellAsync(list => list.NoteAsync(note, cancellationToken), cancellationToken);
-        if (hasFailedCheck)
-            await TellAsync(list => list.NoteFailedCheckAsync(note, cancellationToken), cancellationToken);
+        await List.NoteAsync(note with { HasFailedCheck = hasFailedCheck }, cancellationToken).WaitOrAbandonAsync(HeartbeatTimeout, time, cancellationToken);
     }
 
-    /// <inheritdoc/>
-    public Task StopAsync() =>
-        _note is { SaysGoodbye: true } note ? TellAsync(list => list.LeaveAsync(note, CancellationToken.None), CancellationToken.None) : Task.CompletedTask;
-
-    // Silos of an older version keep no list, and the list is lost with its silo. The next heartbeat recreates it.
-    public bool IsExpected(Exception failure) => true;
-
-    private Task TellAsync(Func<IProcessListGrain, Task> tell, CancellationToken cancellationToken)
-    {
-        var told = tell(grains.GetGrain<IProcessListGrain>(0));
-        told.Ignore();
-        return told.WaitAsync(HeartbeatTimeout, time, cancellationToken);
-    }
+    /// <summary>Reports a gateway's graceful stop, so that the gateway does not count as missing.</summary>
+    public Task LeaveAsync() => _note is { SaysGoodbye: true } note
+        ? List.LeaveAsync(note, CancellationToken.None).WaitOrAbandonAsync(HeartbeatTimeout, time, CancellationToken.None)
+        : Task.CompletedTask;
 
     // The ports are known only once the process has started.
     private async Task<ProcessNote?> DescribeAsync(CancellationToken cancellationToken)

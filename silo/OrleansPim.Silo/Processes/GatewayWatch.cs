@@ -1,11 +1,12 @@
 using System.Diagnostics.Metrics;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Processes;
 
-/// <summary>Tells that a gateway of the cluster is dead, hangs or reaches no silo: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
-/// <remarks>Readers may be many, looks are one at a time.</remarks>
+/// <summary>Reports a gateway that is dead, hangs or reaches no silo: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
+/// <remarks>The properties are thread-safe. Checks must not overlap.</remarks>
 internal sealed partial class GatewayWatch : IPeriodicJob
 {
     private readonly GatewayAttendance _attendance = new();
@@ -29,7 +30,7 @@ internal sealed partial class GatewayWatch : IPeriodicJob
             "pim.gateways.missing", () => _report?.Missing.Count ?? 0, description: "Expected gateways of the cluster that are not reporting.");
     }
 
-    /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
+    /// <summary>The result of the last check; <see langword="null"/> until a check has succeeded.</summary>
     public GatewaysReport? Report => _report;
 
     /// <summary>The version of each running silo and gateway, from the same check.</summary>
@@ -49,9 +50,7 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var answer = _grains.GetGrain<IProcessListGrain>(0).GetAsync(cancellationToken);
-        answer.Ignore();
-        var processes = await answer.WaitAsync(Period, _time, cancellationToken);
+        var processes = await _grains.GetGrain<IProcessListGrain>(0).GetAsync(cancellationToken).WaitOrAbandonAsync(Period, _time, cancellationToken);
         _known.Add(processes);
         _restarts.Add(processes);
         _versions = [.. processes.Where(seen => !seen.HasEnded).Select(seen => seen.Process.Release)];

@@ -1,28 +1,28 @@
 namespace OrleansPim.Silo.Processes;
 
-/// <summary>Remembers who was heard of; begins anew wherever it is activated, and is full again after one <see cref="HeartbeatInterval"/>.</summary>
+/// <summary>Keeps the last heartbeat of each process. A new activation is empty, and is complete after one <see cref="HeartbeatInterval"/>.</summary>
 internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silos) : Grain, IProcessListGrain
 {
     /// <summary>The time between two heartbeats of a process.</summary>
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a silent process is still shown: whoever looks for it should see that it was there.</summary>
+    /// <summary>How long a silent process is still listed, so that an operator sees that it existed.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(2);
 
-    /// <summary>The most processes; whoever reaches a silo can call a grain.</summary>
+    /// <summary>The most processes. The list needs a limit, because any client of the cluster can call a grain.</summary>
     public const int MaximumCount = 1_000;
 
-    private readonly Dictionary<ProcessNote, long> _processes = [];
+    private readonly Dictionary<ProcessNote, (long At, bool HasFailedCheck)> _processes = [];
     private readonly HashSet<ProcessNote> _left = [];
-    private readonly Dictionary<ProcessNote, long> _failedChecks = [];
     private readonly long _activatedAt = time.GetTimestamp();
 
     /// <inheritdoc/>
     public Task NoteAsync(ProcessNote note, CancellationToken cancellationToken)
     {
         Forget();
-        if (_processes.Count < MaximumCount || _processes.ContainsKey(note))
-            _processes[note] = time.GetTimestamp();
+        var process = note with { HasFailedCheck = false };
+        if (_processes.Count < MaximumCount || _processes.ContainsKey(process))
+            _processes[process] = (time.GetTimestamp(), note.HasFailedCheck);
         return Task.CompletedTask;
     }
 
@@ -35,23 +35,15 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
     }
 
     /// <inheritdoc/>
-    public Task NoteFailedCheckAsync(ProcessNote note, CancellationToken cancellationToken)
-    {
-        if (_processes.ContainsKey(note))
-            _failedChecks[note] = time.GetTimestamp();
-        return Task.CompletedTask;
-    }
-
-    /// <inheritdoc/>
     public Task<IReadOnlyList<ProcessSighting>> GetAsync(CancellationToken cancellationToken)
     {
         Forget();
         return Task.FromResult<IReadOnlyList<ProcessSighting>>(
         [
-            .. _processes.Select(seen => new ProcessSighting(seen.Key, time.GetElapsedTime(seen.Value))
+            .. _processes.Select(seen => new ProcessSighting(seen.Key, time.GetElapsedTime(seen.Value.At))
             {
                 HasEnded = HasEnded(seen.Key),
-                HasFailedCheck = _failedChecks.ContainsKey(seen.Key),
+                HasFailedCheck = seen.Value.HasFailedCheck && time.GetElapsedTime(seen.Value.At) <= 3 * HeartbeatInterval,
             }),
         ]);
     }
@@ -60,35 +52,29 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
     public async Task<IReadOnlyList<ProcessSighting>?> GetCompleteAsync(CancellationToken cancellationToken) =>
         time.GetElapsedTime(_activatedAt) < 2 * HeartbeatInterval ? null : await GetAsync(cancellationToken);
 
-    // The cluster knows it sooner than anybody could from its silence.
+    // The membership shows a silo's end sooner than its missing heartbeats do.
     private bool HasEnded(ProcessNote process) =>
         _left.Contains(process) || (process.Silo is { } silo && silos.GetApproximateSiloStatus(silo) is SiloStatus.Dead or SiloStatus.None);
 
     private void Forget()
     {
-        foreach (var (note, _) in _processes.Where(seen => time.GetElapsedTime(seen.Value) > Memory).ToList())
+        foreach (var (note, _) in _processes.Where(seen => time.GetElapsedTime(seen.Value.At) > Memory).ToList())
             _processes.Remove(note);
-        foreach (var (note, _) in _failedChecks.Where(seen => time.GetElapsedTime(seen.Value) > 3 * HeartbeatInterval).ToList())
-            _failedChecks.Remove(note);
         _left.RemoveWhere(note => !_processes.ContainsKey(note));
     }
 }
 
-/// <summary>Which silos and gateways serve a cluster, as each says of itself; for operators alone, and in memory only.</summary>
+/// <summary>Lists the silos and gateways of a cluster by their heartbeats, in memory only.</summary>
 [Alias("pim.IProcessListGrain")]
 internal interface IProcessListGrain : IGrainWithIntegerKey
 {
-    /// <summary>A process says that it lives.</summary>
+    /// <summary>Records a heartbeat.</summary>
     [Alias("Note")]
     Task NoteAsync(ProcessNote note, CancellationToken cancellationToken);
 
-    /// <summary>A gateway says that it ends in peace.</summary>
+    /// <summary>Records a gateway's graceful stop.</summary>
     [Alias("Leave")]
     Task LeaveAsync(ProcessNote note, CancellationToken cancellationToken);
-
-    /// <summary>A listed process reports that one of its checks has recently failed. It repeats that with each heartbeat. New in 0.6.0.</summary>
-    [Alias("NoteFailedCheck")]
-    Task NoteFailedCheckAsync(ProcessNote note, CancellationToken cancellationToken);
 
     /// <summary>All processes that have reported lately.</summary>
     [Alias("Get")]
@@ -99,9 +85,9 @@ internal interface IProcessListGrain : IGrainWithIntegerKey
     Task<IReadOnlyList<ProcessSighting>?> GetCompleteAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>A process that was heard of.</summary>
-/// <param name="Process">What it said of itself last.</param>
-/// <param name="Silence">How long ago that was.</param>
+/// <summary>A listed process.</summary>
+/// <param name="Process">Its last heartbeat.</param>
+/// <param name="Silence">The age of that heartbeat.</param>
 [GenerateSerializer, Immutable, Alias("pim.ProcessSighting")]
 internal sealed record ProcessSighting([property: Id(0)] ProcessNote Process, [property: Id(1)] TimeSpan Silence)
 {

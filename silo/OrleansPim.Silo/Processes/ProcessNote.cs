@@ -1,6 +1,6 @@
 namespace OrleansPim.Silo.Processes;
 
-/// <summary>What a process says of itself, the same from its start to its end.</summary>
+/// <summary>The heartbeat of a process. Only <see cref="HasFailedCheck"/> changes while the process runs.</summary>
 /// <param name="Role">Its role, as settings write it.</param>
 /// <param name="Host">The name of its machine or pod.</param>
 /// <param name="Administration">The URL of its admin API.</param>
@@ -16,11 +16,11 @@ internal sealed record ProcessNote(
     [property: Id(4)] string Release,
     [property: Id(5)] DateTimeOffset StartedAt)
 {
-    /// <summary>What its cluster knows it by, if it is a silo.</summary>
+    /// <summary>Its address in the cluster, if it is a silo.</summary>
     [Id(6)]
     public SiloAddress? Silo { get; init; }
 
-    /// <summary>Whether it is a gateway that says so when it ends in peace: only of such a one silence means trouble.</summary>
+    /// <summary>Whether it is a gateway that reports its graceful stop. Only such a gateway counts as missing when its heartbeats end.</summary>
     [Id(7)]
     public bool SaysGoodbye { get; init; }
 
@@ -47,4 +47,8 @@ internal sealed record ProcessNote(
     /// <summary>The id of its first integrity key; empty if it has none, and <see langword="null"/> if it or the list's silo is older than 0.6.0.</summary>
     [Id(13)]
     public string? FirstKey { get; init; }
+
+    /// <summary>Whether one of its checks has recently withheld a result. The list moves this flag to the <see cref="ProcessSighting"/>.</summary>
+    [Id(14)]
+    public bool HasFailedCheck { get; init; }
 }

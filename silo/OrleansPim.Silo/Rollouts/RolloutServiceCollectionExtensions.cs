@@ -24,6 +24,5 @@ internal static class RolloutServiceCollectionExtensions
     {
         services.AddSingleton<CallObserver>().AddSingleton<IOutgoingGrainCallFilter>(node => node.GetRequiredService<CallObserver>());
         services.AddSingleton<RequestObserver>().AddSingleton<ReceiptQueue>().AddSingleton<ReadSampler>();
-        services.AddPeriodicJob<CallReportJob>().AddPeriodicJob<ReceiptJob>().AddPeriodicJob<ReadSampleJob>();
     }
 }

@@ -50,18 +50,23 @@ internal sealed class PeriodicService<TJob>(TJob job, IMeterFactory meters, Time
             _lastUnexpected = isExpected ? _lastUnexpected : failure.GetType();
             var log = LoggerMessage.Define<string, string>(
                 isNews ? LogLevel.Error : LogLevel.Debug, job.FailureEvent, "The background task {Task} failed and will run again: {Reason}");
-            log(logger, typeof(TJob).Name, failure.Message, isNews ? failure : null);
+            log(logger, job.Name, failure.Message, isNews ? failure : null);
             Count(1, isExpected);
         }
     }
 
     private void Count(int failures, bool isExpected) =>
-        _failures.Add(failures, new("task", typeof(TJob).Name), new("kind", isExpected ? "expected" : "unexpected"));
+        _failures.Add(failures, new("task", job.Name), new("kind", isExpected ? "expected" : "unexpected"));
 }
 
 /// <summary>Work that a <see cref="PeriodicService{TJob}"/> repeats while the node runs.</summary>
 internal interface IPeriodicJob
 {
+    const int DefaultFailureEvent = 5060;
+
+    /// <summary>The job's name in the log, and its label in the metric of failures.</summary>
+    string Name => GetType().Name;
+
     /// <summary>The time between the starts of two runs. A run that takes longer is followed by the next one at once.</summary>
     TimeSpan Period { get; }
 
@@ -69,7 +74,7 @@ internal interface IPeriodicJob
     bool RunsAtStart => false;
 
     /// <summary>The log event id of a failure. A job overrides it only to keep a released id.</summary>
-    int FailureEvent => 5060;
+    int FailureEvent => DefaultFailureEvent;
 
     /// <summary>Does the work once.</summary>
     Task RunAsync(CancellationToken cancellationToken);

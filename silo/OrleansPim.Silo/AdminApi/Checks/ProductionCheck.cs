@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Errors;
@@ -117,8 +118,7 @@ internal sealed class ProductionCheck(IServiceProvider node)
         try
         {
             var listed = node.GetRequiredService<IGrainFactory>().GetGrain<IProcessListGrain>(0).GetCompleteAsync(cancellationToken);
-            listed.Ignore();
-            return await listed.WaitAsync(ListTimeout, _time, cancellationToken);
+            return await listed.WaitOrAbandonAsync(ListTimeout, _time, cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Monitoring.Health;
@@ -89,8 +90,7 @@ internal sealed class DebugRelay(IServiceProvider node, NodeSettings settings, D
         try
         {
             var list = node.GetRequiredService<IGrainFactory>().GetGrain<IProcessListGrain>(0).GetAsync(cancellationToken);
-            list.Ignore();
-            known.Add(await list.WaitAsync(ListTimeout, time, cancellationToken));
+            known.Add(await list.WaitOrAbandonAsync(ListTimeout, time, cancellationToken));
             return true;
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)

@@ -1,3 +1,4 @@
+using OrleansPim.Client;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Cluster.Placement;
@@ -24,9 +25,7 @@ internal sealed partial class SiloProbe(SiloAnswers answers, ISiloStatusOracle s
     {
         try
         {
-            var answer = grains.GetGrain<IManagementGrain>(0).GetRuntimeStatistics([silo], cancellationToken);
-            answer.Ignore();
-            await answer.WaitAsync(Interval, time, cancellationToken);
+            await grains.GetGrain<IManagementGrain>(0).GetRuntimeStatistics([silo], cancellationToken).WaitOrAbandonAsync(Interval, time, cancellationToken);
             return true;
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)

@@ -1,30 +1,23 @@
-using OrleansPim.Silo.Runtime;
+using OrleansPim.Client;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
 /// <summary>Fetches the mass deletions of the cluster's other silos. A wave of them is spread over all silos, so that none may notice it alone.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MassDeletionWatch(IGrainFactory grains, CommitMeter meter, NodeHistory history, TimeProvider time, ILocalSiloDetails? silo = null)
-    : IPeriodicJob
 {
     private volatile MassDeletionCounts _elsewhere = MassDeletionCounts.None;
 
     /// <summary>The sum over the other silos, at most a few seconds old. It is zero while the exchange fails.</summary>
     public MassDeletionCounts Elsewhere => _elsewhere;
 
-    public TimeSpan Period => NodeHistory.Interval;
-
-    public int FailureEvent => 5549;
-
-    /// <inheritdoc/>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task ExchangeAsync(CancellationToken cancellationToken)
     {
         try
         {
             var own = MassDeletionCounts.Of(meter.MassDeletions, history.Samples, time.GetUtcNow() - history.Began);
             var others = grains.GetGrain<IMassDeletionTallyGrain>(0).ExchangeAsync(silo?.SiloAddress, own, cancellationToken);
-            others.Ignore();
-            _elsewhere = await others.WaitAsync(Period, time, cancellationToken);
+            _elsewhere = await others.WaitOrAbandonAsync(NodeHistory.Interval, time, cancellationToken);
         }
         catch
         {
@@ -32,9 +25,6 @@ internal sealed class MassDeletionWatch(IGrainFactory grains, CommitMeter meter,
             throw;
         }
     }
-
-    // The grain's silo may be gone, or all silos may be older than 0.3.0.
-    public bool IsExpected(Exception failure) => true;
 }
 
 /// <summary>The mass deletions of one silo or several.</summary>
