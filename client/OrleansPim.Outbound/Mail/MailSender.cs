@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using MimeKit;
 using MimeKit.Utils;
@@ -41,7 +42,7 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
     internal BrandOptions Brand { get; init; } = new();
 
     /// <summary>The limits that all processes share.</summary>
-    internal SharedRelay Relay { get; init; } = new(() => null, time);
+    internal SharedRelay Relay { get; init; } = new(() => null, time, NullLogger.Instance);
 
     /// <summary>Returns whether the text is exactly one e-mail address with a domain.</summary>
     public static bool IsAddress(string text) =>

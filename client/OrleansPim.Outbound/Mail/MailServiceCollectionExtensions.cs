@@ -19,7 +19,10 @@ public static class MailServiceCollectionExtensions
         services.TryAddSingleton(provider => new MailSender(provider.GetRequiredService<IOptions<MailOptions>>(), provider.GetRequiredService<TimeProvider>())
         {
             Brand = provider.GetRequiredService<IOptions<BrandOptions>>().Value,
-            Relay = new SharedRelay(() => provider.GetService<IGrainFactory>()?.GetGrain<IMailRelayGrain>(0), provider.GetRequiredService<TimeProvider>()),
+            Relay = new SharedRelay(
+                () => provider.GetService<IGrainFactory>()?.GetGrain<IMailRelayGrain>(0),
+                provider.GetRequiredService<TimeProvider>(),
+                provider.GetRequiredService<ILogger<SharedRelay>>()),
         });
         services.AddMetrics().AddLogging().TryAddSingleton<MailQueue>();
         services.TryAddSingleton<AccountMail>();

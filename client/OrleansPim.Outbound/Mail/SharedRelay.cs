@@ -5,9 +5,12 @@ namespace OrleansPim.Gateway.Mail;
 /// <summary>Calls the cluster's <see cref="IMailRelayGrain"/>, and never throws. Thread-safe.</summary>
 /// <param name="find">Returns the grain; <see langword="null"/> in a host without Orleans, which has no shared limits.</param>
 /// <param name="time">The clock.</param>
-internal sealed class SharedRelay(Func<IMailRelayGrain?> find, TimeProvider time)
+/// <param name="logger">Gets the cause of a failure, once until a call succeeds or the type of the failure changes.</param>
+internal sealed partial class SharedRelay(Func<IMailRelayGrain?> find, TimeProvider time, ILogger logger)
 {
     public static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(2);
+
+    private Type? _lastFailure;
 
     /// <inheritdoc cref="IMailRelayGrain.AdmitAsync"/>
     public async Task<MailPermit> AdmitAsync(MailClass kind, TimeSpan timeout)
@@ -24,14 +27,20 @@ internal sealed class SharedRelay(Func<IMailRelayGrain?> find, TimeProvider time
     {
         try
         {
-            var pending = call(find());
-            pending.Ignore();
-            return await pending.WaitAsync(timeout, time).ConfigureAwait(false);
+            var result = await call(find()).WaitOrAbandonAsync(timeout, time, CancellationToken.None).ConfigureAwait(false);
+            Volatile.Write(ref _lastFailure, null);
+            return result;
         }
-        catch (Exception)
+        catch (Exception failure)
         {
             // The boundary to the silos, which may be unreachable or older. A mail without a permit waits, and the reserve covers a lost report.
+            if (Interlocked.Exchange(ref _lastFailure, failure.GetType()) != failure.GetType())
+                LogUnreachable(failure.Message);
             return onFailure;
         }
     }
+
+    [LoggerMessage(4315, LogLevel.Warning, "The grain that paces the mail server cannot be reached. Invitations and notices wait, and account mail is sent "
+        + "without being counted: {Reason}")]
+    private partial void LogUnreachable(string reason);
 }

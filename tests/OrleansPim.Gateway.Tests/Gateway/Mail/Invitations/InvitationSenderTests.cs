@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Scheduling;
 using OrleansPim.TestKit;
+using OrleansPim.Tests.Silo.Diagnoses;
 using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
 
 namespace OrleansPim.Tests.Gateway.Mail.Invitations;
@@ -127,6 +128,20 @@ public sealed class InvitationSenderTests
     }
 
     [Fact]
+    public async Task Cause_of_unreachable_shared_limits_is_logged_once_until_it_changes_or_a_call_succeeds()
+    {
+        using var log = new RecordedLog();
+        var failures = new Queue<Exception?>([new IOException("first"), new IOException("same"), null, new IOException("back"), new TimeoutException("other")]);
+        var relay = new SharedRelay(() => failures.Dequeue() is { } failure ? throw failure : null, _clock, log);
+
+        while (failures.Count > 1)
+            await relay.AdmitAsync(MailClass.Invitation, SharedRelay.ReportTimeout);
+        await relay.ReportAsync(MailClass.Account, Guid.Empty, RelayResponse.Accepted);
+
+        Assert.Equal(["first", "back", "other"], log.Lines.Select(line => line.Split(' ')[^1]));
+    }
+
+    [Fact]
     public async Task Without_the_shared_limits_an_invitation_waits_and_a_sign_in_link_leaves()
     {
         await using var relay = new ScriptedRelay();
@@ -194,7 +209,7 @@ public sealed class InvitationSenderTests
     {
         var options = Options.Create(relay.NewOptions());
         (options.Value.User, options.Value.Password, options.Value.PagesUrl) = ("pim", "secret", new Uri("https://pim.example.org"));
-        var sender = new MailSender(options, _clock) { Relay = new SharedRelay(limits ?? (() => null), _clock) };
+        var sender = new MailSender(options, _clock) { Relay = new SharedRelay(limits ?? (() => null), _clock, NullLogger.Instance) };
         return (sender, new InvitationSender(sender, options, Options.Create(WithMailbox), _clock, NullLogger<InvitationSender>.Instance));
     }
 }
