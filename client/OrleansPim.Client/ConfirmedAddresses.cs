@@ -81,17 +81,8 @@ internal static class ConfirmedAddresses
         return owners.Found is [var only] ? only : null;
     }
 
-    private static async Task<SubscriberInfo?> FindInfoAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
-        }
-        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
-        {
-            return null;
-        }
-    }
+    private static Task<SubscriberInfo?> FindInfoAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken) =>
+        client.Operator.FindAsync(id, ReadConsistency.Bounded, cancellationToken);
 }
 
 /// <summary>The subscribers who have confirmed an address.</summary>

@@ -148,18 +148,9 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     /// <inheritdoc cref="IEmailDirectoryGrain.FindCandidatesAsync"/>
     internal async Task<EmailCandidates> FindCandidatesAsync(string address, CancellationToken cancellationToken)
     {
-        await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
-        IEmailDirectoryGrain directory;
-        try
-        {
-            directory = grains.GetGrain<IEmailDirectoryGrain>(0);
-        }
-        catch (ArgumentException)
-        {
-            // The in-memory service, and silos before 0.5.0, have no directory and know only user names.
+        // The in-memory service, and silos before 0.5.0, have no directory and know only user names.
+        if (await FindGrainAsync<IEmailDirectoryGrain>(0, cancellationToken).ConfigureAwait(false) is not { } directory)
             return new EmailCandidates([], IsComplete: true);
-        }
-
         return await policy.ExecuteAsync(directory, (one, token) => one.FindCandidatesAsync(address, token), isChange: false, cancellationToken)
             .ConfigureAwait(false);
     }
@@ -167,18 +158,24 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     /// <summary>Calls the grain that keeps the link of an app's sign-in. Both of its calls can be repeated.</summary>
     internal async Task<T> CallAppSignInAsync<T>(Guid signIn, Func<IAppSignInGrain, CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {
+        var grain = await FindGrainAsync<IAppSignInGrain>(signIn.ToByteArray()[0] % 16, cancellationToken).ConfigureAwait(false)
+            ?? throw new UnavailableException("No silo runs a version that lets apps sign in.");
+        return await policy.ExecuteAsync(grain, call, isChange: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    // Returns null if no silo's version has the grain.
+    private async Task<TGrain?> FindGrainAsync<TGrain>(long key, CancellationToken cancellationToken)
+        where TGrain : class, IGrainWithIntegerKey
+    {
         await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
-        IAppSignInGrain grain;
         try
         {
-            grain = grains.GetGrain<IAppSignInGrain>(signIn.ToByteArray()[0] % 16);
+            return grains.GetGrain<TGrain>(key);
         }
         catch (ArgumentException)
         {
-            throw new UnavailableException("No silo runs a version that lets apps sign in.");
+            return null;
         }
-
-        return await policy.ExecuteAsync(grain, call, isChange: false, cancellationToken).ConfigureAwait(false);
     }
 
     private ISubscriberGrain GrainOf(SubscriberId id) =>
@@ -187,17 +184,8 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     // Several subscribers may have the digest in a token.
     private async Task<T> AskIssuersAsync<T>(GuestToken token, TimeSpan? age, Func<SubscriberId, Task<T>> ask, T unknown, CancellationToken cancellationToken)
     {
-        await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
-        IEmailDirectoryGrain directory;
-        try
-        {
-            directory = grains.GetGrain<IEmailDirectoryGrain>(0);
-        }
-        catch (ArgumentException exception)
-        {
-            throw new UnavailableException("The silos' version does not support invitations.", exception);
-        }
-
+        var directory = await FindGrainAsync<IEmailDirectoryGrain>(0, cancellationToken).ConfigureAwait(false)
+            ?? throw new UnavailableException("The silos' version does not support invitations.");
         PimException? failure = null;
         var candidates = policy.ExecuteAsync(directory, (one, stop) => one.FindByTokenAsync(token, age, stop), isChange: false, cancellationToken);
         foreach (var candidate in await candidates.ConfigureAwait(false))

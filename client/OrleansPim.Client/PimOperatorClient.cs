@@ -41,4 +41,17 @@ public sealed class PimOperatorClient(PimClient client)
     /// <exception cref="PimException">An account cannot be read now.</exception>
     public Task<SubscriberInfo?> FindByNumberAsync(SubscriberId number, CancellationToken cancellationToken) =>
         client.FindByNumberAsync(number, cancellationToken);
+
+    /// <summary>Reads an account; <see langword="null"/> if it is unknown. An account that cannot be read now throws.</summary>
+    internal async Task<SubscriberInfo?> FindAsync(SubscriberId id, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Subscriber(id).GetInfoAsync(consistency, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        {
+            return null;
+        }
+    }
 }

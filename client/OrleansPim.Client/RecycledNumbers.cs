@@ -37,7 +37,7 @@ internal static class RecycledNumbers
         var next = 1;
         for (var generation = 1; generation <= next + LongestGap && SubscriberId.TryParse(IdOf(number, generation), out var id); generation++)
         {
-            if (await TryReadAsync(client, id, cancellationToken).ConfigureAwait(false) is not { } account)
+            if (await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false) is not { } account)
                 continue;
 
             // An unrelated account may happen to have such an id.
@@ -54,7 +54,8 @@ internal static class RecycledNumbers
     {
         for (var generation = 1; generation < account.Generation; generation++)
         {
-            var former = await TryReadAsync(client, SubscriberId.Parse(IdOf(NumberOf(account), generation)), cancellationToken).ConfigureAwait(false);
+            var id = SubscriberId.Parse(IdOf(NumberOf(account), generation));
+            var former = await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
             if (former?.SignIn?.ProviderIdentity == identity)
                 return true;
         }
@@ -63,16 +64,4 @@ internal static class RecycledNumbers
     }
 
     private static string Suffix(int generation) => string.Create(CultureInfo.InvariantCulture, $".{generation}");
-
-    private static async Task<SubscriberInfo?> TryReadAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
-        }
-        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
-        {
-            return null;
-        }
-    }
 }
