@@ -8,7 +8,6 @@ using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.AdminApi.Debugging;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
-using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Hosting;
