@@ -100,8 +100,7 @@ internal static class NodeBuilder
         if (role is NodeRole.All or NodeRole.Silo)
             services.AddScheduling();
         services.AddSingleton<DemoSubscriber>();
-        services.AddProcessReport(settings);
-        services.AddProcessWatches(role);
+        services.AddProcessWatches(settings);
         services.AddCapacity(settings);
         services.AddGarbageJobs(settings);
         services.AddVaultContact(settings);

@@ -6,11 +6,13 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>Adds the jobs that watch the other processes of the cluster.</summary>
+/// <summary>Adds the report of this process, and the jobs that watch the other processes of the cluster.</summary>
 internal static class ProcessServiceCollectionExtensions
 {
-    public static void AddProcessWatches(this IServiceCollection services, NodeRole role)
+    public static void AddProcessWatches(this IServiceCollection services, NodeSettings settings)
     {
+        var role = settings.Node.Role;
+        services.AddProcessReport(settings);
         if (role.HoldsLedgers())
             services.AddSingleton<KeyHolders>().AddSingleton<KeyRotation>().AddPeriodicJob<UpgradeWatch>();
         if (role is NodeRole.Silo)
