@@ -1,10 +1,11 @@
+using System.Globalization;
 using System.Net;
 
 namespace OrleansPim.Client.Administration;
 
 /// <summary>A typed HTTP client for a node's admin API.</summary>
 /// <remarks>Thread-safe. Never retries. Every method throws <see cref="AdministrationException"/>.</remarks>
-public sealed partial class AdministrationClient
+public sealed class AdministrationClient
 {
     internal AdministrationCalls Calls { get; }
 
@@ -36,6 +37,21 @@ public sealed partial class AdministrationClient
             HttpMethod.Post,
             device is null ? Subscriber(id) : $"{Subscriber(id)}?device={Uri.EscapeDataString(device)}",
             cancellationToken);
+
+    /// <summary>
+    /// Adds one part of the subscriber list named <paramref name="list"/>. A subscriber that already existed has neither a report nor a failure.
+    /// </summary>
+    public Task<IReadOnlyList<SubscriberOutcome<FirstSecret>>> AddSubscribersAsync(string list, NewSubscribers part, CancellationToken cancellationToken) =>
+        SendAsync<IReadOnlyList<SubscriberOutcome<FirstSecret>>>(
+            HttpMethod.Post, $"admin/subscribers?list={Uri.EscapeDataString(list)}", part, cancellationToken);
+
+    /// <summary>Creates a new one-time link for each subscriber who has never had a device. Other subscribers have neither a report nor a failure.</summary>
+    /// <param name="ids">The subscriber ids: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
+    /// <param name="days">The number of days for which the links are valid.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<IReadOnlyList<SubscriberOutcome<FirstSecret>>> ReissueLinksAsync(IReadOnlyList<string> ids, int days, CancellationToken cancellationToken) =>
+        SendAsync<IReadOnlyList<SubscriberOutcome<FirstSecret>>>(
+            HttpMethod.Post, FormattableString.Invariant($"admin/reissue-links?days={days}"), ids, cancellationToken);
 
     /// <summary>Gets a subscriber's statistics.</summary>
     public Task<SubscriberFigures> GetSubscriberAsync(string id, CancellationToken cancellationToken) =>
@@ -119,6 +135,33 @@ public sealed partial class AdministrationClient
     public Task ReturnAccountAsync(string id, CancellationToken cancellationToken) =>
         TellAsync(HttpMethod.Post, $"{Subscriber(id)}/return", body: null, cancellationToken);
 
+    /// <summary>Discards a subscriber's waiting invitations, replies and cancellations. That cannot be undone.</summary>
+    public Task<DroppedMessages> DropOutboxAsync(string id, CancellationToken cancellationToken) =>
+        SendAsync<DroppedMessages>(HttpMethod.Delete, $"{Subscriber(id)}/outbox", cancellationToken);
+
+    /// <summary>Unlinks an account from its identity at the provider. The next person whose token names the account links it.</summary>
+    public Task UnlinkAsync(string id, CancellationToken cancellationToken) =>
+        TellAsync(HttpMethod.Delete, $"{Subscriber(id)}/identity", null, cancellationToken);
+
+    /// <summary>Sets how many accounts a program may suspend, delete or downgrade within 24 hours.</summary>
+    public Task<ProgramShare> GrantShareAsync(string name, int accounts, CancellationToken cancellationToken) =>
+        SendAsync<ProgramShare>(
+            HttpMethod.Put, FormattableString.Invariant($"{Operator(name)}/share?accounts={accounts}"), cancellationToken);
+
+    /// <summary>Reverses the suspensions, plans, deletions, recycled numbers and revocations of one operator or program, batch by batch.</summary>
+    /// <param name="name">The name of the operator or program.</param>
+    /// <param name="since">The start of the period, as <see cref="RestoreTime"/> reads it.</param>
+    /// <param name="until">The end of the period, or <see langword="null"/> for now.</param>
+    /// <param name="isDryRun">Whether to only report the steps.</param>
+    /// <param name="cancellationToken">Stops before the next batch.</param>
+    public IAsyncEnumerable<UndoneAccount> UndoActionsAsync(string name, string since, string? until, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var path = $"{Operator(name)}/undo?since={Uri.EscapeDataString(since)}{Parameter("until", until)}{(isDryRun ? "&dryRun=true" : "")}";
+        return Paging.ReadAsync(
+            (string? after) => SendAsync<UndonePage>(HttpMethod.Post, path + Parameter("after", after), cancellationToken),
+            page => page.After).SelectMany(page => page.Accounts);
+    }
+
     /// <summary>Restores all of a subscriber's data to an earlier point by committing new changes.</summary>
     /// <param name="id">The subscriber id.</param>
     /// <param name="to">The restore point: a sequence number or an ISO 8601 time.</param>
@@ -151,6 +194,17 @@ public sealed partial class AdministrationClient
         IReadOnlyList<string> ids, RestoreOrder order, bool isDryRun, CancellationToken cancellationToken) => SendAsync<IReadOnlyList<SubscriberOutcome<RestoreReport>>>(
         HttpMethod.Post, $"admin/restore?{order.ToQuery()}&dryRun={(isDryRun ? "true" : "false")}", ids, cancellationToken);
 
+    /// <summary>Gets the mass deletions in one page of subscribers, except those that were undone or marked as intentional.</summary>
+    /// <param name="since">The earliest start of a deletion, or <see langword="null"/> for all.</param>
+    /// <param name="after">The id after which the page starts, or <see langword="null"/> for the first page.</param>
+    /// <param name="limit">The page size: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<MassDeletionPage> GetMassDeletionsAsync(string? since, string? after, int limit, CancellationToken cancellationToken) =>
+        SendAsync<MassDeletionPage>(
+            HttpMethod.Get,
+            $"admin/mass-deletions?limit={limit}&since={Uri.EscapeDataString(since ?? string.Empty)}&after={Uri.EscapeDataString(after ?? string.Empty)}",
+            cancellationToken);
+
     /// <summary>Restores the items that the newest mass deletion removed from all collections, by committing new changes.</summary>
     /// <param name="id">The subscriber id.</param>
     /// <param name="since">
@@ -160,6 +214,14 @@ public sealed partial class AdministrationClient
     /// <param name="cancellationToken">Cancels the wait, but not work that has already started.</param>
     public Task<RestoreReport> UndeleteAsync(string id, string? since, CancellationToken cancellationToken) => SendAsync<RestoreReport>(
         HttpMethod.Post, $"{Subscriber(id)}/undelete{(since is null ? "" : $"?since={Uri.EscapeDataString(since)}")}", cancellationToken);
+
+    /// <summary>Resyncs the devices of some subscribers. A deleted account has neither a report nor a failure.</summary>
+    /// <param name="ids">The subscriber ids: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
+    /// <param name="tags">Which ETags change.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<IReadOnlyList<SubscriberOutcome<ResyncReport>>> ResyncAsync(IReadOnlyList<string> ids, ResyncTags tags, CancellationToken cancellationToken) =>
+        SendAsync<IReadOnlyList<SubscriberOutcome<ResyncReport>>>(
+            HttpMethod.Post, $"admin/resync?photos={tags == ResyncTags.RenewWithPhotos}&plainETags={tags == ResyncTags.Plain}", ids, cancellationToken);
 
     /// <summary>Lifts the hold on a subscriber whose newest changes are permanently lost.</summary>
     public Task<AcceptedLoss> AcceptLossAsync(string id, CancellationToken cancellationToken) =>
@@ -211,6 +273,20 @@ public sealed partial class AdministrationClient
     public Task<RecoveryPage> RecoverAsync(RecoveryRequest request, CancellationToken cancellationToken) =>
         SendAsync<RecoveryPage>(HttpMethod.Post, "admin/recovery/subscribers", request, cancellationToken);
 
+    /// <summary>Adds a subscriber who had no account before the loss, and who is therefore not put on hold.</summary>
+    /// <param name="id">The subscriber id.</param>
+    /// <param name="device">The first device's label, or <see langword="null"/> for the node's default.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<SubscriberAdded> AddNewSubscriberAsync(string id, string? device, CancellationToken cancellationToken) => SendAsync<SubscriberAdded>(
+        HttpMethod.Post,
+        $"{Subscriber(id)}?isNew=true{(device is null ? string.Empty : $"&device={Uri.EscapeDataString(device)}")}",
+        cancellationToken);
+
+    /// <summary>Stops creating accounts on hold. Accounts that are on hold stay so.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<RecoveryReport> EndTotalLossAsync(CancellationToken cancellationToken) =>
+        SendAsync<RecoveryReport>(HttpMethod.Delete, "admin/recovery/total-loss", cancellationToken);
+
     /// <summary>Gets the state of the regions.</summary>
     public Task<RegionsReport> GetRegionsAsync(CancellationToken cancellationToken) =>
         SendAsync<RegionsReport>(HttpMethod.Get, "admin/regions", cancellationToken);
@@ -248,9 +324,27 @@ public sealed partial class AdministrationClient
     public Task<RegionsReport> GiveUpReplacementAsync(string region, string by, CancellationToken cancellationToken) =>
         SendAsync<RegionsReport>(HttpMethod.Delete, $"{Region(region)}/replacement?by={Uri.EscapeDataString(by)}", cancellationToken);
 
+    /// <summary>Rewrites the files of the folder regions, one at a time, without the bytes of replaced and deleted data. It copies all their data.</summary>
+    /// <remarks>It needs a single node or a silo of 0.6.0 or later.</remarks>
+    /// <param name="cancellationToken">Cancels the wait and the remaining regions.</param>
+    public Task<IReadOnlyList<CompactionReport>> CompactRegionsAsync(CancellationToken cancellationToken) =>
+        SendAsync<IReadOnlyList<CompactionReport>>(HttpMethod.Post, "admin/compaction", cancellationToken);
+
     /// <summary>Starts or resumes authenticating (sealing) all records in the regions. <see cref="RegionsReport.Seals"/> reports the progress.</summary>
     public Task<RegionsReport> SealAsync(CancellationToken cancellationToken) =>
         SendAsync<RegionsReport>(HttpMethod.Post, "admin/seals", cancellationToken);
+
+    /// <summary>Gets the state of the keys and of their rotation, and the cost of rewriting all blobs.</summary>
+    /// <remarks>It needs a silo of 0.6.0 or later.</remarks>
+    public Task<KeysReport> GetKeysAsync(CancellationToken cancellationToken) =>
+        SendAsync<KeysReport>(HttpMethod.Get, "admin/keys", cancellationToken);
+
+    /// <summary>Starts a key rotation, or resumes an unfinished one. <see cref="GetKeysAsync"/> reports the progress.</summary>
+    /// <remarks>It needs a silo of 0.6.0 or later.</remarks>
+    /// <param name="rewritesPhotos">Whether the existing photos are encrypted with the new key too, at the cost of <see cref="KeysReport.Rewrite"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<KeysReport> RotateKeyAsync(bool rewritesPhotos, CancellationToken cancellationToken) =>
+        SendAsync<KeysReport>(HttpMethod.Post, $"admin/keys/rotation?rewritePhotos={rewritesPhotos}", cancellationToken);
 
     /// <summary>Gets the state of the backup vault.</summary>
     public Task<VaultReport> GetVaultAsync(CancellationToken cancellationToken) => SendAsync<VaultReport>(HttpMethod.Get, "admin/vault", cancellationToken);
@@ -337,10 +431,33 @@ public sealed partial class AdministrationClient
     public Task<CollectionReport> CollectGarbageAsync(string id, TimeSpan grace, CancellationToken cancellationToken) =>
         SendAsync<CollectionReport>(
             HttpMethod.Post,
-            string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{Subscriber(id)}/garbage?grace={grace.TotalSeconds}"),
+            string.Create(CultureInfo.InvariantCulture, $"{Subscriber(id)}/garbage?grace={grace.TotalSeconds}"),
             cancellationToken);
 
-    private static string Region(string name) => $"admin/regions/{Segment(name)}";
+    /// <summary>Permanently switches the deployment to the newest storage format. Refused while an older process is running. Safe to repeat.</summary>
+    public Task<UpgradeReport> FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
+        SendAsync<UpgradeReport>(HttpMethod.Post, "admin/upgrade/finalization", cancellationToken);
+
+    /// <summary>Verifies the production checklist on a single node, or on the cluster of the responding silo. Changes nothing.</summary>
+    public Task<CheckReport> CheckAsync(CancellationToken cancellationToken) => SendAsync<CheckReport>(HttpMethod.Get, "admin/check", cancellationToken);
+
+    /// <summary>Tests mail, invitations and the reply mailbox, without retries. Takes up to 3 minutes. Refused if the node has no mail server.</summary>
+    public Task<MailTestReport> SendTestMailAsync(string to, CancellationToken cancellationToken) =>
+        SendAsync<MailTestReport>(HttpMethod.Post, $"admin/mail/test?to={Uri.EscapeDataString(to)}", cancellationToken);
+
+    /// <summary>Collects the garbage of the subscribers that are due within the next page of all subscribers.</summary>
+    /// <param name="after">The previous page's <see cref="GarbagePage.After"/>, or <see langword="null"/> to begin a run or resume an interrupted one.</param>
+    /// <param name="limit">The page size: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
+    /// <param name="examinesAll">Whether to examine every subscriber, due or not.</param>
+    /// <param name="grace">How long a blob must have been condemned before it is deleted: up to 30 days.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<GarbagePage> CollectGarbagePageAsync(string? after, int limit, bool examinesAll, TimeSpan grace, CancellationToken cancellationToken) =>
+        SendAsync<GarbagePage>(
+            HttpMethod.Post,
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"admin/garbage?grace={grace.TotalSeconds}&all={examinesAll}&limit={limit}&after={Uri.EscapeDataString(after ?? string.Empty)}"),
+            cancellationToken);
 
     /// <summary>Compares the contents of all regions. Reads all data, so it can take a long time.</summary>
     public Task<ReplicasReport> GetReplicasAsync(CancellationToken cancellationToken) =>
@@ -384,6 +501,12 @@ public sealed partial class AdministrationClient
     internal static string Subscriber(string id) => $"admin/subscribers/{Segment(id)}";
 
     internal static string Device(string id, string device) => $"{Subscriber(id)}/devices/{Segment(device)}";
+
+    private static string Region(string name) => $"admin/regions/{Segment(name)}";
+
+    private static string Operator(string name) => $"admin/operators/{Segment(name)}";
+
+    private static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
 
     private static string Segment(string text) => AdministrationCalls.Segment(text);
 

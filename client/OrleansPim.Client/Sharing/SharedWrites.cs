@@ -7,7 +7,9 @@ namespace OrleansPim.Client.Sharing;
 /// Puts and deletes items in another subscriber's collection, for every front end. It protects private items, keeps each person's alarms apart, and
 /// uploads nothing for a refused request.
 /// </summary>
-/// <remarks>The grain does not parse items. So this class reads the affected items first, and binds each change to the version that it has checked.</remarks>
+/// <remarks>
+/// The grain checks the grant, but neither privacy nor alarms. So this class reads the affected items first, and binds each change to the checked version.
+/// </remarks>
 internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, SubscriberId holder, ReaderFilter filter)
 {
     /// <summary>How often the items are read again because one was changed between the read and the commit.</summary>

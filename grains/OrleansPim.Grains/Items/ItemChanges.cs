@@ -14,9 +14,11 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     private const int BytesPerChange = 1024;
 
     private readonly HistoryAllowance _allowance = new(subscriber.Settings.Time), _photoAllowance = new(subscriber.Settings.Time);
-    private readonly PhotoBackups _backups = new(subscriber, changes);
 
     private SiloCapacity? Capacity => subscriber.Residency?.Capacity;
+
+    /// <summary>The state of each device's photo backup.</summary>
+    public PhotoBackups Backups { get; } = new(subscriber, changes);
 
     /// <summary>The resumable uploads, which share the limits of changes.</summary>
     public UploadChanges Uploads => field ??= new UploadChanges(subscriber, changes, chunks, this);
@@ -60,7 +62,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         var result = await changes.RunAsync(request.RequestId, request.Device, Decide, arrivedAt, condemnationsSeen, cancellationToken);
         if (stored > 0)
             Count(ledger.Committed, request, stored - counted, result.IsCommitted);
-        await _backups.TryNoteAsync(PhotoBackupDecider.FindRefused(request, result), cancellationToken);
+        await Backups.TryNoteAsync(PhotoBackupDecider.FindRefused(request, result), cancellationToken);
         return result;
 
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)

@@ -6,15 +6,16 @@ using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.Sync;
 
 namespace OrleansPim.Grains.Subscribers;
 
-// The methods of ISubscriberGrain, in this order: items, account, holds, devices, access, history, shares, feeds, push.
+// The grain calls, in this order: items, account, holds, devices, access, history, shares, feeds, push, uploads, photo backups, notices, scheduling.
 internal sealed partial class SubscriberGrain
 {
     public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) =>
-        Scheduler.Changes.RunAsync(request, null, cancellationToken);
+        _scheduler.Changes.RunAsync(request, null, cancellationToken);
 
     public Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken) => _items.WriteChunkAsync(chunk, cancellationToken);
 
@@ -46,7 +47,7 @@ internal sealed partial class SubscriberGrain
     }
 
     public Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, Scheduler.Context, consistency, Uploads, cancellationToken);
+        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, _scheduler.Context, consistency, _items.Uploads, cancellationToken);
 
     public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
     {
@@ -62,7 +63,7 @@ internal sealed partial class SubscriberGrain
     public Task ReturnAccountAsync(CancellationToken cancellationToken) => _removal.ReturnAsync(cancellationToken);
 
     public Task<int> ChangeAccountAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken) =>
-        new TermsChanges(_ledger, _changes, Scheduler).RunAsync(requestId, change, cancellationToken);
+        new TermsChanges(_ledger, _changes, _scheduler).RunAsync(requestId, change, cancellationToken);
 
     public Task<SubscriberStanding> GetStandingAsync(CancellationToken cancellationToken) =>
         RunAndDeactivateAsync(() => _ledger.ExamineAsync(cancellationToken));
@@ -206,4 +207,51 @@ internal sealed partial class SubscriberGrain
 
     public Task<ChangeMarks> WaitForChangeAsync(DeviceId device, long sequence, long hints, CancellationToken cancellationToken) =>
         PushRequests.WaitForChangeAsync(device, sequence, hints, cancellationToken);
+
+    public Task<UploadResult> ChangeUploadAsync(UploadChange change, CancellationToken cancellationToken) => _items.Uploads.RunAsync(change, cancellationToken);
+
+    public Task<IReadOnlyList<UploadInfo>> GetUploadsAsync(DeviceId device, string? key, CancellationToken cancellationToken) =>
+        _items.Uploads.ReadAsync(device, key, cancellationToken);
+
+    public Task<IReadOnlyList<PhotoBackup>> GetPhotoBackupsAsync(CancellationToken cancellationToken) => _items.Backups.ListAsync(cancellationToken);
+
+    public Task<bool> NoteRefusedUploadAsync(RefusedUpload upload, CancellationToken cancellationToken) => _items.Backups.NoteAsync(upload, cancellationToken);
+
+    public Task<bool> DismissPhotoBackupAsync(DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
+        _items.Backups.DismissAsync(device, by, cancellationToken);
+
+    public Task<IReadOnlyList<AccountNotice>> GetNoticesAsync(CancellationToken cancellationToken) =>
+        new NoticeCalls(_scheduler.Context).ListAsync(cancellationToken);
+
+    public Task<bool> RaiseNoticeAsync(RequestId requestId, AccountNotice notice, CancellationToken cancellationToken) =>
+        new NoticeCalls(_scheduler.Context).RaiseAsync(requestId, notice, cancellationToken);
+
+    public Task<SchedulingInfo> GetSchedulingAsync(CancellationToken cancellationToken) => _scheduler.Lookup.DescribeAsync(cancellationToken);
+
+    public Task<SchedulingInbox> GetInboxAsync(CancellationToken cancellationToken) => _scheduler.Inbox.ListAsync(cancellationToken);
+
+    public Task<IReadOnlyList<SendingQuestion>> GetQuestionsAsync(CancellationToken cancellationToken) => _scheduler.Questions.ListAsync(cancellationToken);
+
+    public Task<IReadOnlyList<AdoptedEvent>> AdoptAsync(SubscriberId person, IReadOnlyList<DeletedEvent> events, CancellationToken cancellationToken) =>
+        _scheduler.Delivery.Moves.AdoptAsync(person, events, cancellationToken);
+
+    public Task<RefusalReason?> ChangeSchedulingAsync(RequestId requestId, DeviceId device, SchedulingChange change, CancellationToken cancellationToken) =>
+        _scheduler.ChangeAsync(requestId, device, change, cancellationToken);
+
+    public Task<SubscriberId?> FindByAddressAsync(string address, CancellationToken cancellationToken) =>
+        _scheduler.Lookup.FindAsync(address, cancellationToken);
+
+    public Task<DeliveryStatus> ReceiveAsync(IncomingMessage message, CancellationToken cancellationToken) =>
+        _scheduler.Receiver.ReceiveAsync(message, cancellationToken);
+
+    public Task<GuestInvitation?> OpenInvitationAsync(GuestToken token, CancellationToken cancellationToken) =>
+        _scheduler.Guests.OpenAsync(token, cancellationToken);
+
+    public Task<GuestResponseOutcome> RespondAsync(RequestId requestId, GuestToken token, GuestResponse response, CancellationToken cancellationToken) =>
+        _scheduler.Guests.RespondAsync(requestId, token, response, cancellationToken);
+
+    public Task<ForwardingOutcome> ReceiveForwardedAsync(ForwardingToken token, ForwardedMail mail, CancellationToken cancellationToken) =>
+        _scheduler.Forwarded.ReceiveAsync(token, mail, cancellationToken);
+
+    public Task<TimeSpan?> DeliverAsync(long round, CancellationToken cancellationToken) => _scheduler.Delivery.WakeAsync(round, cancellationToken);
 }

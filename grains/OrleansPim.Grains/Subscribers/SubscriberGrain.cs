@@ -30,7 +30,8 @@ namespace OrleansPim.Grains.Subscribers;
 /// </remarks>
 [Reentrant, PreferLocalPlacement]
 internal sealed partial class SubscriberGrain
-    : UploadGrain, ISubscriberGrain, IPausableWriter, IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
+    : Grain, ISubscriberGrain, IUploadGrain, IPhotoBackupGrain, INoticeGrain, ISchedulingGrain, IPausableWriter,
+        IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
 {
     /// <summary>How long a deactivation waits for the slowest region.</summary>
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
@@ -42,6 +43,7 @@ internal sealed partial class SubscriberGrain
     private readonly InlineBodies _bodies;
     private readonly InlineOffload _offload;
     private readonly ItemChanges _items;
+    private readonly SubscriberScheduler _scheduler;
     private readonly ItemReads _reads;
     private readonly HistoryRestore _historyRestore;
     private readonly RestoreQueue _restores;
@@ -82,7 +84,7 @@ internal sealed partial class SubscriberGrain
         _bodies = new InlineBodies(chunks);
         _offload = new InlineOffload(_ledger, _changes, _bodies);
         _items = new ItemChanges(_ledger, _changes, chunks, _bodies);
-        Scheduler = SubscriberScheduler.Attach(new SchedulingContext(_ledger, _changes, chunks), _items);
+        _scheduler = SubscriberScheduler.Attach(new SchedulingContext(_ledger, _changes, chunks), _items);
         _reads = new ItemReads(_ledger, chunks, _bodies);
         _historyRestore = new HistoryRestore(_ledger, _changes, chunks);
         _restores = new RestoreQueue(_ledger, _historyRestore);
@@ -92,7 +94,7 @@ internal sealed partial class SubscriberGrain
         _removal = new AccountRemoval(_ledger, _changes, _historyRestore);
         _logins = new DeviceLogins(settings.Time);
         _access = new AccountAccess(_ledger, _changes, _logins);
-        _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history, Uploads);
+        _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history, _items.Uploads);
         _syncs = new SyncAnswers(_ledger, holds);
         _ledger.Revocations = holds is null ? null : new HeldRevocations(_ledger, _changes, holds, SignOutDecider.DecideRevocation);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
@@ -107,9 +109,14 @@ internal sealed partial class SubscriberGrain
         set => _changes.FindSubscriber = _ledger.Readers.FindSubscriber = value;
     }
 
-    private protected override SubscriberScheduler Scheduler { get; }
+    /// <inheritdoc cref="SchedulingContext.Outlet"/>
+    internal ISchedulingOutlet? SchedulingOutlet { get => _scheduler.Context.Outlet; set => _scheduler.Context.Outlet = value; }
 
-    private protected override UploadChanges Uploads => _items.Uploads;
+    /// <inheritdoc cref="SchedulingContext.Shard"/>
+    internal SiloShard? OutboxShard { get => _scheduler.Context.Shard; set => _scheduler.Context.Shard = value; }
+
+    /// <inheritdoc cref="OutboxDelivery.Idle"/>
+    internal Task Deliveries => _scheduler.Delivery.Idle;
 
     private Pin Pin => _ledger.Hold is { IsProven: true } hold
         ? (_ledger.Marks.HasOnlyCopy(hold) ? Pin.Mark : Pin.Hold)
@@ -120,7 +127,7 @@ internal sealed partial class SubscriberGrain
     private PushRequests PushRequests => field ??= new PushRequests(_ledger, _changes, _wait, _hints);
 
     private ShareRequests ShareRequests => field ??= new(
-        _ledger, _changes, _items, Scheduler.Changes, new(_ledger, _reads, _syncs), new(_ledger, _history, _undoing), _wait);
+        _ledger, _changes, _items, _scheduler.Changes, new(_ledger, _reads, _syncs), new(_ledger, _history, _undoing), _wait);
 
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)
@@ -182,12 +189,24 @@ internal sealed partial class SubscriberGrain
         return Task.CompletedTask;
     }
 
+    /// <summary>Leaves a silo that must not host the subscriber, before the first call runs.</summary>
+    /// <remarks>
+    /// Placement alone cannot keep a subscriber from a silo: a caller with a cached address skips it, and the addressed silo then activates the grain.
+    /// Orleans forwards the waiting calls of an activation that migrates, so the caller sees no error.
+    /// </remarks>
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        if (GrainContext.ActivationServices.GetServices<IHostingRule>().Any(rule => rule.Refuses(GrainContext.GrainId.Key.ToString()!)))
+            MigrateOnIdle();
+        return Task.CompletedTask;
+    }
+
     /// <inheritdoc/>
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         _offload.End();
         _restores.End();
-        await Scheduler.StopAsync(cancellationToken);
+        await _scheduler.StopAsync(cancellationToken);
         await _ledger.FinishAsync(FlushTimeout);
     }
 
@@ -205,7 +224,7 @@ internal sealed partial class SubscriberGrain
     public ValueTask DisposeAsync()
     {
         _restores.Dispose();
-        Scheduler.End();
+        _scheduler.End();
         return _ledger.DisposeAsync();
     }
 

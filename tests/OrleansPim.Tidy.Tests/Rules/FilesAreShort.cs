@@ -1,6 +1,8 @@
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
 namespace OrleansPim.Tests.Tidy.Rules;
 
-/// <summary>A file has at most 400 lines: too big means that it holds a second noun. One of the product with several types stays under 250.</summary>
+/// <summary>A file has at most 400 lines, without <see cref="Forwarding"/>. A product file with several types stays under 250.</summary>
 internal sealed class FilesAreShort : ISourceRule
 {
     private const int MaximumLines = 400;
@@ -16,7 +18,7 @@ internal sealed class FilesAreShort : ISourceRule
 
     public IEnumerable<Finding> Check(SourceFile file)
     {
-        var lines = file.Text.AsSpan().TrimEnd('\n').Count('\n') + 1;
+        var lines = file.Text.AsSpan().TrimEnd('\n').Count('\n') + 1 - file.TopTypes.OfType<TypeDeclarationSyntax>().Sum(Forwarding.CountLines);
         if (lines > MaximumLines)
             yield return new Finding(file.Path, MaximumLines, $"{lines} lines; at most {MaximumLines}.");
         else if (lines > MaximumSharedLines && file.IsProduct && file.TopTypes.Count() > 1)

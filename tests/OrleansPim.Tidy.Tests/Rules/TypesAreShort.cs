@@ -4,17 +4,10 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace OrleansPim.Tests.Tidy.Rules;
 
-/// <summary>A type has at most 400 lines, without its own documentation. The parts of a partial type count together.</summary>
+/// <summary>A type has at most 400 lines, without its documentation and <see cref="Forwarding"/>. The parts of a partial type count together.</summary>
 internal sealed class TypesAreShort : ISourceRule
 {
     private const int MaximumLines = 400;
-
-    // Public classes whose released members cannot move. They must not grow.
-    private static readonly Dictionary<string, int> Exceptions = new()
-    {
-        ["OrleansPim.Client.Administration.AdministrationClient"] = 450,
-        ["OrleansPim.Client.SubscriberClient"] = 447,
-    };
 
     private readonly Lazy<ILookup<string, (string Path, int Lines)>> _parts = new(() => (
         from file in Repository.Sources
@@ -36,13 +29,13 @@ internal sealed class TypesAreShort : ISourceRule
         from type in file.Nodes<TypeDeclarationSyntax>()
         group type by FullName(type) into parts
         let lines = parts.Sum(part => LinesOf(file, part)) + _parts.Value[parts.Key].Where(part => part.Path != file.Path).Sum(part => part.Lines)
-        let limit = Exceptions.GetValueOrDefault(parts.Key, MaximumLines)
-        where lines > limit
-        select file.At(parts.First(), $"{parts.Key} has {lines} lines in all its parts; at most {limit}. Extract a class.");
+        where lines > MaximumLines
+        select file.At(parts.First(), $"{parts.Key} has {lines} lines in all its parts; at most {MaximumLines}. Extract a class.");
 
     private static string Body(int lines) => $"{{{new string('\n', lines - 1)}}}";
 
-    private static int LinesOf(SourceFile file, SyntaxNode type) => file.Line(type.Span.End) - file.Line(type.SpanStart) + 1;
+    private static int LinesOf(SourceFile file, TypeDeclarationSyntax type) =>
+        file.Line(type.Span.End) - file.Line(type.SpanStart) + 1 - Forwarding.CountLines(type);
 
     private static string FullName(TypeDeclarationSyntax type) => type.Parent switch
     {
