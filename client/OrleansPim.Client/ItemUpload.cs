@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using OrleansPim.Client.Checks;
-using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client;
 
@@ -110,7 +109,7 @@ internal static class ItemUpload
         await body.CopyToAsync(buffer, cancellationToken).ConfigureAwait(false);
         var (uid, component, type) = ItemFormat.Read(write.Collection.Kind, buffer.GetBuffer().AsMemory(0, (int)buffer.Length));
         var mark = write.Scheduling is { } intent
-            ? intent with { LacksOrganizer = !SchedulePlanner.MayHaveOrganizer(buffer.GetBuffer().AsSpan(0, (int)buffer.Length)) }
+            ? intent with { LacksOrganizer = !OrganizerScan.MayHaveOrganizer(buffer.GetBuffer().AsSpan(0, (int)buffer.Length)) }
             : null;
         put = put with { ContentType = type, Uid = uid, Component = component, Scheduling = mark };
         buffer.Position = 0;

@@ -8,38 +8,28 @@ namespace OrleansPim.Client;
 /// </remarks>
 internal static class ScheduleTagRule
 {
-    /// <summary>Commits a request. A first attempt costs further calls only after a failed condition on an event.</summary>
+    /// <summary>Sends a request again if its failed condition names the event's schedule tag. Otherwise it returns the refusal.</summary>
     /// <param name="subscriber">The client that serves the collections.</param>
     /// <param name="request">The request.</param>
+    /// <param name="refused">The result of the first attempt.</param>
     /// <param name="ids">Gives the second attempt a new id if the caller has not chosen one; otherwise <see langword="null"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public static Task<ChangeResult> ChangeAsync(
-        SubscriberClient subscriber, ChangeRequest request, RequestIdSource? ids, CancellationToken cancellationToken) =>
-        request.Changes?.Any(change => ConditionOf(change) is not null) is true
-            ? ChangeEventsAsync(subscriber, request, ids, cancellationToken)
-            : subscriber.RouteAsync(request, cancellationToken);
-
-    private static async Task<ChangeResult> ChangeEventsAsync(
-        SubscriberClient subscriber, ChangeRequest request, RequestIdSource? ids, CancellationToken cancellationToken)
+    public static async Task<ChangeResult> RetryAsync(
+        SubscriberClient subscriber, ChangeRequest request, ChangeResult refused, RequestIdSource? ids, CancellationToken cancellationToken)
     {
-        // The refusal of a repeated request is recorded under its id, so such a request has only one attempt.
-        if (request.IsRepeated)
-            request = await ConvertAsync(subscriber, request, cancellationToken).ConfigureAwait(false);
-        var result = await subscriber.RouteAsync(request, cancellationToken).ConfigureAwait(false);
-        if (request.IsRepeated || result.Refusal is not { Reason: RefusalReason.PreconditionFailed, Index: var index }
-            || ConditionOf(request.Changes[index]) is null)
-        {
-            return result;
-        }
-
+        if (refused.Refusal is not { Index: var index } || ConditionOf(request.Changes[index]) is null)
+            return refused;
         var converted = await ConvertAsync(subscriber, request, cancellationToken).ConfigureAwait(false);
         return ConditionOf(converted.Changes[index]) is null
             ? await subscriber.RouteAsync(converted with { RequestId = ids?.Next() ?? request.RequestId }, cancellationToken).ConfigureAwait(false)
-            : result;
+            : refused;
     }
 
-    private static async Task<ChangeRequest> ConvertAsync(SubscriberClient subscriber, ChangeRequest request, CancellationToken cancellationToken)
+    /// <summary>Replaces each <c>IfMatch</c> that names the schedule tag of its event.</summary>
+    public static async Task<ChangeRequest> ConvertAsync(SubscriberClient subscriber, ChangeRequest request, CancellationToken cancellationToken)
     {
+        if (request.Changes?.Any(change => ConditionOf(change) is not null) is not true)
+            return request;
         var changes = request.Changes.ToArray();
         for (var index = 0; index < Math.Min(changes.Length, ChangeRequest.MaximumChanges); index++)
         {

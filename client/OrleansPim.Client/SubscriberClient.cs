@@ -12,7 +12,7 @@ namespace OrleansPim.Client;
 /// </remarks>
 public partial class SubscriberClient : ISubscriberClient
 {
-    // Far below what Orleans waits for an answer.
+    // This is far below Orleans' response timeout.
     private static readonly TimeSpan RestorePatience = TimeSpan.FromSeconds(10);
 
     private readonly ISubscriberGrain _grain;
@@ -166,12 +166,11 @@ public partial class SubscriberClient : ISubscriberClient
 
     /// <summary>Commits changes atomically with a newly generated request id.</summary>
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
-    public Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken) => ScheduleTagRule.ChangeAsync(
-        this, new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes, Batch = _batch }, _requestIds, cancellationToken);
+    public Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken) => CommitAsync(
+        new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes, Batch = _batch }, _requestIds, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
-    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) =>
-        ScheduleTagRule.ChangeAsync(this, request, ids: null, cancellationToken);
+    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) => CommitAsync(request, ids: null, cancellationToken);
 
     /// <summary>Sends a request as it is to the grain, or to the source of its collection.</summary>
     internal Task<ChangeResult> RouteAsync(ChangeRequest request, CancellationToken cancellationToken) => _view?.Touches(request) is true
@@ -281,9 +280,20 @@ public partial class SubscriberClient : ISubscriberClient
         }
         catch (UnknownOutcomeException exception)
         {
-            // Another one, since the same may be thrown to others whose changes were in the same commit.
+            // The exception is copied, because all callers whose changes were in one commit may share it.
             throw new UnknownOutcomeException(exception.Message, exception) { RequestId = requestId };
         }
+    }
+
+    private async Task<ChangeResult> CommitAsync(ChangeRequest request, RequestIdSource? ids, CancellationToken cancellationToken)
+    {
+        // The refusal of a repeated request is recorded under its id, so its conditions must be converted before its only attempt.
+        if (request.IsRepeated)
+            request = await ScheduleTagRule.ConvertAsync(this, request, cancellationToken).ConfigureAwait(false);
+        var result = await RouteAsync(request, cancellationToken).ConfigureAwait(false);
+        return result.Refusal is { Reason: RefusalReason.PreconditionFailed } && !request.IsRepeated
+            ? await ScheduleTagRule.RetryAsync(this, request, result, ids, cancellationToken).ConfigureAwait(false)
+            : result;
     }
 
     private async Task<ChangeResult> SendAsync(SharePass? pass, ChangeRequest request, CancellationToken cancellationToken)

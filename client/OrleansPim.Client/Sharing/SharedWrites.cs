@@ -1,5 +1,4 @@
 using OrleansPim.Formats.Editing;
-using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client.Sharing;
 
@@ -172,7 +171,7 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
             properties[view.ListProperty] = null;
 
         // Scheduling changes an event with an organizer a moment later, so its writer needs the tag that outlasts that.
-        ETag? sent = put.Scheduling is not null && SchedulePlanner.MayHaveOrganizer(body) ? null : RecipientView.TagOf(body);
+        ETag? sent = put.Scheduling is not null && OrganizerScan.MayHaveOrganizer(body) ? null : RecipientView.TagOf(body);
         plan.Tags[index] = tag => tag == sent ? RecipientView.TagOf(alarms.Show(body)) : RecipientView.VersionOf(tag, alarms);
         put = put with { Properties = properties.Count == 0 ? null : properties };
         return ReferenceEquals(body, next) ? put : put with { Body = body, Content = null };

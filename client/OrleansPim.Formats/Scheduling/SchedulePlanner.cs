@@ -5,19 +5,6 @@ internal static class SchedulePlanner
 {
     private static readonly SchedulePlan Nothing = new(null, [], null);
 
-    /// <summary>Whether a line of a body starts with <c>ORGANIZER</c>, however it is folded. Allocates nothing.</summary>
-    public static bool MayHaveOrganizer(ReadOnlySpan<byte> body)
-    {
-        while (body.IndexOf((byte)'\n') is >= 0 and var end)
-        {
-            body = body[(end + 1)..];
-            if (body is [(byte)'O' or (byte)'o', ..] && StartsWithOrganizer(body))
-                return true;
-        }
-
-        return false;
-    }
-
     /// <summary>Plans a change. Tasks, journal entries and events in which the person has no part plan nothing.</summary>
     public static SchedulePlan Plan(ScheduleChange change)
     {
@@ -134,23 +121,6 @@ internal static class SchedulePlanner
         var isAllowed = before.IsOrganizedByOwn
             && (after.Organizer is null || before.Parts.All(part => part.Guests.All(guest => guest.Key == before.OwnAddress)));
         return isAllowed ? null : ScheduleViolation.OrganizerChanged;
-    }
-
-    private static bool StartsWithOrganizer(ReadOnlySpan<byte> line)
-    {
-        var rest = "organizer"u8;
-        foreach (var unit in line)
-        {
-            if (unit is (byte)'\r' or (byte)'\n' or (byte)' ' or (byte)'\t')
-                continue;
-            if ((unit | 0x20) != rest[0])
-                return false;
-            rest = rest[1..];
-            if (rest.IsEmpty)
-                return true;
-        }
-
-        return false;
     }
 }
 

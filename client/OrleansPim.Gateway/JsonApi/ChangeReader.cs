@@ -1,6 +1,5 @@
 using System.Text;
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;
 
@@ -87,7 +86,7 @@ internal static class ChangeReader
         var limit = collection.Kind == CollectionKind.Photos ? options.LargestFile : options.MaximumItemLength;
         var put = body.Length <= limit ? UploadReader.NewPut(collection, name, body, model.ContentType) : throw HttpRefusal.TooLarge(limit);
         return ReadIntent(model.Schedule, collection) is { } intent
-            ? put with { Scheduling = intent with { LacksOrganizer = !SchedulePlanner.MayHaveOrganizer(body) } }
+            ? put with { Scheduling = intent with { LacksOrganizer = !OrganizerScan.MayHaveOrganizer(body) } }
             : put;
     }
 

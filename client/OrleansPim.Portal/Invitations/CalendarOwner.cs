@@ -129,7 +129,7 @@ internal sealed record CalendarOwner(Visit Visit, SchedulingInfo Info, ShareLink
 
     public static int CountRecipients(IEnumerable<PlannedMessage> messages) => messages.SelectMany(message => message.Recipients).Distinct().Count();
 
-    private static bool MayHaveOrganizer(byte[]? body) => body is not null && SchedulePlanner.MayHaveOrganizer(body);
+    private static bool MayHaveOrganizer(byte[]? body) => body is not null && OrganizerScan.MayHaveOrganizer(body);
 
     private static bool IsTooLong(byte[]? body) => body is { Length: > SchedulingLimits.BodyLength };
 

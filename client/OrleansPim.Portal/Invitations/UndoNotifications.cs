@@ -83,7 +83,7 @@ internal sealed class UndoNotifications : IPortalArea
 
     // A long body is read only if it is known to have an organizer.
     private static bool MayHaveGuests(Item? item) => item is { Info.Length: <= SchedulingLimits.BodyLength }
-        && (item.Body is { } body ? SchedulePlanner.MayHaveOrganizer(body) : item.Info.ScheduleTag is not null);
+        && (item.Body is { } body ? OrganizerScan.MayHaveOrganizer(body) : item.Info.ScheduleTag is not null);
 
     private static async Task<IResult> NotifyAsync(Visit visit)
     {

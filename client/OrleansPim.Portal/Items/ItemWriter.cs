@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Editing;
-using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
@@ -45,7 +44,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <param name="replaced">The item that it replaces. Replies that arrive before the commit are kept, and are no conflict.</param>
     public static PutItem AsScheduled(PutItem put, byte[] body, ItemInfo? replaced = null)
     {
-        var intent = new SchedulingIntent { IfScheduleTagMatch = replaced?.ScheduleTag, LacksOrganizer = !SchedulePlanner.MayHaveOrganizer(body) };
+        var intent = new SchedulingIntent { IfScheduleTagMatch = replaced?.ScheduleTag, LacksOrganizer = !OrganizerScan.MayHaveOrganizer(body) };
         return put with { Scheduling = intent, IfMatch = intent.IfScheduleTagMatch is null ? put.IfMatch : null };
     }
 

@@ -3,6 +3,7 @@ using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Items;
 
@@ -17,6 +18,9 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
     private SiloCapacity? Capacity => subscriber.Residency?.Capacity;
 
+    /// <summary>Starts the scheduling step of a request that may concern guests. It returns <see langword="null"/> if the request needs none.</summary>
+    public Func<ChangeRequest, ISchedulingStep?>? BeginScheduling { get; set; }
+
     /// <summary>The state of each device's photo backup.</summary>
     public PhotoBackups Backups { get; } = new(subscriber, changes);
 
@@ -27,17 +31,50 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     /// <param name="request">The request.</param>
     /// <param name="authorize">Returns why the author may not make the changes. It sees the same state as the decision, so a revocation cannot race.</param>
     /// <param name="cancellationToken">Stops the wait, not the commit.</param>
-    public Task<ChangeResult> RunAsync(ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken) =>
-        RunAsync(request, authorize, null, cancellationToken);
-
-    /// <summary>Runs a request whose entry gets further mutations.</summary>
-    /// <inheritdoc cref="RunAsync(ChangeRequest, Func{SubscriberState, RefusalReason?}?, CancellationToken)"/>
-    public async Task<ChangeResult> RunAsync(
-        ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, Amendment? amendment, CancellationToken cancellationToken)
+    public async Task<ChangeResult> RunAsync(ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken)
     {
+        var arrivedAt = subscriber.Settings.Time.GetTimestamp();
+        ISchedulingStep? scheduling = null;
+        long? firstSequence = null;
+        while (true)
+        {
+            try
+            {
+                var attempt = new Attempt(scheduling?.Request ?? request, request, arrivedAt, scheduling?.CondemnationsSeen);
+                var result = await CommitAsync(attempt, authorize, ScheduleIfConcerned, cancellationToken);
+                if (scheduling is not null)
+                    await scheduling.FinishAsync(result, cancellationToken);
+                return result;
+            }
+            catch (OutdatedPreparationException) when (scheduling is not null)
+            {
+                // Nothing was committed. The step limits the number of preparations.
+                await scheduling.PrepareAsync(arrivedAt, cancellationToken);
+            }
+        }
+
+        // This runs within the decision, so it also sees the guests that a pending entry or another activation has added.
+        StoredRefusal? ScheduleIfConcerned(SubscriberState state, EntryContent entry)
+        {
+            firstSequence ??= state.Sequence;
+            if (scheduling is null && GuestFilter.MayConcernGuests(state, request))
+                scheduling = BeginScheduling?.Invoke(request);
+            if (scheduling is null)
+                return null;
+
+            // Rule L4 across the attempts, as in SubscriberChanges.
+            if (state.Sequence - firstSequence >= RequestId.Remembered)
+                throw new FencedException("The request is too old: another activation may have executed it, and its id may no longer be remembered.");
+            return scheduling.Amend(state, entry);
+        }
+    }
+
+    private async Task<ChangeResult> CommitAsync(
+        Attempt attempt, Func<SubscriberState, RefusalReason?>? authorize, Amendment amendment, CancellationToken cancellationToken)
+    {
+        var (request, original, arrivedAt, condemnationsSeen) = attempt;
         ChangeRules.Check(request);
         subscriber.Readers.AllowPhotoDevice(request.Changes.All(PhotoScope.Covers));
-        var (original, arrivedAt) = (amendment?.Original ?? request, amendment?.ArrivedAt ?? subscriber.Settings.Time.GetTimestamp());
         var isDeletion = request.Changes.All(change => change is DeleteItem or DeleteCollection);
         if (isDeletion)
             CallContext.RaisePurpose(CallPurpose.Deletion);
@@ -48,7 +85,6 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         if (bodies.LengthToMoveOut(ledger, request) is > 0 and var length)
             CountUpload(length, null, request.Changes.All(IsPhoto));
         request = await bodies.KeepLimitAsync(ledger, request, cancellationToken);
-        var condemnationsSeen = amendment?.CondemnationsSeen;
         if (ContentChunks.IsNamedBy(request))
         {
             ChangeRules.CheckLongContent(request, subscriber.Settings.Regions.IsUpgradeFinalized, subscriber.Settings.Regions.RequiresReader6);
@@ -67,7 +103,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)
         {
-            var asked = amendment is not null && state.Requests.Find(request.RequestId) is not null ? amendment.Original : request;
+            var asked = state.Requests.Find(request.RequestId) is null ? request : original;
             var denial = authorize?.Invoke(state);
             var decision = DecideWithLimits(state, asked, time, denial, amendment);
             subscriber.Checks.ThrowIf("A change", denial is null ? DecisionCheck.FindFault(state, original, decision) : null);
@@ -88,7 +124,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
 
         StoredRefusal? Amend(SubscriberState before, EntryContent entry)
         {
-            var objection = amendment?.Amend(before, entry);
+            var objection = amendment?.Invoke(before, entry);
             if (objection is null && subscriber.Settings.Regions.RequiresReader6)
             {
                 PhotoPuts.KeepRecords(before, entry);
@@ -146,11 +182,14 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         if (CallContext.Current.Credential is { } sender && Capacity?.Uploads.TryTake(sender, length, position, isPhoto) is false)
             throw UploadAllowance.Refuse();
     }
+
+    /// <summary>One attempt to commit a request.</summary>
+    /// <param name="Request">The request to commit, whose bodies scheduling may have rewritten.</param>
+    /// <param name="Original">The request as the caller sent it, by which a repeat is recognized.</param>
+    /// <param name="ArrivedAt">The timestamp of the request's arrival.</param>
+    /// <param name="CondemnationsSeen">See <see cref="ISchedulingStep.CondemnationsSeen"/>.</param>
+    private readonly record struct Attempt(ChangeRequest Request, ChangeRequest Original, long ArrivedAt, long? CondemnationsSeen);
 }
 
-/// <summary>What another feature adds to the entry of a <see cref="ChangeRequest"/>.</summary>
-/// <param name="Amend">Receives the state before the entry and the entry, which it may modify. It returns a reason to refuse the request instead.</param>
-/// <param name="Original">The request as the caller sent it, by which a repeat is recognized.</param>
-/// <param name="ArrivedAt">The timestamp of the request's arrival.</param>
-/// <param name="CondemnationsSeen">The count of condemnations before the added content was written; <see langword="null"/> if there is none.</param>
-internal sealed record Amendment(Func<SubscriberState, EntryContent, StoredRefusal?> Amend, ChangeRequest Original, long ArrivedAt, long? CondemnationsSeen);
+/// <summary>Adds to the entry of an accepted request, or returns a reason to refuse the request.</summary>
+internal delegate StoredRefusal? Amendment(SubscriberState before, EntryContent entry);

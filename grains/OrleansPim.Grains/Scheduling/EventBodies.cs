@@ -120,25 +120,3 @@ internal sealed class EventBodies(SubscriberLedger subscriber, ContentChunks chu
 
     private static UnavailableException Missing() => new("The body of an event or message is missing.");
 }
-
-/// <summary>An event in one of the subscriber's own calendars.</summary>
-internal sealed record CalendarEvent(CollectionId Calendar, StoredItem Item)
-{
-    public const string Component = "VEVENT";
-
-    public ItemTag Tag => ItemTag.Of(Item);
-
-    /// <summary>The event with a name; <see langword="null"/> if there is no item, or another kind of item.</summary>
-    public static CalendarEvent? At(SubscriberState state, CollectionId calendar, string name) =>
-        state.FindCollection(calendar)?.Items.Find(name) is { Component: Component } item ? new CalendarEvent(calendar, item) : null;
-
-    /// <summary>The events with a UID, in all calendars. Those that scheduling has stored come first, and of these the newest.</summary>
-    public static IEnumerable<CalendarEvent> WithUid(SubscriberState state, string uid) => state.Collections.Values
-        .Where(collection => collection.Id.Kind == CollectionKind.Calendar)
-        .Select(collection => collection.Items.FindByUid(uid) is { } name ? At(state, collection.Id, name) : null)
-        .OfType<CalendarEvent>().OrderBy(found => !found.Item.HasOrganizer).ThenByDescending(found => found.Item.Sequence);
-
-    /// <summary>Whether two results of a lookup are the same body in the same place.</summary>
-    public static bool AreSame(CalendarEvent? one, CalendarEvent? other) =>
-        (one?.Calendar, one?.Item.Name, one?.Tag) == (other?.Calendar, other?.Item.Name, other?.Tag);
-}

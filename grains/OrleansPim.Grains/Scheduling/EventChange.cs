@@ -1,8 +1,7 @@
 using Google.Protobuf;
-using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.State.Packing;
 
 namespace OrleansPim.Grains.Scheduling;
 
@@ -92,9 +91,8 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     private static EventChange? OfPut(SubscriberState state, PutItem put, int index, bool mayLoadBodies)
     {
         var (uid, replaced) = (put.Uid!, CalendarEvent.At(state, put.Collection, put.Name.Value));
-        var mayHaveOrganizer = put.Body is { } body ? SchedulePlanner.MayHaveOrganizer(body) : !put.Scheduling!.LacksOrganizer;
         var held = HeldJobs.FindDeletion(state, uid);
-        if (!mayHaveOrganizer && held is null && (replaced is null || FindOrganizer(state, replaced, mayLoadBodies) != OrganizerLine.Present))
+        if (!GuestFilter.MayStoreMeeting(put) && held is null && replaced?.FindOrganizerLine(state, mayLoadBodies) != OrganizerLine.Present)
             return null;
         var before = replaced ?? CalendarEvent.WithUid(state, uid).FirstOrDefault();
         return new EventChange(uid, before, index, Returns: before is null && state.Scheduling.Withdrawn.Contains(OwnAddress.DigestOf(uid)))
@@ -107,7 +105,7 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     {
         var delete = (DeleteItem)request.Changes[index];
         if (CalendarEvent.At(state, delete.Collection, delete.Name.Value) is not { } stored
-            || FindOrganizer(state, stored, mayLoadBodies) == OrganizerLine.Absent)
+            || stored.FindOrganizerLine(state, mayLoadBodies) == OrganizerLine.Absent)
         {
             return null;
         }
@@ -123,14 +121,6 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
                 : MemberEvents.IsKeptFor(state, copy, request.Device));
         return isKept ? null : new EventChange(uid, stored, index, Returns: false) { LeavesMembersCopy = isOwner && copies.Count > 0 };
     }
-
-    private static OrganizerLine FindOrganizer(SubscriberState state, CalendarEvent stored, bool mayLoadBodies) => stored.Item switch
-    {
-        { HasOrganizer: true } => OrganizerLine.Present,
-        { Content: not null } => OrganizerLine.Unknown,
-        { Body: var body } when PackedBodies.IsLoaded(body) => SchedulePlanner.MayHaveOrganizer(body.Span) ? OrganizerLine.Present : OrganizerLine.Absent,
-        _ => mayLoadBodies ? state.FindCollection(stored.Calendar)!.Items.FindOrganizerLine(stored.Item.Name) : OrganizerLine.Absent,
-    };
 
     private static bool Remains(ChangeRequest request, int index) =>
         request.Changes[index] is PutItem put && !Deletes(request.Changes.Skip(index + 1), put.Collection, put.Name.Value);

@@ -1,4 +1,4 @@
-using OrleansPim.Formats.Scheduling;
+using OrleansPim.Formats;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.State.Packing;
@@ -100,7 +100,7 @@ internal static class MemberEvents
 
     /// <summary>Whether a request may be a member's move or copy of one event with guests. It sends nothing, so no body is read for it.</summary>
     public static bool MayMoveIn(ChangeRequest request) => request.Changes is [PutItem { Scheduling: null, Component: CalendarEvent.Component } put]
-        && request.Device.Person() is not null && (put.Body is null || SchedulePlanner.MayHaveOrganizer(put.Body));
+        && request.Device.Person() is not null && (put.Body is null || OrganizerScan.MayHaveOrganizer(put.Body));
 
     /// <summary>The record of such a request. It lets the member's messages find the event, and lets nobody speak for the member.</summary>
     public static ulong? FindMovedIn(SubscriberState state, ChangeRequest request, SubscriberId? caller) =>

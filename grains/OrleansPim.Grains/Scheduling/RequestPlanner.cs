@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using OrleansPim.Formats;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -87,7 +88,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         {
             var merges = isUnseen && change.Before is { Item.HasOrganizer: true };
             var merge = SchedulePlanner.KeepReplies(merges ? before : null, after);
-            return new PreparedEvent(change, merge, merges && SchedulePlanner.MayHaveOrganizer(after), merges ? after!.Length : 0) { Unsent = unsent };
+            return new PreparedEvent(change, merge, merges && OrganizerScan.MayHaveOrganizer(after), merges ? after!.Length : 0) { Unsent = unsent };
         }
 
         var planned = new ScheduleChange(before, after, own, now)
@@ -108,7 +109,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         // The event may be from an address that is no longer the person's, so that the planner has merged nothing.
         if (isUnseen && plan is { Rewritten: null, Messages.Count: 0, Violation: null } && SchedulePlanner.KeepReplies(before, after) is var kept)
             plan = plan with { Rewritten = kept.Rewritten, Violation = kept.Violation };
-        var hasOrganizer = SchedulePlanner.MayHaveOrganizer(after);
+        var hasOrganizer = OrganizerScan.MayHaveOrganizer(after);
         return new PreparedEvent(change, plan, hasOrganizer, hasOrganizer || plan.Messages.Count > 0 ? (before?.Length ?? 0) + (after?.Length ?? 0) : 0)
         {
             Sender = own,

@@ -1,4 +1,5 @@
 using OrleansPim.Formats.Scheduling;
+using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Scheduling;
 

@@ -1,88 +1,77 @@
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Runs a request to change items, and commits the messages of its marked changes in the same entry.</summary>
+/// <summary>The scheduling step of one request: it adds the messages of the marked changes to the request's entry.</summary>
 /// <remarks>
 /// A plan needs bodies and stored content, which a decision cannot wait for. So the request is first decided as if it sent nothing. If that decision finds an
 /// event that may have an organizer, it is abandoned, the plans are prepared, and the request is decided again. The entry commits only if the state still has
 /// the events and the address that the plans were made from. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
-internal sealed class ScheduledChanges(SchedulingContext context, ItemChanges items, OutboxJobs jobs, OutboxDelivery delivery)
+internal sealed class ScheduledChanges(SchedulingContext context, OutboxJobs jobs, OutboxDelivery delivery, ChangeRequest request) : ISchedulingStep
 {
     /// <summary>The most notices of answers in one entry. More might not fit, and the events show all answers.</summary>
     private const int MaximumAnswers = 3;
 
     private readonly RequestPlanner _planner = new(context, jobs);
+    private readonly SubscriberId? _caller = CallContext.Current.Credential?.Subscriber;
+    private PreparedRequest _prepared = new(request, Premise.None, []);
+    private (SubscriberState Before, List<MovedMeeting> Meetings)? _moved;
+    private int _preparations;
 
-    /// <inheritdoc cref="ItemChanges.RunAsync(ChangeRequest, Func{SubscriberState, RefusalReason?}?, CancellationToken)"/>
-    public Task<ChangeResult> RunAsync(ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken) =>
+    public ChangeRequest Request => _prepared.Request;
+
+    public long? CondemnationsSeen => _prepared.Condemnations;
+
+    /// <summary>Starts the step; <see langword="null"/> if the request needs none, for example because it is an import.</summary>
+    public static ScheduledChanges? Begin(SchedulingContext context, OutboxJobs jobs, OutboxDelivery delivery, ChangeRequest request) =>
         (context.IsEnabled && EventChange.IsMarked(request)) || EventChange.HasScheduleTag(request)
         || (context.HasIdentities && (MemberEvents.MayMoveIn(request) || MemberEvents.MayMove(request)))
-            ? RunMarkedAsync(request, authorize, cancellationToken)
-            : items.RunAsync(request, authorize, cancellationToken);
+            ? new ScheduledChanges(context, jobs, delivery, request)
+            : null;
 
-    private async Task<ChangeResult> RunMarkedAsync(
-        ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken)
+    public StoredRefusal? Amend(SubscriberState state, EntryContent entry)
     {
-        context.Subscriber.Readers.LeaveToDecision();
-        var (arrivedAt, prepared, firstSequence) = (context.Time.GetTimestamp(), new PreparedRequest(request, Premise.None, []), (long?)null);
-        var caller = CallContext.Current.Credential?.Subscriber;
-        (SubscriberState Before, List<MovedMeeting> Meetings)? moved = null;
-        for (var attempt = 0; attempt <= SchedulingContext.MaximumPreparations; attempt++)
-        {
-            try
-            {
-                var amendment = new Amendment(Amend, request, arrivedAt, prepared.Condemnations);
-                var result = await items.RunAsync(prepared.Request, authorize, amendment, cancellationToken);
-                if (prepared.Events.Exists(one => (one.Job ?? one.SecondJob) is not null || one.Change.HeldDeletion is not null))
-                    delivery.Begin();
-                if (result.IsCommitted && moved is var (before, meetings))
-                    await TellOfMovesAsync(before, meetings, cancellationToken);
-                return result;
-            }
-            catch (OutdatedPreparationException)
-            {
-                var preparation = new Preparation(await context.Changes.OpenAsync(arrivedAt, cancellationToken));
-                prepared = await _planner.PrepareAsync(request, preparation, cancellationToken);
-            }
-        }
-
-        throw SchedulingContext.Contended();
-
-        StoredRefusal? Amend(SubscriberState state, EntryContent entry)
-        {
-            // Rule L4 across the attempts, as in SubscriberChanges.
-            if (state.Sequence - (firstSequence ??= state.Sequence) >= RequestId.Remembered)
-                throw new FencedException("The request is too old: another activation may have executed it, and its id may no longer be remembered.");
-            if (!_planner.FindPremise(state, request).IsSameAs(prepared.Premise))
-                throw new OutdatedPreparationException();
-            if (prepared.Refusal is null && prepared.Events.Count > 0)
-                AddMessages(state, request, prepared.Events, entry);
-            if (context.HasIdentities && MemberEvents.FindMovedIn(state, request, caller) is { } movedIn)
-                entry.Mutations.Add(new SchedulingChanged { MemberEvents = { movedIn } }.ToMutation());
-            moved = context.HasIdentities && MemberEvents.FindMoved(state, request).ToList() is [_, ..] found ? (state, found) : null;
-            foreach (var (member, calendar, uid, _) in moved?.Meetings ?? [])
-                entry.Mutations.Add(new SchedulingChanged { MemberEvents = { MemberEvents.DigestOf(member, organizes: true, calendar, uid) } }.ToMutation());
-            if (prepared.Refusal is null && context.IsEnabled)
-                UnsentNotices.AddTo(state, request, prepared, context.Time.GetUtcNow(), entry);
-            if (context is { IsEnabled: true, Wait.Ticks: 0 } && EventChange.IsCutOff(state, request, context.Time.GetUtcNow()))
-                entry.Mutations.Add(NoticeState.Raise(new AccountNotice(NoticeKind.NotSent, context.Time.GetUtcNow()) { Reason = NoticeReason.MassDeletion }));
-            return prepared.Refusal;
-        }
+        if (!_planner.FindPremise(state, request).IsSameAs(_prepared.Premise))
+            throw new OutdatedPreparationException();
+        if (_prepared.Refusal is null && _prepared.Events.Count > 0)
+            AddMessages(state, _prepared.Events, entry);
+        if (context.HasIdentities && MemberEvents.FindMovedIn(state, request, _caller) is { } movedIn)
+            entry.Mutations.Add(new SchedulingChanged { MemberEvents = { movedIn } }.ToMutation());
+        _moved = context.HasIdentities && MemberEvents.FindMoved(state, request).ToList() is [_, ..] found ? (state, found) : null;
+        foreach (var (member, calendar, uid, _) in _moved?.Meetings ?? [])
+            entry.Mutations.Add(new SchedulingChanged { MemberEvents = { MemberEvents.DigestOf(member, organizes: true, calendar, uid) } }.ToMutation());
+        if (_prepared.Refusal is null && context.IsEnabled)
+            UnsentNotices.AddTo(state, request, _prepared, context.Time.GetUtcNow(), entry);
+        if (context is { IsEnabled: true, Wait.Ticks: 0 } && EventChange.IsCutOff(state, request, context.Time.GetUtcNow()))
+            entry.Mutations.Add(NoticeState.Raise(new AccountNotice(NoticeKind.NotSent, context.Time.GetUtcNow()) { Reason = NoticeReason.MassDeletion }));
+        return _prepared.Refusal;
     }
 
-    private Task TellOfMovesAsync(SubscriberState before, List<MovedMeeting> meetings, CancellationToken cancellationToken)
+    public async Task PrepareAsync(long arrivedAt, CancellationToken cancellationToken)
     {
+        if (_preparations++ == SchedulingContext.MaximumPreparations)
+            throw SchedulingContext.Contended();
+        context.Subscriber.Readers.LeaveToDecision();
+        var preparation = new Preparation(await context.Changes.OpenAsync(arrivedAt, cancellationToken));
+        _prepared = await _planner.PrepareAsync(request, preparation, cancellationToken);
+    }
+
+    public async Task FinishAsync(ChangeResult result, CancellationToken cancellationToken)
+    {
+        context.Subscriber.Readers.LeaveToDecision();
+        if (_prepared.Events.Exists(one => (one.Job ?? one.SecondJob) is not null || one.Change.HeldDeletion is not null))
+            delivery.Begin();
+        if (!result.IsCommitted || _moved is not var (before, meetings))
+            return;
         var lost = meetings.Where(one => !MemberEvents.IsMember(before, one.Calendar, one.Member)).GroupBy(one => one.Member, one => one.Body);
-        return UnsharedMeetings.TellAsync(
+        await UnsharedMeetings.TellAsync(
             context.Subscriber, before, lost.Select(bodies => (bodies.Key, bodies.Count() == 1 ? bodies.First() : null)), cancellationToken);
     }
 
-    private void AddMessages(SubscriberState state, ChangeRequest request, List<PreparedEvent> events, EntryContent entry)
+    private void AddMessages(SubscriberState state, List<PreparedEvent> events, EntryContent entry)
     {
         var scheduling = new SchedulingChanged();
         foreach (var one in events)

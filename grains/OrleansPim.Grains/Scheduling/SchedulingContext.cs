@@ -108,8 +108,3 @@ internal sealed record Preparation(SubscriberState State, long Condemnations)
     {
     }
 }
-
-/// <summary>Leaves a decision whose preparation no longer fits the state. Unlike a refusal, it needs no confirmation by a quorum: no caller sees it.</summary>
-#pragma warning disable CA1032, CA1064 // It never leaves this folder, and carries nothing.
-internal sealed class OutdatedPreparationException : Exception;
-#pragma warning restore CA1032, CA1064

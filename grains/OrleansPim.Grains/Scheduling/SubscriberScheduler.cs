@@ -3,14 +3,12 @@ using OrleansPim.Grains.Items;
 namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>Connects the parts of scheduling in one activation. Most subscribers never send, so the parts are created on first use.</summary>
-internal sealed class SubscriberScheduler(SchedulingContext context, ItemChanges items)
+internal sealed class SubscriberScheduler(SchedulingContext context)
 {
     /// <summary>How long a deactivation waits for a delivery.</summary>
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     public SchedulingContext Context => context;
-
-    public ScheduledChanges Changes => field ??= new ScheduledChanges(context, items, Jobs, Delivery);
 
     public AddressLookup Lookup => field ??= new AddressLookup(context);
 
@@ -30,10 +28,11 @@ internal sealed class SubscriberScheduler(SchedulingContext context, ItemChanges
 
     private NoticeOutbox Notices => field ??= new NoticeOutbox(context, Jobs.Index, Delivery);
 
-    /// <summary>Creates the scheduler, and has it complete the entries that concern notices.</summary>
+    /// <summary>Creates the scheduler, and has it complete the entries that concern guests or notices.</summary>
     public static SubscriberScheduler Attach(SchedulingContext context, ItemChanges items)
     {
-        var scheduler = new SubscriberScheduler(context, items);
+        var scheduler = new SubscriberScheduler(context);
+        items.BeginScheduling = request => ScheduledChanges.Begin(context, scheduler.Jobs, scheduler.Delivery, request);
         context.Changes.CompleteEntry = (state, author, time, mutations) =>
             NoticeOutbox.IsConcerned(state, author, mutations) ? scheduler.Notices.Complete(state, author, time, mutations) : null;
         context.Changes.OnCommittedDuringQuestion = state => scheduler.Delivery.ReviewQuestions(state);

@@ -1,3 +1,4 @@
+using OrleansPim.Formats;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -52,7 +53,7 @@ internal static class UnsentNotices
     {
         if (put is { Content.Length: > SchedulingLimits.BodyLength, Scheduling.LacksOrganizer: false })
             return new AccountNotice(NoticeKind.NotSent, time) { Reason = NoticeReason.TooLarge, Uid = put.Uid! };
-        return put.Body is { } body && SchedulePlanner.MayHaveOrganizer(body) && OwnAddress.ProofOf(state) == AddressProof.None
+        return put.Body is { } body && OrganizerScan.MayHaveOrganizer(body) && OwnAddress.ProofOf(state) == AddressProof.None
             && !CalendarEvent.WithUid(state, put.Uid!).Any()
             ? Of(new EventChange(put.Uid!, null, index, Returns: false), person: null, before: null, body, time)
             : null;

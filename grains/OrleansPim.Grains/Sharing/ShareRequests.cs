@@ -10,8 +10,7 @@ namespace OrleansPim.Grains.Sharing;
 /// <summary>Runs the calls that change a subscriber's shares, and the recipients' reads and changes of the shared collections.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class ShareRequests(
-    SubscriberLedger subscriber, SubscriberChanges changes, ItemChanges items, ScheduledChanges scheduled, SharedReads reads, RecipientHistory history,
-    ChangeWait wait)
+    SubscriberLedger subscriber, SubscriberChanges changes, ItemChanges items, SharedReads reads, RecipientHistory history, ChangeWait wait)
 {
     private ShareRateLimit RateLimit => field ??= new ShareRateLimit(subscriber.Settings.Time);
 
@@ -74,7 +73,7 @@ internal sealed class ShareRequests(
         ChangeRules.Check(request.RequestId, request.Device);
         subscriber.Readers.AllowRecipient(CallBasis.Pass, pass.Holder);
         await reads.CatchUpAsync(pass, cancellationToken);
-        var result = await scheduled.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state, pass, request), cancellationToken);
+        var result = await items.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state, pass, request), cancellationToken);
         if (result.IsCommitted)
             RateLimit.Return(pass.Holder, ShareRateLimit.Uploads, ContentChunks.LengthIn(request));
         return result;

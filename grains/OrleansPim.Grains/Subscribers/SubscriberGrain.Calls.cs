@@ -14,8 +14,7 @@ namespace OrleansPim.Grains.Subscribers;
 // The grain calls, in this order: items, account, holds, devices, access, history, shares, feeds, push, uploads, photo backups, notices, scheduling.
 internal sealed partial class SubscriberGrain
 {
-    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) =>
-        _scheduler.Changes.RunAsync(request, null, cancellationToken);
+    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) => _items.RunAsync(request, null, cancellationToken);
 
     public Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken) => _items.WriteChunkAsync(chunk, cancellationToken);
 

@@ -127,7 +127,7 @@ internal sealed partial class SubscriberGrain
     private PushRequests PushRequests => field ??= new PushRequests(_ledger, _changes, _wait, _hints);
 
     private ShareRequests ShareRequests => field ??= new(
-        _ledger, _changes, _items, _scheduler.Changes, new(_ledger, _reads, _syncs), new(_ledger, _history, _undoing), _wait);
+        _ledger, _changes, _items, new(_ledger, _reads, _syncs), new(_ledger, _history, _undoing), _wait);
 
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Formats;
 using OrleansPim.Formats.Scheduling;
 using static OrleansPim.Tests.Formats.Scheduling.Meetings;
 
@@ -243,5 +244,5 @@ public sealed class OrganizerPlanTests
     [InlineData("A:1\r\nO\r\n RGANI\r\n\tZER:x", true)]
     [InlineData("A:1\r\nSUMMARY:ORGANIZER\r\nORG:x\r\nORGANIZE", false)]
     public void Organizer_is_found_without_parsing(string body, bool isFound) =>
-        Assert.Equal(isFound, SchedulePlanner.MayHaveOrganizer(Encoding.UTF8.GetBytes(body)));
+        Assert.Equal(isFound, OrganizerScan.MayHaveOrganizer(Encoding.UTF8.GetBytes(body)));
 }

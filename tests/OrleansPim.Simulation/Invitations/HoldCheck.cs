@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Simulation.Checks;

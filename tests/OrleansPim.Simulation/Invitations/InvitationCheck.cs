@@ -4,7 +4,6 @@ using System.Text;
 using Google.Protobuf;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Simulation.Checks;

@@ -15,9 +15,9 @@ internal static class ShareMutants
             "StoredShares.AccessOf(grant, pass) != ShareAccess.Read",
             "(MUTANT || StoredShares.AccessOf(grant, pass) != ShareAccess.Read)")) { IsOfShares = true },
         new("share looked at before the change is decided", new MutantEdit(Grains + "Sharing/ShareRequests.cs",
-            "        var result = await scheduled.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state,",
+            "        var result = await items.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state,",
             "        var before = MUTANT ? (await subscriber.OpenAsync(cancellationToken)).Committed : null;\n"
-            + "        var result = await scheduled.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(before ?? state,"))
+            + "        var result = await items.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(before ?? state,"))
         { IsOfShares = true },
         new("memory older than a link says that its share has ended", new MutantEdit(Grains + "State/StoredShares.cs",
             "return known >= pass.Sequence ?",

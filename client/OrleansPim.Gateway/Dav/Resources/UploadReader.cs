@@ -4,7 +4,6 @@ using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Media;
-using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
@@ -43,7 +42,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind));
         RequestBudget.Of(call.Http).ReserveParsedItem(body.Span);
         var (uid, component, contentType) = Identify(body, kind);
-        var hasOrganizer = kind == CollectionKind.Calendar && SchedulePlanner.MayHaveOrganizer(body.Span);
+        var hasOrganizer = kind == CollectionKind.Calendar && OrganizerScan.MayHaveOrganizer(body.Span);
         var repeats = kind == CollectionKind.Calendar && EventLikeness.MayRepeat(body.Span);
         if (ItemUpload.IsSentWhole(call.Subscriber, body.Length))
             return new Upload(contentType, BodyReader.ToArray(body), null, uid, component) { MayHaveOrganizer = hasOrganizer, MayRepeat = repeats };

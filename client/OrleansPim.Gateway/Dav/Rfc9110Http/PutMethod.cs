@@ -21,7 +21,7 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
         catch (HttpRefusal refusal)
             when (refusal is { Status: StatusCodes.Status403Forbidden, Precondition: { } rule } && KnownClients.IsDavx5(call.Http.Request))
         {
-            // One item must not keep it from all others. Both statuses are right for a broken precondition (RFC 4918 section 16).
+            // A 403 for one item would stop DAVx5 from syncing the others. Both statuses fit a failed precondition (RFC 4918 section 16).
             throw new HttpRefusal(StatusCodes.Status409Conflict, refusal.Message, rule);
         }
     }
@@ -33,7 +33,9 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
             throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "PUT is not allowed on a collection.");
         var condition = await WriteCondition.ReadAsync(call);
         var modified = FileTimeHeader.Read(call.Http.Request, path.Collection);
-        var intent = ScheduleHeaders.ReadIntent(call);
+
+        // Every change of a calendar is marked, because only the grain knows whether the stored event has guests.
+        var intent = path.Collection.Kind == CollectionKind.Calendar ? ScheduleHeaders.ReadIntent(call) : null;
         await EarlyRefusal.CheckAsync(call, condition);
         var upload = await uploads.ReadAsync(call);
         if (call.Mount is not null)
@@ -50,7 +52,7 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
         // A share keeps each person's alarms, and scheduling edits answers. Without an ETag, the client fetches the stored bytes (RFC 4791 section 5.3.4).
         if (path.Collection.Kind != CollectionKind.Calendar || upload.HasTag(tag))
             call.Http.Response.Headers.ETag = $"\"{outcome.FormatETag()}\"";
-        if (await scheduling.HasScheduleTagAsync(call, upload))
+        if (upload.MayHaveOrganizer && await scheduling.HasScheduleTagAsync(call, upload))
             ScheduleHeaders.WriteTag(call.Http.Response, tag);
         if (modified is not null)
             FileTimeHeader.Confirm(call.Http.Response);
@@ -74,9 +76,8 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
     };
 }
 
-/// <summary>Refuses a PUT before its body is read, by what its condition and its address tell: nothing is uploaded for nothing, and a client that waits for leave
-/// to send (RFC 9110 section 10.1.1) is told at once.</summary>
-/// <remarks>Of short bodies the grain alone judges, with the commit; and it judges again of those that are let through here.</remarks>
+/// <summary>Refuses a PUT by its condition and URL before the body is read, which saves a useless upload (RFC 9110 section 10.1.1).</summary>
+/// <remarks>A short body skips this check unless the client waits for 100 Continue. The grain checks every PUT again with the commit.</remarks>
 internal static class EarlyRefusal
 {
     /// <exception cref="HttpRefusal">412 if the condition does not hold, 409 if there is no such collection, 403 if the photo may not be replaced.</exception>
@@ -95,7 +96,7 @@ internal static class EarlyRefusal
         if (await JudgeAsync(call, condition, length) is null)
             return;
 
-        // What is in memory may be some seconds old: nobody is refused for that.
+        // The grain's memory may be a few seconds old, so a quorum must confirm a refusal.
         await call.Subscriber.ConfirmAsync(call.Cancellation);
         if (await JudgeAsync(call, condition, length) is { } refusal)
             throw refusal;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Google.Protobuf;
-using OrleansPim.Formats.Scheduling;
+using OrleansPim.Formats;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
@@ -99,7 +99,7 @@ internal sealed class ItemPacker
         HasOrganizer = item.HasOrganizer,
         HasVersion = item.Version is not null,
         OrganizerLine = item.Component != "VEVENT" ? OrganizerLine.Unknown
-            : SchedulePlanner.MayHaveOrganizer(item.Body.Span) ? OrganizerLine.Present : OrganizerLine.Absent,
+            : OrganizerScan.MayHaveOrganizer(item.Body.Span) ? OrganizerLine.Present : OrganizerLine.Absent,
     };
 
     private void Add(StoredItem item)

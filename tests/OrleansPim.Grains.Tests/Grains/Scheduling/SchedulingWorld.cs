@@ -45,6 +45,18 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
 
     public bool IsEnabled { get; set; } = true;
 
+    /// <summary>How often a grain has asked whether scheduling is enabled, which every scheduling step does first.</summary>
+    public int SettingReads { get; set; }
+
+    bool ISchedulingOutlet.IsEnabled
+    {
+        get
+        {
+            SettingReads++;
+            return IsEnabled;
+        }
+    }
+
     public bool IsMailEnabled { get; set; } = true;
 
     public int DailyMails { get; set; } = 200;
