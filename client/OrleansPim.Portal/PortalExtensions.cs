@@ -16,8 +16,8 @@ using OrleansPim.Portal.Import;
 using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.Messages;
-using OrleansPim.Portal.News;
 using OrleansPim.Portal.Photos;
+using OrleansPim.Portal.Search;
 using OrleansPim.Portal.Settings;
 using OrleansPim.Portal.Shares;
 using OrleansPim.Portal.SignIn;
@@ -85,20 +85,16 @@ public static class PortalExtensions
     {
         var services = endpoints.ServiceProvider;
         var group = endpoints.MapLimitedGroup();
-        var routes = ActivatorUtilities.CreateInstance<PortalRoutes>(services, group);
+        var routes = ActivatorUtilities.CreateInstance<PortalRoutes>(services, group, services.GetRequiredService<SignInGate>());
         foreach (var area in services.GetServices<IPortalArea>())
             area.Map(routes);
         group.MapGet("/pages.css", Stylesheet.SendAsync);
 
         // The gateway maps "/" for all methods. Routing prefers this endpoint for GET, because it names the method.
         var (dav, instruments) = (services.GetRequiredService<DavEndpoint>(), services.GetRequiredService<RequestInstruments>());
-        group.MapGet("/", http => IsBrowser(http.Request) ? routes.Root(http) : instruments.MeasureAsync(http, dav.HandleAsync)).ExcludeFromDescription();
+        group.MapGet("/", http => Guest.IsBrowser(http.Request) ? routes.Root(http) : instruments.MeasureAsync(http, dav.HandleAsync)).ExcludeFromDescription();
         return group;
     }
-
-    /// <summary>Whether a request is a browser's navigation to a page.</summary>
-    internal static bool IsBrowser(HttpRequest request) =>
-        HttpMethods.IsGet(request.Method) && request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
 
     private static void AddItemAreas(IServiceCollection services)
     {

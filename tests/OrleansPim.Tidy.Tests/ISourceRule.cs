@@ -6,6 +6,9 @@ internal interface ISourceRule
     /// <summary>Small files that break the rule, each in one way: they prove that the rule can fail.</summary>
     IReadOnlyList<SourceFile> Offenders { get; }
 
+    /// <summary>The files that <see cref="Covers"/> chooses from.</summary>
+    IEnumerable<SourceFile> Files => Repository.Sources;
+
     /// <summary>Tells whether the rule speaks of a file.</summary>
     bool Covers(SourceFile file);
 

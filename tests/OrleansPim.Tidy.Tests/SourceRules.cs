@@ -12,7 +12,7 @@ public sealed class SourceRules
     [Theory, MemberData(nameof(RuleNames))]
     public void Every_source_file_keeps_the_rule(string rule)
     {
-        var findings = Repository.Sources.Where(Rules[rule].Covers).SelectMany(Rules[rule].Check).ToList();
+        var findings = Rules[rule].Files.Where(Rules[rule].Covers).SelectMany(Rules[rule].Check).ToList();
 
         Assert.True(findings.Count == 0, string.Join('\n', findings));
     }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Formats.ContactTables;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Cli.Adding;
 
@@ -33,7 +34,7 @@ internal sealed partial class ListColumns
     public ListColumns(string[] names, string? idName)
     {
         Names = Array.ConvertAll(names, name => name.Trim());
-        var words = Array.ConvertAll(names, ColumnWords.Split);
+        var words = Array.ConvertAll(names, PlainWords.Split);
         var known = Array.ConvertAll(names, ColumnWords.Find);
         Ids = Where(index => idName is null ? IdNames.Contains(string.Concat(words[index])) : string.Equals(Names[index], idName.Trim(), StringComparison.OrdinalIgnoreCase));
         (_whole, _given, _family, _company) = (Of(TableField.FullName), Of(TableField.GivenName), Of(TableField.FamilyName), Of(TableField.Organization));
@@ -99,7 +100,7 @@ internal sealed partial class ListColumns
 
     private static string LanguageOf(string cell)
     {
-        if (cell.Length > 3 && Languages.TryGetValue(string.Concat(ColumnWords.Split(cell)), out var tag))
+        if (cell.Length > 3 && Languages.TryGetValue(string.Concat(PlainWords.Split(cell)), out var tag))
             return tag;
         var parts = cell.Split(['-', '_'], 2);
         return parts is [{ Length: 2 or 3 } language, ..] ? string.Join('-', [language.ToLowerInvariant(), .. parts[1..]]) : cell;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Cli.Adding;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using OrleansPim.Cli.Adding;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Access;

@@ -38,7 +38,7 @@ internal static class CarrierCommands
             },
             static (printer, account) =>
             {
-                printer.Line($"Plan of {account.Id}: {Describe(account.Plan)}. {RoomReport.Describe(account.UsedBytes)} are used.");
+                printer.Line($"Plan of {account.Id}: {PlanText.Describe(account.Plan)}. {RoomReport.Describe(account.UsedBytes)} are used.");
                 if (account.UsedBytes > account.Plan.Quota)
                     printer.Hint("The account is above its quota. It keeps its data, and can add more only after deleting some.");
             });
@@ -108,12 +108,6 @@ internal static class CarrierCommands
             static report => report.Accounts.Any(one => one.Failure is not null) ? ExitCode.Unavailable : ExitCode.Ok);
         return command;
     }
-
-    /// <summary>A plan as part of a sentence.</summary>
-    public static string Describe(AccountPlan plan) =>
-        $"{(plan.Name is null ? "" : $"{plan.Name}, ")}quota {Describe(plan.Quota)}, largest file {Describe(plan.LargestFile)}";
-
-    private static string Describe(long? bytes) => bytes is { } known ? RoomReport.Describe(known) : "default";
 
     private static void Print(Printer printer, UndoReport report)
     {

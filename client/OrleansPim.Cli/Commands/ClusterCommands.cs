@@ -1,5 +1,4 @@
 using System.CommandLine;
-using OrleansPim.Cli.Monitoring;
 using OrleansPim.Cli.Processes;
 
 namespace OrleansPim.Cli.Commands;

@@ -83,7 +83,7 @@ internal sealed class DebugCommands(CommandContext context)
     private Task<IReadOnlyList<ProcessDiagnostics>> AskAsync(ParseResult parsed, HttpMethod method, string path, CancellationToken cancellationToken)
     {
         List<Uri> included = [.. (parsed.GetValue(_include) ?? []).Select(DrillTargetOptions.Address)];
-        var survey = new DebugSurvey(context, parsed);
+        var survey = new DebugSurvey(context.Connection, parsed, context.NewPrinter(), context.Environment.Time);
         if (parsed.GetValue(_process) is not { } process)
             return survey.RunAsync(method, path.TrimEnd('?', '&'), [.. included, .. context.Connection.LocalPeers(parsed)], cancellationToken);
         return included.Count == 0

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
-using OrleansPim.Cli.Monitoring;
+using OrleansPim.Cli.Processes;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Running;
 using OrleansPim.Drills.Workload;

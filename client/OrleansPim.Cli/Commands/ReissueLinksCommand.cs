@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using OrleansPim.Cli.Adding;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 

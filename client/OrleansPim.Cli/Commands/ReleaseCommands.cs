@@ -1,5 +1,5 @@
 using System.CommandLine;
-using OrleansPim.Cli.Output;
+using OrleansPim.Cli.Bulk;
 
 namespace OrleansPim.Cli.Commands;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansPim.Cli.Connecting;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 

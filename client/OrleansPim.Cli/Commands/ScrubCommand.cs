@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansPim.Cli.Connecting;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 

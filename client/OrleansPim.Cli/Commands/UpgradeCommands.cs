@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansPim.Cli.Connecting;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;

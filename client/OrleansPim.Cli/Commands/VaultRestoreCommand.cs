@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
 using OrleansPim.Cli.Processes;
 using OrleansPim.Client.Administration;

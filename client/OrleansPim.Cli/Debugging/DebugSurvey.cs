@@ -1,13 +1,14 @@
 using System.CommandLine;
 using System.Net.Sockets;
-using OrleansPim.Cli.Commands;
+using OrleansPim.Cli.Connecting;
+using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Debugging;
 
 /// <summary>Sends a debug request to one process, which passes it on, and then directly to each further address that it did not reach.</summary>
 /// <remarks>The token goes only to addresses that the operator or a local cluster's state file names, never to one from a response.</remarks>
-internal sealed class DebugSurvey(CommandContext context, ParseResult parsed)
+internal sealed class DebugSurvey(ConnectionOptions connection, ParseResult parsed, Printer printer, TimeProvider time)
 {
     /// <summary>Longer than the process's own limits for the token, the audit log and all other processes together.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(100);
@@ -23,7 +24,7 @@ internal sealed class DebugSurvey(CommandContext context, ParseResult parsed)
         HttpMethod method, string path, IEnumerable<Uri> others, CancellationToken cancellationToken)
     {
         AdministrationException? failure = null;
-        var first = context.Connection.Address(parsed);
+        var first = connection.Address(parsed);
         foreach (var address in others.Prepend(first).DistinctBy(address => address.Authority))
         {
             if (_results.Exists(result => result.Administration == address.Authority && result.Problem is null))
@@ -37,7 +38,7 @@ internal sealed class DebugSurvey(CommandContext context, ParseResult parsed)
                 when (address != first || exception.Error is AdministrationError.Unreachable or AdministrationError.Unavailable)
             {
                 failure ??= exception;
-                context.NewPrinter().Hint($"{address.Authority}: {exception.Message}");
+                printer.Hint($"{address.Authority}: {exception.Message}");
                 Merge(new ProcessDiagnostics(address.Authority, address.Authority, null) { Problem = Describe(exception.Error) });
             }
         }
@@ -59,7 +60,7 @@ internal sealed class DebugSurvey(CommandContext context, ParseResult parsed)
 
     private async Task<List<ProcessDiagnostics>> AskAsync(Uri address, HttpMethod method, string path, CancellationToken cancellationToken)
     {
-        var (http, client) = context.Connection.Connect(parsed, address, Timeout);
+        var (http, client) = connection.Connect(parsed, address, Timeout);
         using (http)
         {
             http.MaxResponseContentBufferSize = (ProcessDiagnostics.MaximumProcesses + 1L) * ProcessDiagnostics.MaximumLength;
@@ -70,7 +71,7 @@ internal sealed class DebugSurvey(CommandContext context, ParseResult parsed)
 
     private async Task ProbeAsync(HttpClient http, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(ProbeTimeout, context.Environment.Time);
+        using var timeout = new CancellationTokenSource(ProbeTimeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {

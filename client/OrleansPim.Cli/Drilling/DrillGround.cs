@@ -1,6 +1,5 @@
 using System.Net;
-using OrleansPim.Cli.Commands;
-using OrleansPim.Cli.Monitoring;
+using OrleansPim.Cli.Connecting;
 using OrleansPim.Cli.Processes;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Targets;

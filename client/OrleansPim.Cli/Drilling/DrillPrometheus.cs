@@ -1,4 +1,4 @@
-using OrleansPim.Cli.Monitoring;
+using OrleansPim.Cli.Processes;
 using OrleansPim.Clustering.Hosting;
 using ClusterMember = OrleansPim.Cli.Processes.ClusterMember;
 

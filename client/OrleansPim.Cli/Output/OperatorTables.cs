@@ -1,4 +1,3 @@
-using OrleansPim.Cli.Commands;
 using OrleansPim.Client.Administration;
 using Spectre.Console;
 

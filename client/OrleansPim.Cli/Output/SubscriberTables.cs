@@ -37,7 +37,7 @@ internal static class SubscriberTables
         if (figures.Suspension is { } suspension)
             printer.Line($"Suspended   {suspension.Since.UtcDateTime:u} by {suspension.By}");
         if (figures.Plan is { } plan)
-            printer.Line($"Plan        {Commands.CarrierCommands.Describe(plan)}");
+            printer.Line($"Plan        {PlanText.Describe(plan)}");
         if (figures.Restore is { } restore)
             printer.Line(string.Create(CultureInfo.InvariantCulture, $"Restoring   {restore.Done:N0} of {restore.Total:N0}, since {restore.Since.UtcDateTime:u}"));
         printer.Line(string.Create(CultureInfo.InvariantCulture, $"Changes     {figures.Sequence:N0}"));

@@ -1,4 +1,3 @@
-using OrleansPim.Cli.Monitoring;
 using OrleansPim.Clustering.Hosting;
 
 namespace OrleansPim.Cli.Processes;

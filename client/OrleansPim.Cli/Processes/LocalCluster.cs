@@ -1,4 +1,3 @@
-using OrleansPim.Cli.Monitoring;
 using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Cli.Processes;

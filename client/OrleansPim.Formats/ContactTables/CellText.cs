@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.RegularExpressions;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
 
@@ -11,10 +12,10 @@ internal static partial class CellText
         "\u00AD\u061C\u200B\u200E\u200F\u202A\u202B\u202C\u202D\u202E\u2060\u2061\u2062\u2063\u2064\u2066\u2067\u2068\u2069"
         + "\u206A\u206B\u206C\u206D\u206E\u206F\u3164\uFEFF\uFFA0\uFFF9\uFFFA\uFFFB");
 
-    // As ColumnWords.Split writes them.
+    // As PlainWords.Split writes them.
     private static readonly HashSet<string> Totals =
     [
-        .. ColumnWords.Split("total totals subtotal grandtotal sum count average summe gesamt gesamtsumme gesamtergebnis zwischensumme insgesamt ergebnis "
+        .. PlainWords.Split("total totals subtotal grandtotal sum count average summe gesamt gesamtsumme gesamtergebnis zwischensumme insgesamt ergebnis "
             + "anzahl mittelwert durchschnitt totales suma promedio recuento totaux somme moyenne totale totali somma totais soma totaal eindtotaal "
             + "totalt summa yhteensä razem ogółem łącznie celkem součet spolu összesen ukupno skupaj toplam σύνολο итого итог всего сумма разом всього "
             + "合計 合计 总计 總計 小計 小计 합계 총계 المجموع الإجمالي"),
@@ -41,7 +42,7 @@ internal static partial class CellText
     public static bool IsTotal(string cell)
     {
         const int MaximumLength = 40;
-        var words = cell.Length > MaximumLength || !cell.Any(char.IsLetter) ? [] : ColumnWords.Split(cell);
+        var words = cell.Length > MaximumLength || !cell.Any(char.IsLetter) ? [] : PlainWords.Split(cell);
         return Array.Exists(words, Totals.Contains) && Array.TrueForAll(words, word =>
             Totals.Contains(word) || word is "GRAND" or "SUB" or "GENERAL" or "GERAL" or "SOUS" or "GENEL" || word.All(char.IsAsciiDigit));
     }

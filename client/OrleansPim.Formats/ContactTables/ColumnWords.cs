@@ -1,4 +1,3 @@
-using System.Text;
 using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
@@ -57,7 +56,7 @@ internal static class ColumnWords
     /// <summary>What a column says; <see langword="null"/> if nobody here knows its name.</summary>
     public static TableColumn? Find(string name)
     {
-        var words = Split(name);
+        var words = PlainWords.Split(name);
         if (Whole.TryGetValue(string.Join(' ', words), out var field))
             return new TableColumn(field, string.Empty, string.Empty);
         if (Anniversaries.Contains(string.Join(' ', words)))
@@ -89,36 +88,12 @@ internal static class ColumnWords
 
     /// <summary>A column that names nothing but a place, as a number's in a table that has other columns of numbers; <see langword="null"/> for any other.</summary>
     public static TableColumn? FindPlace(string name) =>
-        Split(name) is [var place] && Places.Contains(place) ? new TableColumn(TableField.Phone, $"{TableField.Phone} ", LabelWords.TypesOf([place])) : null;
+        PlainWords.Split(name) is [var place] && Places.Contains(place) ? new TableColumn(TableField.Phone, $"{TableField.Phone} ", LabelWords.TypesOf([place])) : null;
 
     /// <summary>The group of the columns that are parts of one address.</summary>
     /// <param name="number">Which of several; <see langword="null"/> if their names have none.</param>
     /// <param name="types">What kind of address it is.</param>
     public static string AddressOf(string? number, string types) => $"ADR {number} {types}";
-
-    /// <summary>The words of a text in plain capitals, without accents and signs.</summary>
-    public static string[] Split(string text)
-    {
-        var plain = new StringBuilder(text.Length);
-        foreach (var character in UnicodeCasemap.Fold(text.Replace("e-mail", "email", StringComparison.OrdinalIgnoreCase)))
-        {
-            if (char.GetUnicodeCategory(character) == System.Globalization.UnicodeCategory.NonSpacingMark)
-                continue;
-            plain.Append(character switch
-            {
-                'ß' or 'ẞ' => "SS",
-                'ı' => "I",
-                'Æ' or 'æ' => "AE",
-                'Œ' or 'œ' => "OE",
-                'Đ' or 'đ' => "D",
-                'Ł' or 'ł' => "L",
-                'Ø' or 'ø' => "O",
-                _ => char.IsLetterOrDigit(character) ? char.ToUpperInvariant(character).ToString() : " ",
-            });
-        }
-
-        return plain.ToString().Split(' ', StringSplitOptions.RemoveEmptyEntries);
-    }
 
     private static Dictionary<string, TableField> Read(params (TableField Field, string Names)[] fields) =>
         fields.SelectMany(field => field.Names.Split(';').Select(name => (name, field.Field))).ToDictionary(pair => pair.name, pair => pair.Field, StringComparer.Ordinal);

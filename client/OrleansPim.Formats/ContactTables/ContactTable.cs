@@ -1,6 +1,7 @@
 using System.Globalization;
 using CsvHelper;
 using CsvHelper.Configuration;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
 
@@ -125,7 +126,7 @@ internal sealed class ContactTable
     private int? FindBirthday()
     {
         const int Parts = 3;
-        var names = _header.Names.Select(name => string.Concat(ColumnWords.Split(name))).ToList();
+        var names = _header.Names.Select(name => string.Concat(PlainWords.Split(name))).ToList();
         for (var year = 0; year + Parts <= names.Count; year++)
         {
             var isNamed = names[year..(year + Parts)].Exists(name => BirthWords.Any(word => name.Contains(word, StringComparison.Ordinal)));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
 
@@ -56,7 +57,7 @@ internal sealed partial class DayOrder
     {
         const int Parts = 3;
         const int MaximumLength = 40;
-        var words = text.Length > MaximumLength ? [] : ColumnWords.Split(text).Where(word => word != "DE").ToArray();
+        var words = text.Length > MaximumLength ? [] : PlainWords.Split(text).Where(word => word != "DE").ToArray();
         var name = Array.FindIndex(words, word => char.IsAsciiLetter(word[0]));
         if (words.Length != Parts || name is < 0 or > 1 || MonthNames.Find(words[name]) is not { } month)
             return null;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
 
@@ -145,7 +146,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
 
     private static void WriteNumbers(ArrayBufferWriter<byte> output, TableColumn column, string[] values, string label, ref int items)
     {
-        var words = ColumnWords.Split(label);
+        var words = PlainWords.Split(label);
         var types = string.Join(',', new[] { column.Types, LabelWords.TypesOf(words) }.Where(type => type.Length > 0).Distinct());
         var name = (column.Field == TableField.Email ? "EMAIL" : "TEL") + (types.Length > 0 ? $";TYPE={types}" : string.Empty);
         var own = Escape(LabelWords.IsPlain(words) ? ItemTitle.Cut(column.Label, GroupLabels.MaximumLength) : label);
@@ -172,9 +173,9 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
         // Without a street beside it, it says where the house is: alone, or before the town. A service repeats in it what stands beside it.
         var whole = string.Join('\n', cells.Where(cell => cell.Column.Field == TableField.Address).Select(cell => cell.Text));
         var street = Array.IndexOf(AddressParts, TableField.Street);
-        if (parts[..(street + 1)].All(part => part.Length == 0) && ColumnWords.Split(whole).Except(parts.SelectMany(ColumnWords.Split)).Any())
+        if (parts[..(street + 1)].All(part => part.Length == 0) && PlainWords.Split(whole).Except(parts.SelectMany(PlainWords.Split)).Any())
             parts[street] = whole;
-        var types = cells[0].Column.Types is { Length: > 0 } own ? own : LabelWords.TypesOf(ColumnWords.Split(label));
+        var types = cells[0].Column.Types is { Length: > 0 } own ? own : LabelWords.TypesOf(PlainWords.Split(label));
         Write(output, types.Length > 0 ? $"ADR;TYPE={types}" : "ADR", string.Join(';', parts.Select(Escape)));
     }
 

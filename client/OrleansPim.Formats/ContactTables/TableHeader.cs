@@ -1,4 +1,5 @@
 using System.Buffers;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
 
@@ -69,12 +70,12 @@ internal sealed class TableHeader
 
         // A title stands before a name, unless the table tells of nobody's job otherwise.
         var title = Array.FindIndex(columns, column => column?.Field == TableField.Prefix);
-        if (title >= 0 && ColumnWords.Split(row[title]) is ["TITLE"] && !columns.Any(column => column?.Field is TableField.JobTitle or TableField.Suffix))
+        if (title >= 0 && PlainWords.Split(row[title]) is ["TITLE"] && !columns.Any(column => column?.Field is TableField.JobTitle or TableField.Suffix))
             columns[title] = columns[title]! with { Field = TableField.JobTitle };
 
         // "Aniversario" is the birthday in Portuguese, and the anniversary beside the Spanish "Cumpleaños".
         if (columns.Count(column => column?.Field == TableField.Birthday) > 1
-            && Array.FindIndex(row, name => ColumnWords.Split(name) is ["ANIVERSARIO"]) is >= 0 and var anniversary)
+            && Array.FindIndex(row, name => PlainWords.Split(name) is ["ANIVERSARIO"]) is >= 0 and var anniversary)
         {
             columns[anniversary] = ColumnWords.Anniversary with { Name = row[anniversary].Trim() };
         }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Formats.Editing;
 
@@ -77,7 +76,7 @@ internal sealed class SeriesSplit
         var (edit, main) = (new BodyEdit(_body), _series.Main);
         var first = new ComponentTiming(main, _series.Clocks).At(_next ?? _at);
         new DateLines(_series, edit).Advance(main, first);
-        StatusMark.SetForCopy(edit, main, _series.Calendar.Uid);
+        StatusOrigin.SetForCopy(edit, main, _series.Calendar.Uid);
         if (_next is null && RuleLine is { } ended)
             edit.Remove(ended);
         else if (_rule?.Count is { } count)

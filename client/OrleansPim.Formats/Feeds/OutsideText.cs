@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.Feeds;
 

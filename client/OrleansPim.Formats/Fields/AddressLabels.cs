@@ -1,4 +1,4 @@
-using OrleansPim.Formats.ContactTables;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.Fields;
 
@@ -67,5 +67,5 @@ internal static class AddressLabels
         return matches.FirstOrDefault();
     }
 
-    private static HashSet<string> WordsOf(string text) => [.. ColumnWords.Split(ItemTitle.Shorten(text, MaximumComparedLength))];
+    private static HashSet<string> WordsOf(string text) => [.. PlainWords.Split(ItemTitle.Shorten(text, MaximumComparedLength))];
 }

@@ -1,4 +1,4 @@
-using OrleansPim.Formats.ContactTables;
+using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.Fields;
 
@@ -19,7 +19,7 @@ internal sealed record ContactKey(string Name, string[] Numbers, string[] Mails,
     {
         var name = contact.Given.Length + contact.Family.Length > 0 ? $"{contact.Given} {contact.Family}" : contact.Name;
         return new(
-            string.Join(' ', ColumnWords.Split(ItemTitle.Shorten(name)).Order(StringComparer.Ordinal)),
+            string.Join(' ', PlainWords.Split(ItemTitle.Shorten(name)).Order(StringComparer.Ordinal)),
             [.. contact.Phones.Select(phone => NumberOf(phone.Text)).Where(number => number.Length > 0).Distinct()],
             [.. contact.Mails.Select(mail => ItemTitle.Shorten(mail.Text).ToUpperInvariant()).Distinct()],
             contact.Birthday,

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Formats.ForeignFiles;

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.ForeignFiles;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.ForeignFiles;
 

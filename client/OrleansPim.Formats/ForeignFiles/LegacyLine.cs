@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.ForeignFiles;
 

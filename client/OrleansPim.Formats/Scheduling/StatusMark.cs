@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using OrleansPim.Formats.Editing;
 
 namespace OrleansPim.Formats.Scheduling;
@@ -8,29 +6,20 @@ namespace OrleansPim.Formats.Scheduling;
 /// <remarks>The mark is a digest, so that a client that replaces the UID everywhere leaves it alone. Another server's statuses have no mark.</remarks>
 internal static class StatusMark
 {
-    private const string Property = "X-PIM-STATUS-OF";
-
     /// <summary>Marks every component of an event whose statuses the service has just written.</summary>
     public static ScheduledEvent Set(ScheduledEvent organized) => organized.Edit(edit =>
     {
-        var digest = DigestOf(organized.Calendar.Uid);
+        var digest = StatusOrigin.DigestOf(organized.Calendar.Uid);
         foreach (var part in organized.Parts)
-            edit.Set(part.Component, Property, digest);
+            edit.Set(part.Component, StatusOrigin.Property, digest);
     });
 
-    /// <summary>Marks the statuses of a component that is about to get another UID, whichever server wrote them.</summary>
-    public static void SetForCopy(BodyEdit edit, Component component, string oldUid)
-    {
-        if (component.Lines.Exists(line => line.Name == "ATTENDEE" && line.Parameter("SCHEDULE-STATUS") is not null))
-            edit.Set(component, Property, DigestOf(oldUid));
-    }
-
-    public static bool IsIn(EventPart part) => part.Component.Find(Property) is not null;
+    public static bool IsIn(EventPart part) => part.Component.Find(StatusOrigin.Property) is not null;
 
     public static bool IsOfAnotherEvent(ScheduledEvent organized)
     {
-        var marks = organized.Parts.Select(part => part.Component.Find(Property)?.Value.Trim()).OfType<string>().ToList();
-        return marks.Count > 0 && !marks.Contains(DigestOf(organized.Calendar.Uid));
+        var marks = organized.Parts.Select(part => part.Component.Find(StatusOrigin.Property)?.Value.Trim()).OfType<string>().ToList();
+        return marks.Count > 0 && !marks.Contains(StatusOrigin.DigestOf(organized.Calendar.Uid));
     }
 
     /// <summary>Removes the mark, and the statuses and answers of the guests that the server schedules.</summary>
@@ -38,11 +27,9 @@ internal static class StatusMark
     {
         foreach (var part in organized.Parts)
         {
-            part.Component.Lines.FindAll(line => line.Name == Property).ForEach(edit.Remove);
+            part.Component.Lines.FindAll(line => line.Name == StatusOrigin.Property).ForEach(edit.Remove);
             foreach (var guest in part.Guests.Where(guest => guest.IsServerScheduled && guest.Key != organized.OwnAddress))
                 guest.Set(edit, ("PARTSTAT", Guest.NeedsAction), ("SCHEDULE-STATUS", null), (Guest.RepliedParameter, null), (Guest.AliasParameter, null));
         }
     });
-
-    private static string DigestOf(string uid) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(uid)), 0, 8);
 }

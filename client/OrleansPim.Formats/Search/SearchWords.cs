@@ -1,4 +1,3 @@
-using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.Search;
@@ -18,8 +17,8 @@ internal static class SearchWords
     {
         var folded = UnicodeCasemap.Fold(string.Concat(text.Split(Apostrophes)));
         var spelled = Digraphs.Aggregate(folded, (result, digraph) => result.Replace(digraph.Letter, digraph.Spelled, StringComparison.OrdinalIgnoreCase));
-        var plain = ColumnWords.Split(folded);
-        return plain.Zip(spelled == folded ? plain : ColumnWords.Split(spelled), (one, other) => new SearchWord(one, other));
+        var plain = PlainWords.Split(folded);
+        return plain.Zip(spelled == folded ? plain : PlainWords.Split(spelled), (one, other) => new SearchWord(one, other));
     }
 
     /// <summary>The text in which a <see cref="SearchWord"/> is looked for.</summary>

@@ -3,9 +3,9 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Contracts.Feeds;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Feeds;
-using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Requests;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using OrleansPim.Client.Archive;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.Unicode;
 using OrleansPim.Gateway.Requests;
 

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
 using OrleansPim.Client.Archive;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Requests;

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Options;
 using NodaTime;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Photos;

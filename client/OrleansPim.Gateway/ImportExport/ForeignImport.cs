@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Requests;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using NodaTime;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;

@@ -1,4 +1,5 @@
 using NodaTime;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Contacts;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;

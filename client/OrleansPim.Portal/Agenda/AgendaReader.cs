@@ -1,6 +1,9 @@
 using NodaTime;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Portal.Calendars;
+using OrleansPim.Portal.Collections;
 using OrleansPim.Portal.Contacts;
+using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
@@ -31,6 +34,8 @@ internal sealed record AgendaEntry(ItemDigest Item, EventInstance? Instance, Loc
     public string Title => Instance?.Title ?? ((ContactDigest)Item).Title;
 
     public string Address => ItemAddress.Of(Item.Collection, Item.Name) + ItemAddress.OfInstance(Instance?.Name);
+
+    public string ColourIn(Visit visit) => Instance is null ? CalendarColours.Birthdays : CalendarColours.Of(visit).ColourOf(Item.Collection);
 }
 
 /// <summary>Finds what is on some days.</summary>

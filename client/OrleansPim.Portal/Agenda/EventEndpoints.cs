@@ -1,9 +1,10 @@
-using System.Globalization;
 using NodaTime;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Contacts;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Invitations;
@@ -29,9 +30,6 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
         routes.Post($"{One}/delete", ItemPages.Readable(DeleteAsync));
     }
 
-    public static DateTime? InstanceOf(Visit visit) =>
-        DateTime.TryParseExact(visit.Query("at"), ItemAddress.InstanceFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var name) ? name : null;
-
     private static DatabaseClock ClockOf(Visit visit) => new(visit.Words.Zone);
 
     private static async Task<EventView?> FindAsync(Visit visit)
@@ -40,7 +38,7 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
             return null;
         var series = new EventSeries(item.Body, ClockOf(visit));
         var owner = visit.MayChange(item.Info.Collection, series.IsPrivate) ? await CalendarOwner.FindAsync(visit, item.Info.Collection) : null;
-        if (InstanceOf(visit) is not { } name || !series.IsSeries)
+        if (ItemAddress.InstanceOf(visit) is not { } name || !series.IsSeries)
             return new EventView(item.Info, series, series.FieldsOf(series.Main), null) { Guests = EventGuests.Find(owner, item.Body, series, series.Main) };
         if (series.Find(name) is not { } instance)
             return null;
@@ -51,7 +49,8 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
         return new EventView(item.Info, series, series.FieldsOf(instance), name) { CanSplit = canSplit, Guests = guests };
     }
 
-    private static SeriesSplit? SplitOf(Visit visit, byte[] body) => InstanceOf(visit) is { } name ? SeriesSplit.Find(body, ClockOf(visit), name) : null;
+    private static SeriesSplit? SplitOf(Visit visit, byte[] body) =>
+        ItemAddress.InstanceOf(visit) is { } name ? SeriesSplit.Find(body, ClockOf(visit), name) : null;
 
     private async Task<IResult> OpenNewAsync(Visit visit)
     {
@@ -133,7 +132,7 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
         EventForm.Check(form, visit.Words);
         if (form.Errors.Count > 0 || shown.Start is null || shown.End is null)
             return ShowForm(visit, stored is null ? form.AsOrphan() : form, stored);
-        var instance = InstanceOf(visit);
+        var instance = ItemAddress.InstanceOf(visit);
         var scope = form.Typed["which"] switch
         {
             "one" when instance is not null => EditScope.One,
@@ -188,7 +187,7 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
             return await DeleteFollowingAsync(visit, item, list, owner);
         if (visit.Field("which") != "one" || item is null)
             return await DeleteAllAsync(visit, item, list, owner);
-        if (InstanceOf(visit) is not { } name)
+        if (ItemAddress.InstanceOf(visit) is not { } name)
             return visit.NotFound();
         if (SeriesInstances.StartsRange(item.Body, ClockOf(visit), name))
             return visit.Tell(list, new Notice(visit.Words["item.not-deleted"], visit.Words["event.starts-range"], null) { Kind = "wrong" });

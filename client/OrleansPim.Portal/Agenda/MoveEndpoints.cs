@@ -4,6 +4,7 @@ using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Pages;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
@@ -57,7 +58,7 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
 
     private async Task<IResult> MoveAsync(Visit visit)
     {
-        var (words, name) = (visit.Words, EventEndpoints.InstanceOf(visit));
+        var (words, name) = (visit.Words, ItemAddress.InstanceOf(visit));
         var isEnd = visit.Field("to").Length > 0;
         var sent = visit.Field(isEnd ? "to" : "from");
         var isWholeDay = sent.Length == EventForm.DayFormat.Length;

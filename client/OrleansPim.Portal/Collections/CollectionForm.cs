@@ -8,7 +8,6 @@ using OrleansPim.Gateway.Dav.Rfc5689ExtendedMkcol;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
-using OrleansPim.Portal.Agenda;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 

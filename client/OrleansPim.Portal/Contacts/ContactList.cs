@@ -1,6 +1,6 @@
-using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Search;
+using OrleansPim.Formats.Unicode;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Contacts;
@@ -83,7 +83,7 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
         string Column(string text) => text == contact.Name ? string.Empty : ItemTitle.Shorten(text);
     }
 
-    public static string Plain(string text) => string.Join(' ', ColumnWords.Split(text));
+    public static string Plain(string text) => string.Join(' ', PlainWords.Split(text));
 
     /// <summary>What stands for somebody who has no portrait: SH.</summary>
     public static string InitialsOf(string name)

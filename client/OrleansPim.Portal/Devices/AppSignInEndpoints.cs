@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Portal.Frame;
-using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Devices;
 
@@ -64,7 +63,7 @@ internal sealed class AppSignInEndpoints(PimClient client, IOptions<MailOptions>
 
     private IResult Start(Guest guest)
     {
-        var (token, site) = (RandomNumberGenerator.GetHexString(TokenLength, lowercase: true), PhoneSetup.SiteOf(guest, mail.Value));
+        var (token, site) = (RandomNumberGenerator.GetHexString(TokenLength, lowercase: true), guest.SiteUrl(mail.Value));
         var request = guest.Supplies.Envelope.Close(Purpose, new AppRequest(Derive("sign-in", token), NameOf(guest), guest.Words.Now + Lifetime));
         return Send(guest, new JsonObject
         {
@@ -99,7 +98,7 @@ internal sealed class AppSignInEndpoints(PimClient client, IOptions<MailOptions>
             .RedeemAsync(link.Secret, new RequestId(Derive("attempt", token)), guest.Cancellation);
         return result.Credential is not { } credential ? Results.NotFound() : Send(guest, new JsonObject
         {
-            ["server"] = PhoneSetup.SiteOf(guest, mail.Value).GetLeftPart(UriPartial.Authority),
+            ["server"] = guest.SiteUrl(mail.Value).GetLeftPart(UriPartial.Authority),
             ["loginName"] = link.Subscriber.Value,
             ["appPassword"] = credential.Password,
         });

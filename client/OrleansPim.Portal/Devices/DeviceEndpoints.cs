@@ -15,7 +15,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     public void Map(PortalRoutes routes)
     {
         routes.Get(List, async visit => visit.Show<DevicesPage>(new DevicesView(
-            await visit.Access().GetAsync(visit.Cancellation), PhoneSetup.SiteOf(visit, mail.Value), await PhotoBackupView.ReadAsync(visit))));
+            await visit.Access().GetAsync(visit.Cancellation), visit.SiteUrl(mail.Value), await PhotoBackupView.ReadAsync(visit))));
         routes.Get("/devices/add", visit => Task.FromResult(
             visit.Show<NameDevicePage>(new DeviceNameForm(visit.Words["add.usual-name"], null) { Scope = ScopeOf(visit.Query("scope")) })));
         routes.Post("/devices/add", Need.Password, AddAsync);
@@ -83,7 +83,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
             return visit.NotFound();
         if (await visit.Access().FindLinkAsync(secret, visit.Cancellation) is { } link)
         {
-            var address = new Uri(PhoneSetup.SiteOf(visit, mail.Value), new OneTimeLink(subscriber, secret, link.Until).Path);
+            var address = new Uri(visit.SiteUrl(mail.Value), new OneTimeLink(subscriber, secret, link.Until).Path);
             return visit.Show<CodePage>(new PhoneCode(link, address));
         }
 

@@ -13,13 +13,6 @@ internal static class DeviceViews
             ? throw new UnavailableException("The subscriber's silo runs an older version that does not support one-time links and recovery codes.")
             : visit.Subscriber.Access;
 
-    /// <summary>The link whose token is in the request's path; <see langword="null"/> if it does not work.</summary>
-    public static async Task<OpenLink?> FindLinkAsync(this PimClient client, Guest guest) =>
-        OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret)
-        && await client.Operator.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation) is { } link
-            ? new OpenLink(subscriber, link)
-            : null;
-
     /// <summary>The calls that remember browsers, confirm the e-mail address and dismiss the welcome.</summary>
     /// <exception cref="UnavailableException">The subscriber is on a silo of an older version.</exception>
     public static SubscriberAccess SignInAccess(this Visit visit) =>

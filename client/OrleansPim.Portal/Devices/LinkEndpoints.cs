@@ -19,10 +19,6 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
         routes.GetOpen(ProfilePath, guest => Task.FromResult(SendProfile(guest)));
     }
 
-    /// <summary>Redirects to the page of a link for the account password, where the box "Remember this browser" may be ticked already.</summary>
-    public static IResult Open(Guest guest, OneTimeLink link, bool remembers) =>
-        new SeeOther($"{link.Path}?lang={guest.Words.Language.Code}{(remembers ? $"&{Sessions.RememberField}=on" : string.Empty)}");
-
     private async Task<IResult> ShowAsync(Guest guest)
     {
         if (await client.FindLinkAsync(guest) is not { Link.Purpose: LinkPurpose.Phone or LinkPurpose.Account } open)
@@ -47,7 +43,7 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
         // The form says which page is wanted, since a second click finds no link any more. What the password may do does not depend on it.
         if (guest.Field("purpose") == nameof(LinkPurpose.Account))
             return await redemptions.ShowAsync(guest, subscriber, credential) ?? Over(guest);
-        var setup = new PhoneSetup(PhoneSetup.SiteOf(guest, mail.Value), subscriber.Value, credential.Password, guest.Words.Now + LinkRequest.DefaultLifetime);
+        var setup = new PhoneSetup(guest.SiteUrl(mail.Value), subscriber.Value, credential.Password, guest.Words.Now + LinkRequest.DefaultLifetime);
         if (guest.Field("photos").Length > 0)
             return guest.Show<PhotoSetupPage>(setup);
         return guest.Show<SetupPage>(new SetupChoices(setup, $"{ProfilePath}?{ProfileParameter}={guest.Supplies.Envelope.Close(ProfilePath, setup)}"));
@@ -63,13 +59,6 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
     }
 
     private static IResult Over(Guest guest) => guest.Trouble(StatusCodes.Status410Gone, "link.over");
-}
-
-/// <summary>A link that still works.</summary>
-internal sealed record OpenLink(SubscriberId Subscriber, LinkInfo Link)
-{
-    /// <summary>Whether it gives a new subscriber the first password.</summary>
-    public bool IsWelcome { get; init; }
 }
 
 /// <summary>A phone's new password, and where its profile is.</summary>

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Devices;
 
@@ -14,12 +12,6 @@ namespace OrleansPim.Portal.Devices;
 internal sealed record PhoneSetup(Uri Site, string User, string Password, DateTimeOffset Until)
 {
     public const string ProfileType = "application/x-apple-aspen-config";
-
-    /// <summary>The gateway's URL as a phone reaches it.</summary>
-    public static Uri SiteOf(Guest guest, MailOptions options) => options.PagesUrl
-        ?? (Uri.TryCreate($"{guest.Http.Request.Scheme}://{guest.Http.Request.Host}/", UriKind.Absolute, out var site)
-            ? site
-            : throw new BadHttpRequestException("The request has no valid host."));
 
     /// <summary>Opens the login of DAVx5 with everything filled in. Its own scheme means HTTPS, and <c>carddav</c> plain HTTP.</summary>
     public string ToDavx5Link() => $"{(IsSecure() ? "davx5" : "carddav")}://{Uri.EscapeDataString(User)}:{Password}@{Site.Authority}/";

@@ -1,6 +1,5 @@
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Portal.Frame;
-using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Feeds;
 

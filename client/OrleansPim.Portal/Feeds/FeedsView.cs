@@ -2,7 +2,6 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.Mail;
-using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Feeds;
@@ -41,7 +40,7 @@ internal sealed class FeedsView(OutsideCalendars outside, IOptions<MailOptions> 
 
     private Uri? FindNewLink(Visit visit, FeedsInfo feeds) =>
         visit.Supplies.Envelope.Open<string>(PurposeOf(visit), visit.Query(NewLink)) is { } text && new LinkSecret(visit.Subscriber.Id, text) is var secret
-        && feeds.Links.Any(link => link.Hash == secret.Hash && link.IsOpen) ? new Uri(PhoneSetup.SiteOf(visit, mail.Value), secret.Path) : null;
+        && feeds.Links.Any(link => link.Hash == secret.Hash && link.IsOpen) ? new Uri(visit.SiteUrl(mail.Value), secret.Path) : null;
 
     private async Task<FeedRow> ReadAsync(Visit visit, Feed feed)
     {

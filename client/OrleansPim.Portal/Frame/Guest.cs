@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Http.Features;
 using NodaTime;
+using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
@@ -59,6 +60,10 @@ internal class Guest
     /// <summary>For whom the forms of its answer are made.</summary>
     protected virtual FormAccount Account => new(Id: null);
 
+    /// <summary>Whether a request is a browser's navigation to a page.</summary>
+    public static bool IsBrowser(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method) && request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>A field of the form; empty if there is none.</summary>
     public string Field(string name) => Form[name] is [{ } first, ..] ? first : string.Empty;
 
@@ -67,6 +72,12 @@ internal class Guest
 
     /// <summary>A part of the path, by its name in the pattern.</summary>
     public string Route(string name) => Http.Request.RouteValues[name] as string ?? string.Empty;
+
+    /// <summary>The gateway's URL as a phone reaches it.</summary>
+    public Uri SiteUrl(MailOptions options) => options.PagesUrl
+        ?? (Uri.TryCreate($"{Http.Request.Scheme}://{Http.Request.Host}/", UriKind.Absolute, out var site)
+            ? site
+            : throw new BadHttpRequestException("The request has no valid host."));
 
     /// <summary>A page as the answer.</summary>
     /// <param name="model">What it shows: a cascading parameter of this very type.</param>

@@ -2,7 +2,6 @@ using OrleansPim.Formats.Editing;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
-using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Frame;
 
@@ -87,3 +86,6 @@ internal sealed class PageFailures(FailureAnswer failures)
         return guest.Trouble(StatusCodes.Status503ServiceUnavailable, guest.OutageKey);
     }
 }
+
+/// <summary>A request uses a way into the portal that is turned off.</summary>
+internal sealed class ProviderRequiredException() : Exception("The portal accepts only sign-ins through the identity provider.");

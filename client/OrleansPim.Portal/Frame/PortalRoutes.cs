@@ -1,8 +1,6 @@
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
-using OrleansPim.Portal.Feeds;
-using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Frame;
 
@@ -12,9 +10,9 @@ internal interface IPortalArea
     void Map(PortalRoutes routes);
 }
 
-/// <summary>Takes every request for a page: where it comes from, who asks, and what is shown if it fails.</summary>
+/// <summary>Maps the portal's routes. Each route checks the request's origin and session, and shows a failure as a page.</summary>
 internal sealed class PortalRoutes(
-    IEndpointRouteBuilder endpoints, PageSupplies supplies, SignInGate gate, Sessions sessions, PimClient client, ShownFeeds feeds, PageFailures failures,
+    IEndpointRouteBuilder endpoints, PageSupplies supplies, ISignInGate gate, PimClient client, ShownFeeds feeds, PageFailures failures,
     RequestInstruments instruments, DeviceTraffic traffic)
 {
     private static readonly RouteLimits OpenForm = new(Guest.MaximumOpenFormLength);
@@ -22,16 +20,16 @@ internal sealed class PortalRoutes(
     // A session is not needed to send one of these: the form of an expired session is kept while its sender signs in.
     private static readonly RouteLimits Form = new(Guest.MaximumFormLength), FormOrFiles = Form with { StreamsFiles = true };
 
-    /// <summary>What was given for <c>/</c>.</summary>
+    /// <summary>The handler of <c>/</c>.</summary>
     public RequestDelegate Root { get; private set; } = null!;
 
-    /// <summary>A page for whoever is signed in.</summary>
+    /// <summary>Maps a page that needs a session.</summary>
     public void Get(string pattern, Func<Visit, Task<IResult>> answer) => GetOpen(pattern, SignedIn(Need.Session, answer));
 
-    /// <summary>A form of whoever is signed in; one that is <c>multipart</c> is left unread.</summary>
+    /// <summary>Maps a form that needs a session. A <c>multipart</c> body is left unread.</summary>
     public void Post(string pattern, Func<Visit, Task<IResult>> answer) => Post(pattern, Need.Session, answer);
 
-    /// <summary>A form that needs more: a password is asked for if it has to be, and the form then goes on.</summary>
+    /// <summary>Maps a form that may need a password. The form is resumed after the password is entered.</summary>
     public void Post(string pattern, Need need, Func<Visit, Task<IResult>> answer) => MapPost(pattern, Form, SignedIn(need, answer));
 
     /// <summary>A form that revokes a credential. It needs a password, and is served also by an overloaded silo.</summary>
@@ -79,7 +77,7 @@ internal sealed class PortalRoutes(
         endpoints.MapPost(pattern, Serve(answer)).WithMetadata(limits).ExcludeFromDescription();
 
     private Func<Guest, Task<IResult>> SignedIn(Need need, Func<Visit, Task<IResult>> answer) =>
-        guest => gate.PassAsync(guest, visit => AnswerAsync(visit, () => SignInGate.Demand(visit, need) is { } prompt ? Task.FromResult(prompt) : WithSharedAsync(visit, answer)));
+        guest => gate.PassAsync(guest, visit => AnswerAsync(visit, () => gate.Demand(visit, need) is { } prompt ? Task.FromResult(prompt) : WithSharedAsync(visit, answer)));
 
     private async Task<IResult> WithSharedAsync(Visit visit, Func<Visit, Task<IResult>> answer)
     {
@@ -101,7 +99,7 @@ internal sealed class PortalRoutes(
         {
             if (checksOrigin && FormOrigin.IsForeign(http.Request))
                 return guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-site");
-            await guest.ReadFormAsync(async () => (await sessions.FindAsync(guest)).Visit?.Subscriber.Id);
+            await guest.ReadFormAsync(() => gate.FindSubscriberAsync(guest));
             return await answer(guest);
         });
         await result.ExecuteAsync(http);

@@ -3,8 +3,6 @@ using OrleansPim.Client.Sharing;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
 using OrleansPim.Pages;
-using OrleansPim.Portal.Feeds;
-using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Frame;
 

@@ -2,6 +2,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Portal.Changes;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 

@@ -2,7 +2,6 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Portal.Frame;
-using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.History;

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.WebUtilities;
 using NodaTime.Text;
 using OrleansPim.Contracts.History;
+using OrleansPim.Portal.Changes;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.History;

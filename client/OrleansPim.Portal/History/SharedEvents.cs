@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.History;
+using OrleansPim.Portal.Changes;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.History;

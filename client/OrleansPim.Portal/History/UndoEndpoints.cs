@@ -3,24 +3,22 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
+using OrleansPim.Portal.Changes;
 using OrleansPim.Portal.Frame;
-using OrleansPim.Portal.Invitations;
 
 namespace OrleansPim.Portal.History;
 
 /// <summary>Takes changes back, and says what came of it.</summary>
 internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortalArea
 {
-    public const string BringBack = "/history/bring-back", OnPurpose = "/history/on-purpose";
-
     // The fields that name an undo; a preview repeats them.
     private static readonly string[] UndoFields = ["changes", Undo.RunsField, "choice", "change", "only", "anyway"];
 
     public void Map(PortalRoutes routes)
     {
         routes.Post(Undo.OfHistory, UndoAsync);
-        routes.Post(BringBack, BringBackAsync);
-        routes.Post(OnPurpose, SettleAsync);
+        routes.Post(WipeOffer.BringBack, BringBackAsync);
+        routes.Post(WipeOffer.OnPurpose, SettleAsync);
     }
 
     private static string BackOf(Visit visit) => SeeOther.Local(visit.Field("back"), "/history");
@@ -46,7 +44,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         var isOnPurpose = visit.Field("undo").Length == 0;
         await visit.Subscriber.History.SettleDeletionsAsync(
             visit.Request, visit.Author, [.. DeletionsOf(visit).Select(deletion => deletion.Before)], isOnPurpose, visit.Cancellation);
-        var undo = new Undo(OnPurpose, new Dictionary<string, string> { ["deletions"] = visit.Field("deletions"), ["undo"] = "1" });
+        var undo = new Undo(WipeOffer.OnPurpose, new Dictionary<string, string> { ["deletions"] = visit.Field("deletions"), ["undo"] = "1" });
         return isOnPurpose ? visit.Done(BackOf(visit), visit.Words["history.wipe.noted"], undo, visit.Words["history.wipe.noted.text"]) : new SeeOther(BackOf(visit));
     }
 

@@ -1,4 +1,4 @@
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;

@@ -2,6 +2,7 @@ using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Pages;
+using OrleansPim.Portal.Calendars;
 
 namespace OrleansPim.Portal.Invitations;
 

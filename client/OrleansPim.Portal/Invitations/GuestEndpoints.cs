@@ -1,9 +1,8 @@
-using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Pages;
-using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 
@@ -27,7 +26,7 @@ internal sealed class GuestEndpoints(ItemWriter writer) : IPortalArea
     private static CollectionId CalendarOf(Visit visit) => new(Kind, visit.Route("collection"));
 
     private static string PageOf(Visit visit) =>
-        ItemAddress.Of(CalendarOf(visit), new ItemName(visit.Route("item"))) + ItemAddress.OfInstance(EventEndpoints.InstanceOf(visit));
+        ItemAddress.Of(CalendarOf(visit), new ItemName(visit.Route("item"))) + ItemAddress.OfInstance(ItemAddress.InstanceOf(visit));
 
     private static IResult NotSent(Visit visit, string text) =>
         visit.Tell(PageOf(visit), new Notice(visit.Words["guests.not-sent"], text, null) { Kind = "wrong" });
@@ -37,7 +36,7 @@ internal sealed class GuestEndpoints(ItemWriter writer) : IPortalArea
         var (answer, back) = (AnswerButtons.Read(visit), SeeOther.Local(visit.Field("back"), PageOf(visit)));
         if (await CalendarOwner.FindAsync(visit, CalendarOf(visit)) is not { User: not null } owner)
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.refused");
-        var instance = visit.Field("which") == "one" ? EventEndpoints.InstanceOf(visit) : null;
+        var instance = visit.Field("which") == "one" ? ItemAddress.InstanceOf(visit) : null;
         byte[]? before = null;
 
         // An answer holds only for the time that the guest has seen.

@@ -6,7 +6,7 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
-using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 

@@ -1,6 +1,6 @@
+using OrleansPim.Portal.Changes;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
-using OrleansPim.Portal.History;
 
 namespace OrleansPim.Portal.Invitations;
 

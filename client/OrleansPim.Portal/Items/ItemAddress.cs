@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
@@ -24,4 +25,8 @@ internal static class ItemAddress
 
     /// <summary>The bytes of a photo; with <c>?size=</c> its thumbnail.</summary>
     public static string OfFile(CollectionId folder, ItemName name) => $"/photo/{HrefCodec.EncodePath($"{folder.Name}/{name}".TrimStart('/'))}";
+
+    /// <summary>The instance of a series that the request's URL names, if any.</summary>
+    public static DateTime? InstanceOf(Visit visit) =>
+        DateTime.TryParseExact(visit.Query("at"), InstanceFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var name) ? name : null;
 }

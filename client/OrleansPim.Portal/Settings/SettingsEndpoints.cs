@@ -86,7 +86,7 @@ internal sealed class SettingsEndpoints(
     // By way of a link, whose page gives the same password to a second click: with the first one, who asks here stops owning the account.
     private static async Task<IResult> MakePasswordAsync(Visit visit) =>
         (await visit.Access().MakeLinkAsync(new LinkRequest(LinkPurpose.Account, visit.Device), visit.Cancellation)).Link is { } link
-            ? LinkEndpoints.Open(visit, link, remembers: visit.Session.FindBrowser(visit.Info)?.Device == visit.Device)
+            ? OneTimeLinks.Open(visit, link, remembers: visit.Session.FindBrowser(visit.Info)?.Device == visit.Device)
             : visit.Trouble(StatusCodes.Status403Forbidden, "trouble.refused");
 
     private static async Task<IResult> MakeCodesAsync(Visit visit) =>
@@ -119,7 +119,7 @@ internal sealed class SettingsEndpoints(
     private async Task<IResult> OpenBookmarkAsync(Guest guest)
     {
         var header = guest.Http.Request.Headers.Authorization.ToString();
-        if (header.Length == 0 && PortalExtensions.IsBrowser(guest.Http.Request))
+        if (header.Length == 0 && Guest.IsBrowser(guest.Http.Request))
             return new SeeOther("/");
         try
         {

@@ -4,7 +4,6 @@ using OrleansPim.Pages;
 using OrleansPim.Portal.Collections;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
-using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Shares;
 

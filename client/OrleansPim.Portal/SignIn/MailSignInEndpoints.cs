@@ -64,7 +64,7 @@ internal sealed class MailSignInEndpoints(PimClient client, Sessions sessions, L
         // A silo before 0.5.0 may name no owner. There is then no password to bind a session to, so the subscriber gets a new one too.
         var request = new LinkRequest(LinkPurpose.Account, signIn.Owner?.Id ?? DeviceId.Administration);
         return (await subscriber.Access.MakeLinkAsync(request, guest.Cancellation)).Link is { } link
-            ? LinkEndpoints.Open(guest, link, remembers: guest.Field(Sessions.RememberField).Length > 0)
+            ? OneTimeLinks.Open(guest, link, remembers: guest.Field(Sessions.RememberField).Length > 0)
             : Over(guest);
     }
 }

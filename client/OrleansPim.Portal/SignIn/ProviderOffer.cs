@@ -26,6 +26,3 @@ internal sealed record ProviderOffer(string Name, bool IsRequired)
             throw new ProviderRequiredException();
     }
 }
-
-/// <summary>A request uses a way into the portal that is turned off.</summary>
-internal sealed class ProviderRequiredException() : Exception("The portal accepts only sign-ins through the identity provider.");

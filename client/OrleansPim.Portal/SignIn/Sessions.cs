@@ -15,10 +15,8 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
     /// <summary>The box that asks to remember the browser.</summary>
     public const string RememberField = "remember";
 
-    /// <summary>How long somebody stays signed in.</summary>
-    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);
-
-    private static readonly Cookie SessionCookie = new("pim", "session", Lifetime), BrowserCookie = new("pim-browser", "browser", RememberedBrowser.Lifetime);
+    private static readonly Cookie SessionCookie = new("pim", "session", Session.Lifetime);
+    private static readonly Cookie BrowserCookie = new("pim-browser", "browser", RememberedBrowser.Lifetime);
 
     /// <summary>Signs a browser in with a password that was found right a moment ago.</summary>
     /// <param name="guest">Who gets the cookie.</param>

@@ -7,28 +7,12 @@ using OrleansPim.Portal.Messages;
 
 namespace OrleansPim.Portal.SignIn;
 
-/// <summary>What a form needs of whoever sends it.</summary>
-internal enum Need
-{
-    /// <summary>To be signed in.</summary>
-    Session,
-
-    /// <summary>To have entered a password, or authenticated at the identity provider, within <see cref="SignInGate.Freshness"/>.</summary>
-    Password,
-
-    /// <summary>The same, with a password that owns the account.</summary>
-    Owner,
-
-    /// <summary>The same, and not by a sign-in link. A subscriber without a password would be locked out when the session ends with the old address.</summary>
-    OwnerPassword,
-}
-
 /// <summary>Stands before every page of an account, and asks for a password where one is needed.</summary>
 /// <remarks>
 /// A form that comes too late is not lost: the sign-in form carries it in one field, goes to the same address, and is taken off again here. So it needs no memory, and
 /// reaches any gateway.
 /// </remarks>
-internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sessions, RequestCredentials credentials)
+internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sessions, RequestCredentials credentials) : ISignInGate
 {
     /// <summary>The field that carries a form.</summary>
     public const string KeptField = "kept-form";
@@ -41,9 +25,6 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
 
     /// <summary>The parameter that makes the sign-in page offer to sign out of the identity provider too.</summary>
     public const string SignedOutParameter = "signed-out";
-
-    /// <summary>How long ago a password may have been entered for a change of devices or of the account.</summary>
-    public static readonly TimeSpan Freshness = TimeSpan.FromMinutes(10);
 
     /// <summary>Lets somebody through who is signed in, or signs in with this request.</summary>
     /// <exception cref="OtherAccountException">The form was made for somebody else.</exception>
@@ -74,6 +55,10 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
         var next = HttpMethods.IsPost(guest.Http.Request.Method) ? guest.Http.Request.GetTypedHeaders().Referer is { IsAbsoluteUri: true } page ? page.PathAndQuery : "/" : guest.Here;
         return new SeeOther($"/sign-in?next={Uri.EscapeDataString(next)}{(end == SessionEnd.AddressChanged ? $"&{AddressChangedParameter}=1" : null)}");
     }
+
+    public async Task<SubscriberId?> FindSubscriberAsync(Guest guest) => (await sessions.FindAsync(guest)).Visit?.Subscriber.Id;
+
+    IResult? ISignInGate.Demand(Visit visit, Need need) => Demand(visit, need);
 
     /// <summary>The page that asks for what is lacking, and then goes on with the form; <see langword="null"/> if nothing is.</summary>
     public static IResult? Demand(Visit visit, Need need) =>

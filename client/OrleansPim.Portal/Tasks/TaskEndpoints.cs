@@ -2,7 +2,7 @@ using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Pages;
-using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 

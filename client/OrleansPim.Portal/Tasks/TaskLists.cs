@@ -1,4 +1,4 @@
-using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Collections;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;

@@ -1,4 +1,4 @@
-using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Calendars;
 
 namespace OrleansPim.Portal.Tasks;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansPim.Client.Sharing;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Contacts;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;

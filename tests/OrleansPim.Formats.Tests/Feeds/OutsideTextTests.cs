@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansPim.Formats;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.Feeds;
-using OrleansPim.Formats.ForeignFiles;
 
 namespace OrleansPim.Tests.Formats.Feeds;
 

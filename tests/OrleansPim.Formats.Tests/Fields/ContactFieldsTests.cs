@@ -1,5 +1,4 @@
 using System.Text;
-using OrleansPim.Formats;
 using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Tests.Formats.Fields;

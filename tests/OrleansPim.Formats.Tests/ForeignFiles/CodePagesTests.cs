@@ -1,5 +1,5 @@
 using System.Text;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Tests.Formats.ForeignFiles;
 

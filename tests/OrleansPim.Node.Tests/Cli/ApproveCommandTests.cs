@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
-using OrleansPim.Cli.Commands;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Client.Administration;
 using OrleansPim.Tests.Silo;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Cli.Commands;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Cli.Commands;
+using OrleansPim.Cli.Output;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Access;

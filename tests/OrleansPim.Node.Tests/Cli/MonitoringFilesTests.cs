@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using OrleansPim.Cli.Monitoring;
+using OrleansPim.Cli.Processes;
 using OrleansPim.Tests.Silo;
 using OrleansPim.Tests.Tidy;
 

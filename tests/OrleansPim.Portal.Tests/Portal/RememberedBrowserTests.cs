@@ -1,5 +1,6 @@
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.SignIn;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
@@ -20,14 +21,14 @@ public sealed class RememberedBrowserTests(AccountHost host)
         var phone = await host.Gateway.NewPhoneAsync();
         using FormClient remembered = await RememberAsync(phone), other = await host.Gateway.SignInAsync(phone);
 
-        host.Pass(Sessions.Lifetime);
+        host.Pass(Session.Lifetime);
 
         Assert.Equal((true, false), (await IsSignedInAsync(remembered), await IsSignedInAsync(other)));
         var asked = await remembered.PressAsync(await remembered.GetAsync("/settings"), "Create codes");
         Assert.StartsWith("Please enter your password again", asked.Text, StringComparison.Ordinal);
         var codes = await remembered.PressAsync(asked, "Sign in and continue", ("password", phone.Password));
         Assert.StartsWith("Recovery codes", codes.Text, StringComparison.Ordinal);
-        host.Pass(Sessions.Lifetime);
+        host.Pass(Session.Lifetime);
         Assert.Contains("Remembered until", (await remembered.GetAsync("/devices")).Text, StringComparison.Ordinal);
     }
 
@@ -88,7 +89,7 @@ public sealed class RememberedBrowserTests(AccountHost host)
         var asked = await browser.PressAsync(await browser.GetAsync("/settings"), "Create codes");
         await browser.PressAsync(asked, "Sign in and continue", ("password", first.Password));
 
-        host.Pass(Sessions.Lifetime);
+        host.Pass(Session.Lifetime);
 
         Assert.Contains("Signed in with “Tablet”", (await browser.GetAsync("/devices")).Text, StringComparison.Ordinal);
     }
@@ -100,7 +101,7 @@ public sealed class RememberedBrowserTests(AccountHost host)
         using var browser = await RememberAsync(ann);
         await browser.SignInAsync(bob.Subscriber.Value, bob.Password!);
 
-        host.Pass(Sessions.Lifetime);
+        host.Pass(Session.Lifetime);
 
         Assert.False(await IsSignedInAsync(browser));
     }
@@ -112,7 +113,7 @@ public sealed class RememberedBrowserTests(AccountHost host)
 
         await browser.PressAsync(await browser.PressAsync(await browser.GetAsync("/settings"), "Create new password"), "Show my new password");
 
-        host.Pass(Sessions.Lifetime);
+        host.Pass(Session.Lifetime);
         Assert.True(await IsSignedInAsync(browser));
     }
 

@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Portal.SignIn;
+using OrleansPim.Portal.Frame;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
@@ -96,7 +96,7 @@ public sealed class SignInTests(AccountHost host)
         using var first = await host.Gateway.SignInAsync(phone);
         using var without = new FormClient(host.Gateway.Address);
         var (browser, form) = (hasCookie ? first : without, await first.GetAsync("/settings"));
-        host.Pass(Sessions.Lifetime);
+        host.Pass(Session.Lifetime);
 
         var asked = await browser.PressAsync(form, "Save", ("name", Name));
         Assert.StartsWith("Please sign in again What you entered is kept", asked.Text, StringComparison.Ordinal);
@@ -117,7 +117,7 @@ public sealed class SignInTests(AccountHost host)
         if (signsOut)
             await browser.PressAsync(form, "Sign out");
         else
-            host.Pass(Sessions.Lifetime);
+            host.Pass(Session.Lifetime);
 
         var page = await browser.PressAsync(await browser.PressAsync(form, "Save", ("name", "Ann")), "Sign in and continue", ("user", bob.Subscriber.Value), ("password", bob.Password));
 
@@ -148,7 +148,7 @@ public sealed class SignInTests(AccountHost host)
         var phone = await host.Gateway.NewPhoneAsync();
         var tablet = await host.AddAsync(phone, "Tablet");
         using var browser = await host.Gateway.SignInAsync(phone);
-        host.Pass(SignInGate.Freshness);
+        host.Pass(Session.Freshness);
 
         var asked = await browser.PressAsync(await browser.GetAsync("/devices"), "Sign out: Tablet");
         Assert.StartsWith("Please enter your password again", asked.Text, StringComparison.Ordinal);

@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansPim.Client.Invitations;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Rfc3253Reports;
 using OrleansPim.Gateway.Dav.Rfc6638Scheduling;

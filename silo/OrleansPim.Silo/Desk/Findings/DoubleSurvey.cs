@@ -1,7 +1,6 @@
 using OrleansPim.Client;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Formats;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Pages;
 using OrleansPim.Silo.Desk.Frame;

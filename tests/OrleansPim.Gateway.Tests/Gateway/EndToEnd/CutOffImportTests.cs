@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

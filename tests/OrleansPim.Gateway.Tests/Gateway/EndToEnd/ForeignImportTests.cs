@@ -3,7 +3,7 @@ using System.IO.Compression;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.TestKit.Phones;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;

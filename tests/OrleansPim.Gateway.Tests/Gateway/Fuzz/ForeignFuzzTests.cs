@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansPim.Formats;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Tests.Gateway.EndToEnd;

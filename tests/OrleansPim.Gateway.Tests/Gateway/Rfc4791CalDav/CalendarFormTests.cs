@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Formats.Scheduling;
 using OrleansPim.Gateway.Dav.Rfc4791CalDav;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

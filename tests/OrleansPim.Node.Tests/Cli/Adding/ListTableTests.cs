@@ -3,7 +3,7 @@ using OrleansPim.Cli;
 using OrleansPim.Cli.Adding;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli.Adding;

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.SignIn;
 using OrleansPim.Tests.Browser;
 
@@ -23,7 +24,7 @@ public sealed class ProviderJourneyTests(ProviderHost host, SharedChromium chrom
         await InspectAsync("provider-cancelled");
         await LogInAsync(login, "Add a phone");
 
-        host.Ahead = SignInGate.Freshness;
+        host.Ahead = Session.Freshness;
         await user.PressAsync("Show QR code");
         host.Ahead = TimeSpan.Zero;
         await InspectAsync("provider-again");

@@ -6,6 +6,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Contracts.Traffic;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.SignIn;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Identity;
@@ -121,7 +122,7 @@ public sealed class ProviderSignInTests
     {
         using var user = NewUser((await _host.NewPersonAsync()).Login);
         await user.SignInAsync();
-        _host.Ahead = SignInGate.Freshness;
+        _host.Ahead = Session.Freshness;
         var prompt = await user.PressAsync(await user.GetAsync("/devices/add"), "Show QR code", ("name", "Tablet"));
         Assert.StartsWith("Please confirm that it is you", prompt.Text, StringComparison.Ordinal);
 

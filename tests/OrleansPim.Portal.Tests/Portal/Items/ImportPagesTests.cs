@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Charsets;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Portal.Import;
 using OrleansPim.TestKit.Browser;

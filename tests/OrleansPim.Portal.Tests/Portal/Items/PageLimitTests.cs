@@ -6,6 +6,7 @@ using OrleansPim.Contracts.Items;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Calendars;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Portal.Items;

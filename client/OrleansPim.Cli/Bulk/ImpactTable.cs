@@ -1,0 +1,72 @@
+using System.Globalization;
+using OrleansPim.Cli.Output;
+using OrleansPim.Client.Administration;
+using Spectre.Console;
+
+namespace OrleansPim.Cli.Bulk;
+
+/// <summary>Prints an impact report for people.</summary>
+internal static class ImpactTable
+{
+    private const string Lacks = "Every subscriber is missing this replica until the region is complete again.";
+
+    public static void Print(Printer printer, ImpactReport report)
+    {
+        if (report.Subscribers.Count > 0)
+            printer.Show(TableOf(report));
+        foreach (var region in report.Regions?.Regions ?? [])
+        {
+            if (!ImpactReport.IsWhole(region))
+                printer.Line($"Region {region.Name}: {StateOf(region)}");
+            if (region.Diagnosis is { IsHealthy: false } diagnosis)
+                DiagnosisText.Print(printer, region.Name, diagnosis);
+        }
+
+        printer.Line(string.Create(
+            CultureInfo.InvariantCulture,
+            $"Subscribers checked: {report.Checked:N0} in {report.Seconds:0.0} s; "
+            + $"{report.Held:N0} on hold, {report.UnderReplicated:N0} under-replicated, {report.Unknown:N0} unknown."));
+        if (report.Regions?.Restoring is { } restoring)
+            printer.Line($"{StatusTable.Describe(restoring)} Subscribers that are not restored yet are not listed here.");
+        if (report.Incomplete > 0)
+            printer.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers with data missing from all regions: {report.Incomplete:N0}."));
+        foreach (var one in report.Subscribers.Where(one => one.State is AffectedSubscriber.Incomplete or AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead))
+            printer.Line($"{one.Id}: {one.Detail}");
+        if (report.Held > 0)
+        {
+            var missing = report.Subscribers.Any(one => one is { State: AffectedSubscriber.Held, MayBeMissing: not null })
+                ? string.Create(CultureInfo.InvariantCulture, $"at most {report.MayBeMissing:N0}, for the subscribers on hold whose loss is known")
+                : "unknown for all subscribers on hold";
+            printer.Line($"Acknowledged changes missing: {missing}. Their devices get 503 and keep their local copies.");
+        }
+    }
+
+    private static Table TableOf(ImpactReport report)
+    {
+        var table = new Table().Border(TableBorder.Rounded)
+            .AddColumns("Subscriber", "State", "Since", "Changes here", "Seen elsewhere", "Missing at most", "Reported by", "Missing in");
+        foreach (var one in report.Subscribers.OrderBy(one => one.State, StringComparer.Ordinal).ThenBy(one => one.Id, StringComparer.Ordinal))
+        {
+            table.AddRow(
+                new Text(one.Id),
+                new Text(one.Reason is null ? one.State : $"{one.State}: {one.Reason}", new Style(one.State == AffectedSubscriber.Held ? Color.Red : Color.Yellow)),
+                new Text(one.Since is { } since ? $"{since.UtcDateTime:u}" : "-"),
+                Number(one.Sequence),
+                Number(one.Witnessed),
+                Number(one.MayBeMissing),
+                new Text(one.Devices.Count > 0 ? string.Join(", ", one.Devices) : one.Witnessed is null ? "-" : "the node"),
+                new Text(one.MissingIn.Count > 0 ? string.Join(", ", one.MissingIn) : "-"));
+        }
+
+        return table;
+    }
+
+    private static string StateOf(RegionReport region) => (region.Available, region.HasVote) switch
+    {
+        (false, _) => $"is not responding. {Lacks}",
+        (_, false) => $"{(region.Quarantined ? "is quarantined" : "has no vote")}. {Lacks}",
+        _ => "may be incomplete. After a start or a missed write, it is compared with the other regions. Try again when pim status reports healthy.",
+    };
+
+    private static Text Number(long? value) => new(value is { } number ? number.ToString("N0", CultureInfo.InvariantCulture) : "-");
+}

@@ -1,0 +1,40 @@
+using OrleansPim.Cli.Output;
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Cli.Bulk;
+
+/// <summary>To whom one release wrote.</summary>
+/// <param name="Release">As it names itself.</param>
+/// <param name="Checked">How many subscribers were looked at.</param>
+/// <param name="Subscribers">Those, each with this release alone.</param>
+/// <param name="Unknown">Of whom nothing could be told.</param>
+internal sealed record ReleaseReach(
+    string Release, long Checked, IReadOnlyList<SubscriberReleases> Subscribers, IReadOnlyList<SubscriberReleases> Unknown)
+{
+    /// <summary>Finds them among all subscribers.</summary>
+    /// <exception cref="CliException">Nobody ever got anything from a release of that name: it may be shortened, or misspelt.</exception>
+    public static async Task<ReleaseReach> CollectAsync(
+        AdministrationClient client, string release, string? since, Printer? printer, CancellationToken cancellationToken)
+    {
+        var (count, reached, unknown) = (0L, new List<SubscriberReleases>(), new List<SubscriberReleases>());
+        await foreach (var subscriber in ReleaseWalk.RunAsync(client, since, printer, cancellationToken).ConfigureAwait(false))
+        {
+            count++;
+            var own = subscriber.Releases.Where(one => one.Release == release).ToArray();
+            if (subscriber.Detail is not null)
+                unknown.Add(subscriber);
+            else if (own.Length > 0)
+                reached.Add(subscriber with { Releases = own });
+        }
+
+        if (reached.Count + unknown.Count == 0)
+        {
+            throw new CliException(
+                ExitCode.NotFound,
+                $"Version {release} did not write to any subscriber{(since is null ? "" : $" since {since}")} ({count} checked). "
+                + $"Run `pim release list` for the full version names.");
+        }
+
+        return new ReleaseReach(release, count, reached, unknown);
+    }
+}

@@ -1,0 +1,53 @@
+using OrleansPim.Cli.Output;
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Cli.Bulk;
+
+/// <summary>What was brought back after a bad release.</summary>
+/// <param name="Release">As it names itself.</param>
+/// <param name="Reverted">Subscriber by subscriber; each says how to undo it.</param>
+/// <param name="Failures">Who could not be helped now, and why.</param>
+internal sealed record RevertRun(string Release, IReadOnlyList<RevertReport> Reverted, IReadOnlyList<string> Failures)
+{
+    /// <summary>Reverts the release for these subscribers, or for all to whom it wrote or may have written; one that fails does not stop the others.</summary>
+    public static async Task<RevertRun> RunAsync(
+        AdministrationClient client, string release, string? since, string? until, IReadOnlyList<string> ids, Printer? printer, CancellationToken cancellationToken)
+    {
+        if (ids.Count == 0)
+        {
+            var reach = await ReleaseReach.CollectAsync(client, release, since, printer, cancellationToken).ConfigureAwait(false);
+            ids = [.. reach.Subscribers.Concat(reach.Unknown).Select(subscriber => subscriber.Id)];
+        }
+
+        var run = await ListRun<RevertReport>.RunAsync(client, ids, isDryRun: false, RevertAsync, printer, cancellationToken).ConfigureAwait(false);
+        return new RevertRun(release, run.Done, run.Failures);
+
+        async Task<IReadOnlyList<SubscriberOutcome<RevertReport>>> RevertAsync(AdministrationClient node, IReadOnlyList<string> some, CancellationToken stop)
+        {
+            try
+            {
+                return await node.RevertAsync(some, release, since, until, stop).ConfigureAwait(false);
+            }
+            catch (AdministrationException exception) when (exception.Error == AdministrationError.NotFound)
+            {
+                // Silos of an older release took the place of the bad ones, and revert for one subscriber at a time.
+                var outcomes = new List<SubscriberOutcome<RevertReport>>();
+                foreach (var id in some)
+                    outcomes.Add(await RevertOneAsync(id).ConfigureAwait(false));
+                return outcomes;
+            }
+        }
+
+        async Task<SubscriberOutcome<RevertReport>> RevertOneAsync(string id)
+        {
+            try
+            {
+                return new SubscriberOutcome<RevertReport>(id, await client.RevertAsync(id, release, since, until, cancellationToken).ConfigureAwait(false), Failure: null);
+            }
+            catch (AdministrationException exception) when (exception.Error is not (AdministrationError.Denied or AdministrationError.Unreachable))
+            {
+                return new SubscriberOutcome<RevertReport>(id, Report: null, exception.Message);
+            }
+        }
+    }
+}

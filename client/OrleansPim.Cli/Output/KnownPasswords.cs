@@ -1,0 +1,119 @@
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Cli.Output;
+
+/// <summary>A device whose password an operator was shown.</summary>
+/// <param name="Id">Whose it is.</param>
+/// <param name="Device">Its label.</param>
+/// <param name="CreatedAt">When the password was made.</param>
+/// <param name="LastUsedAt">When it was used last, if that is known.</param>
+/// <param name="IsFirst">Whether it came with the account or through its setup link, so that the subscriber may have no other.</param>
+internal sealed record KnownPassword(string Id, string Device, DateTimeOffset CreatedAt, DateTimeOffset? LastUsedAt, bool IsFirst);
+
+/// <summary>The passwords that one operator made and that still work, from the trail of orders.</summary>
+/// <param name="Name">Who.</param>
+/// <param name="Devices">Those that were found.</param>
+/// <param name="Unknown">Subscribers for whom this person made one, and who cannot be looked at now.</param>
+/// <remarks>
+/// An order is noted down before it is done, also if it then fails, and a label may have been given anew since. So the maker of a device is whoever
+/// ordered it nearest to the moment at which it was made.
+/// </remarks>
+internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> Devices, IReadOnlyList<string> Unknown)
+{
+    private const string AddsList = "add the subscribers of the list ";
+    private const string ShowsLink = "show a link for ";
+    private const string MailsLink = "mail a link for ";
+    private const string ReissuesLink = "make a new link for the account";
+    private const string ChangesProfile = "change the profile";
+    private const string AddsDevice = "make a password for the device ";
+    private const string AddsSubscriber = "add the subscriber";
+
+    /// <summary>How far apart an order and its device may be, by the clocks of two machines.</summary>
+    private static readonly TimeSpan Nearness = TimeSpan.FromMinutes(5);
+
+    /// <summary>How long after it was shown at the desk a link may become a device.</summary>
+    private static readonly TimeSpan LinkLifetime = TimeSpan.FromDays(1) + Nearness;
+
+    /// <summary>Lists of new subscribers that this person added: the trail does not name who is on them.</summary>
+    public IReadOnlyList<string> Lists { get; init; } = [];
+
+    /// <summary>When this person was first shown a one-time link; <see langword="null"/> if never.</summary>
+    public DateTimeOffset? LinksSince { get; init; }
+
+    /// <summary>Reads all orders, and looks at each subscriber for whom this person made a password.</summary>
+    /// <exception cref="AdministrationException">The orders cannot be read.</exception>
+    public static async Task<KnownPasswords> FindAsync(AdministrationClient client, string name, CancellationToken cancellationToken)
+    {
+        var (found, unknown) = (new List<KnownPassword>(), new List<string>());
+        var orders = await ReadOrdersAsync(client, cancellationToken).ConfigureAwait(false);
+        var makings = orders.SelectMany(order => order.For.Select(id => new Making(id, order.What, order.By, order.At)));
+        foreach (var about in makings.GroupBy(order => order.Id).Where(about => about.Any(order => order.By == name)).OrderBy(about => about.Key, StringComparer.Ordinal))
+        {
+            try
+            {
+                var subscriber = await client.GetSubscriberAsync(about.Key, cancellationToken).ConfigureAwait(false);
+                var isSetUp = MayHaveSetUp(about, subscriber.Devices, subscriber.CreatedAt, name);
+                found.AddRange(
+                    from device in subscriber.Devices
+                    let isFirst = device.CreatedAt == subscriber.CreatedAt
+                    let isOfLink = isSetUp && !device.ByStaff
+                    where isOfLink || FindMaker(about, device, isFirst) == name || MayHaveRedirected(about, device, name)
+                    orderby isOfLink && IsAccountPassword(device)
+                    select new KnownPassword(about.Key, device.Device, device.CreatedAt, device.LastUsedAt, isFirst || isOfLink));
+            }
+            catch (AdministrationException exception) when (exception.Error != AdministrationError.Unreachable)
+            {
+                // An order may name somebody who never was.
+                if (exception.Error != AdministrationError.NotFound)
+                    unknown.Add(about.Key);
+            }
+        }
+
+        var lists = orders.Where(order => order.By == name && order.What.StartsWith(AddsList, StringComparison.Ordinal)).Select(order => order.What[AddsList.Length..]);
+        var links = orders.Where(order => order.By == name
+            && (order.What.StartsWith(ReissuesLink, StringComparison.Ordinal) || order.What.StartsWith(ShowsLink, StringComparison.Ordinal)));
+        return new KnownPasswords(name, found, unknown) { Lists = [.. lists.Distinct()], LinksSince = links.Min(order => (DateTimeOffset?)order.At) };
+    }
+
+    // The device that comes of a link gets its label from whoever opens it.
+    internal static string? FindMaker(IEnumerable<Making> orders, DeviceFigures device, bool isFirst)
+    {
+        // A derived password belongs to the maker of its origin, which may have had another label.
+        var made = device.StaffOriginAt ?? device.CreatedAt;
+        var ordered = orders.Where(order => MakesIt(order.What) && Distance(order) < Nearness).MinBy(Distance);
+        var shown = orders.Where(order =>
+            order.What.StartsWith(ShowsLink, StringComparison.Ordinal) && order.At < made + Nearness && Distance(order) < LinkLifetime);
+        var link = device.ByStaff ? shown.MinBy(Distance) : null;
+        return (device.StaffOriginAt is null ? ordered ?? link : new[] { ordered, link }.OfType<Making>().MinBy(Distance))?.By;
+
+        TimeSpan Distance(Making order) => (order.At - made).Duration();
+
+        bool MakesIt(string what) => device.StaffOriginAt is null
+            ? what == (isFirst ? AddsSubscriber : AddsDevice + device.Device)
+            : what.StartsWith(AddsDevice, StringComparison.Ordinal);
+    }
+
+    // A setup link exists only before the first device, and gives the account password, from which all further devices may derive.
+    // That password is the evidence, so it is listed and revoked last.
+    private static bool MayHaveSetUp(IEnumerable<Making> orders, IReadOnlyList<DeviceFigures> devices, DateTimeOffset accountCreatedAt, string name) =>
+        devices.Any(IsAccountPassword) && orders.Any(order => order.By == name && order.What.StartsWith(ReissuesLink, StringComparison.Ordinal)
+            && devices.All(device => device.CreatedAt != accountCreatedAt && device.CreatedAt > order.At - Nearness));
+
+    private static bool IsAccountPassword(DeviceFigures device) => !device.ByStaff && device.Device.StartsWith("account", StringComparison.Ordinal);
+
+    // A mailed link gives a password of staff only where staff typed the address, and the trail does not say which change of the profile that was.
+    private static bool MayHaveRedirected(IEnumerable<Making> orders, DeviceFigures device, string name) => device.ByStaff
+        && (device.StaffOriginAt ?? device.CreatedAt) is var made
+        && orders.Where(link => link.What.StartsWith(MailsLink, StringComparison.Ordinal) && link.At < made + Nearness && made < link.At + LinkLifetime)
+            .Any(link => orders.Any(order => order.What == ChangesProfile && order.By == name && order.At < link.At + Nearness));
+
+    private static ValueTask<List<OrderFigures>> ReadOrdersAsync(AdministrationClient client, CancellationToken cancellationToken) => client.Trust
+        .ListAllOrdersAsync(cancellationToken)
+        .Where(order => Array.Exists(
+            [AddsSubscriber, AddsDevice, ShowsLink, MailsLink, ReissuesLink, ChangesProfile],
+            words => order.What.StartsWith(words, StringComparison.Ordinal)))
+        .ToListAsync(cancellationToken);
+
+    /// <summary>An order that makes a password for one subscriber, or leads to one.</summary>
+    internal sealed record Making(string Id, string What, string By, DateTimeOffset At);
+}

@@ -1,0 +1,104 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+
+namespace OrleansPim.Formats.Charsets;
+
+/// <summary>The value of a property of a vCard 2.1 as text of version 3.0.</summary>
+internal static class LegacyText
+{
+    private const string Escaped = "\\;,nN";
+
+    /// <summary>Bytes as text: in the character set that the property names, otherwise in UTF-8, and what is none of that in an old one.</summary>
+    /// <param name="bytes">The bytes.</param>
+    /// <param name="charset">The name; <see langword="null"/> if there is none.</param>
+    /// <param name="old">What the file was saved in.</param>
+    public static string Decode(byte[] bytes, string? charset, Encoding old)
+    {
+        if (charset is not null && CodePages.Find(charset) is { } named && (named is not UTF8Encoding || Utf8.IsValid(bytes)))
+            return named.GetString(bytes);
+        if (IsUtf8(bytes, old))
+            return Encoding.UTF8.GetString(bytes);
+
+        // There, a stray byte is half a character, and what is beside it the other half.
+        if (IsEastern(old) && old.GetString(bytes) is var whole && whole.Count(letter => letter == '?') == bytes.Count(unit => unit == '?'))
+            return whole;
+
+        // Character by character: one stray byte must not spoil all others. In an old text, two letters may look like one of UTF-8.
+        var text = new StringBuilder(bytes.Length);
+        var (strays, others) = (0, 0);
+        for (ReadOnlySpan<byte> rest = bytes; !rest.IsEmpty;)
+        {
+            var isUtf8 = Rune.DecodeFromUtf8(rest, out var rune, out var length) == OperationStatus.Done;
+            text.Append(isUtf8 ? rune.ToString() : old.GetString(rest[..1]));
+            strays += isUtf8 ? 0 : 1;
+            others += isUtf8 && length > 1 ? 1 : 0;
+            rest = rest[(isUtf8 ? length : 1)..];
+        }
+
+        return strays > others ? old.GetString(bytes) : text.ToString();
+    }
+
+    /// <summary>Whether a text is in UTF-8. In the character sets of East Asia some words look like two letters of it each; that has three bytes for their characters.</summary>
+    /// <param name="bytes">The text.</param>
+    /// <param name="old">What the file was saved in, where it is no UTF-8.</param>
+    public static bool IsUtf8(ReadOnlySpan<byte> bytes, Encoding old) =>
+        Utf8.IsValid(bytes) && (!IsEastern(old) || bytes.IndexOfAnyInRange((byte)0xE0, (byte)0xFF) >= 0 || Ascii.IsValid(bytes) || HasAccents(bytes));
+
+    /// <summary>Whether something beyond ASCII stands beside a plain letter, as an accented one does in a name. Its property may have been in UTF-8 in whatever file.</summary>
+    private static bool HasAccents(ReadOnlySpan<byte> text)
+    {
+        while (text.IndexOfAnyInRange((byte)0x80, (byte)0xFF) is >= 0 and var begin)
+        {
+            var length = text[begin..].IndexOfAnyInRange((byte)0, (byte)0x7F) is >= 0 and var end ? end : text.Length - begin;
+            if ((begin > 0 && char.IsAsciiLetter((char)text[begin - 1])) || (begin + length < text.Length && char.IsAsciiLetter((char)text[begin + length])))
+                return true;
+            text = text[(begin + length)..];
+        }
+
+        return false;
+    }
+
+    private static bool IsEastern(Encoding old) => !old.IsSingleByte && old is not (UTF8Encoding or UnicodeEncoding or UTF32Encoding);
+
+    /// <summary>Undoes quoted-printable (RFC 2045 section 6.7). What is none stays as it is.</summary>
+    public static byte[] Unquote(byte[] value)
+    {
+        var length = 0;
+        for (var position = 0; position < value.Length; position++)
+        {
+            if (value[position] == '=' && position + 2 < value.Length
+                && byte.TryParse(value.AsSpan(position + 1, 2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var unit))
+            {
+                value[length++] = unit;
+                position += 2;
+            }
+            else
+            {
+                value[length++] = value[position];
+            }
+        }
+        return value[..length];
+    }
+
+    /// <summary>Escapes a text as version 3.0 asks for.</summary>
+    /// <remarks>Version 2.1 knows one escape, <c>\;</c>. Phones write the later ones as well, so those stay what they are.</remarks>
+    /// <param name="text">Not folded.</param>
+    /// <param name="isList">Whether a semicolon is between two parts and no text.</param>
+    public static string Escape(string text, bool isList)
+    {
+        var escaped = new StringBuilder(text.Length);
+        for (var position = 0; position < text.Length; position++)
+        {
+            var character = text[position];
+            if (character == '\\' && position + 1 < text.Length && Escaped.Contains(text[position + 1], StringComparison.Ordinal))
+                escaped.Append(character).Append(text[++position]);
+            else if (character is '\\' or ',' || (character == ';' && !isList))
+                escaped.Append('\\').Append(character);
+            else
+                escaped.Append(character);
+        }
+        return escaped.ToString();
+    }
+}

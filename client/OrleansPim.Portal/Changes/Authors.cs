@@ -1,0 +1,61 @@
+using OrleansPim.Client.Sharing;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Devices;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Messages;
+
+namespace OrleansPim.Portal.Changes;
+
+/// <summary>What the person calls those who changed something, devices that were signed out since among them.</summary>
+internal sealed class Authors(Visit visit, AccessInfo access)
+{
+    private readonly IReadOnlyList<DeviceInfo> _devices = [.. access.Devices.Concat(access.SignedOut.Select(gone => gone.Device)).DistinctBy(device => device.Id)];
+
+    /// <summary>Those by whom the history can be narrowed.</summary>
+    public IEnumerable<DeviceId> All => _devices.Select(device => device.Id).Prepend(visit.Author).Concat(InShares(visit))
+        .Concat(visit.Scheduling is null ? [] : [DeviceId.Scheduling]).Append(DeviceId.Administration);
+
+    /// <summary>The subscriber as the author in each share that they can write.</summary>
+    public static IEnumerable<DeviceId> InShares(Visit visit) =>
+        visit.Shared.Where(share => share.Link.Access != ShareAccess.Read).Select(share => SharedHistory.AuthorOf(share.Collection.Id));
+
+    public static async Task<Authors> ReadAsync(Visit visit) => new(visit, await visit.Access().GetAsync(visit.Cancellation));
+
+    /// <summary>As it stands by itself, or begins a sentence.</summary>
+    public string NameOf(DeviceId author) => NameOf(visit, _devices, author);
+
+    /// <summary>The same, as far as some devices tell.</summary>
+    public static string NameOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) => author == DeviceId.Administration ? visit.Words["history.by.staff"]
+        : author == DeletionMessenger.Author ? visit.Brand.Name
+        : author == DeviceId.Scheduling ? visit.Words["history.by.scheduling"]
+        : author == visit.Author ? visit.Words["history.by.you"]
+        : visit.FindShare(author) is { } share ? visit.Words["history.by.share", visit.NameOf(share.Collection.Id)]
+        : author.SignedInWith() is { } device ? BrowserOf(visit, devices, device)
+        : devices.FirstOrDefault(one => one.Id == author)?.NameIn(visit.Words) ?? PersonOf(visit, author) ?? author.Value;
+
+    /// <summary>The same, as the subject of a sentence. A password deletes nothing, but a device does.</summary>
+    public static string SubjectOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) =>
+        devices.FirstOrDefault(one => one.Id == author).IsInitial() ? visit.Words["history.by.initial"] : Words.Capital(NameOf(visit, devices, author));
+
+    /// <summary>Selects the text for an author, where a sentence cannot simply quote the name.</summary>
+    public static string KindOf(Visit visit, DeviceId author) => author == visit.Author ? "you"
+        : author == DeviceId.Administration ? "staff"
+        : visit.FindShare(author) is not null ? "share"
+        : author.SignedInWith() is not null ? "browser"
+        : "named";
+
+    private static string BrowserOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId device) =>
+        devices.FirstOrDefault(one => one.Id == device) switch
+        {
+            { Kind: DeviceKind.Account } => visit.Words["history.by.browser.account"],
+            _ when device == DeviceId.Provider => visit.Words["provider.author"],
+            var known when known.IsInitial() => visit.Words["history.by.browser.initial"],
+            _ => visit.Words["history.by.browser", NameOf(visit, devices, device)],
+        };
+
+    // Everybody chooses their own name, so the user name stands beside it.
+    private static string? PersonOf(Visit visit, DeviceId author) =>
+        visit.Info.Shares?.Grants.FirstOrDefault(grant => grant.WithName is not null && DeviceId.OfPerson(grant.With) == author) is { } known
+            ? $"{known.WithName} ({known.With})"
+            : author.Person();
+}
