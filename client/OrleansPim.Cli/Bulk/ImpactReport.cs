@@ -5,14 +5,14 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>Who is affected, among all subscribers.</summary>
+/// <summary>The subscribers that a failure affects.</summary>
 /// <param name="Checked">How many were looked at.</param>
 /// <param name="Held">How many are held: their phones get 503.</param>
 /// <param name="UnderReplicated">How many are served and lack in a region.</param>
-/// <param name="Unknown">Of how many it could not be told.</param>
-/// <param name="MayBeMissing">How many acknowledged changes may be missing, at most, of those of whom that can be told.</param>
-/// <param name="Seconds">How long it took.</param>
-/// <param name="Subscribers">All of them, one by one.</param>
+/// <param name="Unknown">The number of subscribers that could not be checked.</param>
+/// <param name="MayBeMissing">The most acknowledged changes that may be missing, summed over the subscribers with a known bound.</param>
+/// <param name="Seconds">The duration of the check.</param>
+/// <param name="Subscribers">The affected subscribers.</param>
 /// <param name="Regions">How the regions were when the last page was read.</param>
 internal sealed record ImpactReport(
     long Checked,

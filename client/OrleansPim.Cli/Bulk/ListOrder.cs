@@ -3,16 +3,16 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>Gives one order to a list of subscribers, in as many calls as it takes.</summary>
+/// <summary>Applies one action to a list of subscribers, in batches.</summary>
 internal static class ListOrder
 {
     /// <summary>Calls the node for one part after the other. Each call names the whole list, so that a second person approves it once.</summary>
     /// <param name="client">The node.</param>
-    /// <param name="ids">The list; in another order it is the same list.</param>
+    /// <param name="ids">The subscriber ids. Their order does not affect the approval.</param>
     /// <param name="size">How many subscribers are named in one call.</param>
     /// <param name="call">Makes one call.</param>
     /// <exception cref="AdministrationException">
-    /// A call failed. After one that was refused, the others are made all the same: whoever is to approve the list learns from them who is on it.
+    /// A call failed. The calls after a refused call are still made, so that the approver sees the whole list.
     /// </exception>
     public static async Task GiveAsync(
         AdministrationClient client, IEnumerable<string> ids, int size, Func<AdministrationClient, IReadOnlyList<string>, Task> call)
@@ -38,7 +38,7 @@ internal static class ListOrder
             throw new AdministrationException(AdministrationError.Refused, string.Join(' ', refusals));
     }
 
-    /// <summary>Names those of a list for whom nothing was done.</summary>
+    /// <summary>Lists the subscribers for whom nothing was done.</summary>
     public static string Name(IReadOnlyCollection<string> ids)
     {
         var first = ids.Min(StringComparer.Ordinal);

@@ -4,29 +4,29 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>What one command did to many subscribers. Doing it again goes on where it broke off.</summary>
-/// <typeparam name="T">What is told of each for whom something was done.</typeparam>
-/// <param name="IsDryRun">Whether it was only told what would be done.</param>
-/// <param name="Done">For whom something was done.</param>
+/// <summary>The result of one command for many subscribers. Repeating the command resumes it.</summary>
+/// <typeparam name="T">The report for one subscriber.</typeparam>
+/// <param name="IsDryRun">Whether the command only reported its plan.</param>
+/// <param name="Done">The subscribers that the command changed.</param>
 /// <param name="Unneeded">For how many nothing had to be done.</param>
-/// <param name="Failures">Who could not be helped, and why.</param>
-/// <param name="Seconds">How long it took.</param>
+/// <param name="Failures">The subscribers for whom the command failed, with the reasons.</param>
+/// <param name="Seconds">The duration of the run.</param>
 internal sealed record ListRun<T>(bool IsDryRun, IReadOnlyList<T> Done, long Unneeded, IReadOnlyList<string> Failures, double Seconds)
     where T : class
 {
-    /// <summary>How many subscribers the node is asked to treat in one call.</summary>
+    /// <summary>The number of subscribers in one call.</summary>
     public const int BatchSize = 500;
 
     /// <summary>How long one such call may take.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Treats all of them; one who cannot be helped does not stop the others.</summary>
+    /// <summary>Processes all subscribers. A failure for one subscriber does not stop the others.</summary>
     /// <param name="client">The node.</param>
-    /// <param name="ids">For whom.</param>
-    /// <param name="isDryRun">Whether it is only told what would be done.</param>
-    /// <param name="treat">Treats one batch, and tells of each in it.</param>
-    /// <param name="printer">Shows how far it is; <see langword="null"/> where nobody watches.</param>
-    /// <param name="cancellationToken">Stops it; what was done until then is told.</param>
+    /// <param name="ids">The subscriber ids.</param>
+    /// <param name="isDryRun">Whether to only report the plan.</param>
+    /// <param name="treat">Processes one batch, and returns an outcome for each subscriber.</param>
+    /// <param name="printer">Shows the progress; <see langword="null"/> for no output.</param>
+    /// <param name="cancellationToken">Stops the run. The result covers the completed batches.</param>
     public static Task<ListRun<T>> RunAsync(
         AdministrationClient client,
         IReadOnlyList<string> ids,
@@ -55,7 +55,7 @@ internal sealed record ListRun<T>(bool IsDryRun, IReadOnlyList<T> Done, long Unn
             }
             catch (Exception exception) when (exception is AdministrationException or OperationCanceledException)
             {
-                // Nobody else would fare better, and what was done so far has to be told.
+                // The remaining batches would fail too, and the completed ones must be reported.
                 var why = exception is AdministrationException ? exception.Message : "Canceled.";
                 failures.Add($"{ListOrder.Name(left)}: {why} Run the same command again to continue.");
             }
@@ -64,9 +64,9 @@ internal sealed record ListRun<T>(bool IsDryRun, IReadOnlyList<T> Done, long Unn
         }
     }
 
-    /// <summary>Prints it for people.</summary>
+    /// <summary>Prints the result as text.</summary>
     /// <param name="printer">Where.</param>
-    /// <param name="describe">Says in a line what was done for one; gets whether it was only told.</param>
+    /// <param name="describe">Describes one subscriber's report in a line. It also receives whether this is a dry run.</param>
     public void Print(Printer printer, Func<T, bool, string> describe)
     {
         foreach (var report in Done)

@@ -5,28 +5,28 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>One look at subscribers while the deployment recovers, or their release.</summary>
+/// <summary>The result of checking or releasing subscribers during a recovery.</summary>
 /// <param name="Recovery">The state of the deployment, as it was at the end.</param>
 /// <param name="Checked">How many were looked at.</param>
 /// <param name="Served">How many are served.</param>
 /// <param name="Released">How many were released by this run.</param>
 /// <param name="Waiting">How many are held only because nobody has released them.</param>
-/// <param name="MayBeMissing">How many acknowledged changes may be missing, at most, of those of whom that is known.</param>
-/// <param name="Affected">Those of whom more is known.</param>
-/// <param name="Seconds">How long it took.</param>
+/// <param name="MayBeMissing">The most acknowledged changes that may be missing, summed over the subscribers with a known bound.</param>
+/// <param name="Affected">The subscribers with a finding.</param>
+/// <param name="Seconds">The duration of the run.</param>
 internal sealed record RecoverRun(
     RecoveryReport Recovery, long Checked, long Served, long Released, long Waiting, long MayBeMissing, IReadOnlyList<AffectedSubscriber> Affected, double Seconds)
 {
-    /// <summary>Whether nobody is left whom this run was to help.</summary>
+    /// <summary>Whether no subscriber of this run is left to release.</summary>
     public bool IsDone { get; private init; }
 
-    /// <summary>Does it.</summary>
+    /// <summary>Checks or releases the subscribers.</summary>
     /// <param name="client">The node.</param>
-    /// <param name="ids">For whom; empty for everybody.</param>
-    /// <param name="releases">Whether they are released.</param>
-    /// <param name="time">Measures it.</param>
-    /// <param name="printer">Shows how far it is; <see langword="null"/> where nobody watches.</param>
-    /// <param name="cancellationToken">Stops it; the same command goes on from there.</param>
+    /// <param name="ids">The subscriber ids; empty for all subscribers.</param>
+    /// <param name="releases">Whether to release the subscribers.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="printer">Shows the progress; <see langword="null"/> for no output.</param>
+    /// <param name="cancellationToken">Stops the run. Repeating the command resumes it.</param>
     public static async Task<RecoverRun> RunAsync(
         AdministrationClient client, IReadOnlyList<string> ids, bool releases, TimeProvider time, Printer? printer, CancellationToken cancellationToken)
     {
@@ -39,7 +39,7 @@ internal sealed record RecoverRun(
             ? await run.GoAsync(client, ids, releases, static (_, _, _) => { }, cancellationToken).ConfigureAwait(false)
             : await printer.WatchAsync("subscribers", show => run.GoAsync(client, ids, releases, show, cancellationToken)).ConfigureAwait(false);
 
-        // Who could not be told of may still be waiting. Whose history is damaged in the regions stays held, and keeps nobody else from being served.
+        // An unchecked subscriber may still be waiting. A subscriber with a damaged history stays on hold, and does not prolong the recovery.
         var isComplete = ids.Count > 0 ? run.Served == run.Checked : run.Waiting == 0 && run.Affected.All(static one => one.State != AffectedSubscriber.Unknown);
         if (releases && ids.Count == 0 && isComplete)
             recovery = await client.EndRecoveryAsync(recovery.Id!.Value, cancellationToken).ConfigureAwait(false);

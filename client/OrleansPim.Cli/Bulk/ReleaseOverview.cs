@@ -6,10 +6,10 @@ namespace OrleansPim.Cli.Bulk;
 /// <summary>All releases that wrote to anybody.</summary>
 /// <param name="Checked">How many subscribers were looked at.</param>
 /// <param name="Releases">In the order of their first entries.</param>
-/// <param name="Unknown">Of whom nothing could be told.</param>
+/// <param name="Unknown">The subscribers that could not be checked.</param>
 internal sealed record ReleaseOverview(long Checked, IReadOnlyList<ReleaseTotal> Releases, IReadOnlyList<SubscriberReleases> Unknown)
 {
-    /// <summary>Adds up what all subscribers' histories say.</summary>
+    /// <summary>Sums the histories of all subscribers.</summary>
     public static async Task<ReleaseOverview> CollectAsync(
         AdministrationClient client, string? since, Printer? printer, CancellationToken cancellationToken)
     {
@@ -36,8 +36,8 @@ internal sealed record ReleaseOverview(long Checked, IReadOnlyList<ReleaseTotal>
     }
 }
 
-/// <summary>What one release wrote, to all subscribers together.</summary>
-/// <param name="Release">As it names itself.</param>
+/// <summary>The writes of one release, summed over all subscribers.</summary>
+/// <param name="Release">The release's version.</param>
 /// <param name="Subscribers">To how many subscribers.</param>
 /// <param name="Entries">How many entries.</param>
 /// <param name="FirstAt">When the first of them was made.</param>

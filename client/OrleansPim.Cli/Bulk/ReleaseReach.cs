@@ -3,16 +3,16 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>To whom one release wrote.</summary>
-/// <param name="Release">As it names itself.</param>
+/// <summary>The subscribers to whose ledgers one release wrote.</summary>
+/// <param name="Release">The release's version.</param>
 /// <param name="Checked">How many subscribers were looked at.</param>
-/// <param name="Subscribers">Those, each with this release alone.</param>
-/// <param name="Unknown">Of whom nothing could be told.</param>
+/// <param name="Subscribers">The subscribers, each with the figures of this release only.</param>
+/// <param name="Unknown">The subscribers that could not be checked.</param>
 internal sealed record ReleaseReach(
     string Release, long Checked, IReadOnlyList<SubscriberReleases> Subscribers, IReadOnlyList<SubscriberReleases> Unknown)
 {
     /// <summary>Finds them among all subscribers.</summary>
-    /// <exception cref="CliException">Nobody ever got anything from a release of that name: it may be shortened, or misspelt.</exception>
+    /// <exception cref="CliException">No ledger has an entry of that release. The name may be shortened or misspelt.</exception>
     public static async Task<ReleaseReach> CollectAsync(
         AdministrationClient client, string release, string? since, Printer? printer, CancellationToken cancellationToken)
     {

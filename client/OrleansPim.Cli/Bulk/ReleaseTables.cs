@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>Prints what releases did, for people.</summary>
+/// <summary>Prints the reports on releases as text.</summary>
 internal static class ReleaseTables
 {
     public static void PrintOverview(Printer printer, ReleaseOverview overview)
@@ -48,7 +48,7 @@ internal static class ReleaseTables
             printer.Line($"NOT DONE: {failure}");
         var items = run.Reverted.Sum(report => (long)report.Restored);
 
-        // A shortened name is that of another release, and nobody should take it for one that did no harm.
+        // A shortened name matches no entries, which must not suggest that the release did no harm.
         printer.Line(items == 0 && run.Failures.Count == 0
             ? $"Nothing to revert for version {run.Release}. It is reverted already, or replaced no item of these subscribers in that period. "
                 + "If you expected more, run `pim release list` for the full version names."

@@ -9,11 +9,11 @@ namespace OrleansPim.Cli.Bulk;
 /// <summary>Goes over all subscribers and asks which releases wrote to them.</summary>
 internal static class ReleaseWalk
 {
-    /// <summary>All subscribers, also those of whom nothing can be told now.</summary>
+    /// <summary>Reads all subscribers, including those that cannot be checked now.</summary>
     /// <param name="client">The node.</param>
     /// <param name="since">Only from this time on; <see langword="null"/> for whole histories.</param>
-    /// <param name="printer">Shows how far it is; <see langword="null"/> where nobody watches.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="printer">Shows the progress; <see langword="null"/> for no output.</param>
+    /// <param name="cancellationToken">Stops the walk.</param>
     public static async IAsyncEnumerable<SubscriberReleases> RunAsync(
         AdministrationClient client, string? since, Printer? printer, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

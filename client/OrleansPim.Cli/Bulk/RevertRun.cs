@@ -3,10 +3,10 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>What was brought back after a bad release.</summary>
-/// <param name="Release">As it names itself.</param>
-/// <param name="Reverted">Subscriber by subscriber; each says how to undo it.</param>
-/// <param name="Failures">Who could not be helped now, and why.</param>
+/// <summary>The result of reverting a bad release.</summary>
+/// <param name="Release">The release's version.</param>
+/// <param name="Reverted">A report for each subscriber, which says how to undo the revert.</param>
+/// <param name="Failures">The subscribers for whom the revert failed, with the reasons.</param>
 internal sealed record RevertRun(string Release, IReadOnlyList<RevertReport> Reverted, IReadOnlyList<string> Failures)
 {
     /// <summary>Reverts the release for these subscribers, or for all to whom it wrote or may have written; one that fails does not stop the others.</summary>

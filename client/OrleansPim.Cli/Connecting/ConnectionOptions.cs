@@ -15,7 +15,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
     /// <summary>How long one call may take.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    // The second is what a node is told itself, for whoever runs pim inside of its container.
+    // The second variable is the node's own setting, so that pim works inside the node's container.
     private static readonly string[] TokenVariables = ["PIM_ADMIN_TOKEN", "Pim__Admin__Token"];
 
     private readonly LocalService _local = new(environment.Folder);
@@ -81,7 +81,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
     }
 
     /// <summary>Where the node's administration is.</summary>
-    /// <exception cref="CliException">What was given is no address.</exception>
+    /// <exception cref="CliException">The value is not a valid address.</exception>
     public Uri Address(ParseResult parsed)
     {
         var url = parsed.GetValue(_url) ?? environment.Variable("PIM_ADMIN_URL") ?? _local.FindUrl() ?? DefaultUrl;
@@ -144,10 +144,10 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
 /// <summary>Makes the HTTP clients that reach the administration of a node.</summary>
 internal static class NodeConnection
 {
-    /// <summary>Makes one; the caller disposes it.</summary>
+    /// <summary>Creates an HTTP client, which the caller disposes.</summary>
     /// <param name="address">The administration.</param>
     /// <param name="timeout">How long one call may take.</param>
-    /// <param name="authority">A PEM file with the authorities that a node's certificate has to come from; <see langword="null"/> for those of this machine.</param>
+    /// <param name="authority">A PEM file with the trusted certificate authorities; <see langword="null"/> for the system's.</param>
     /// <exception cref="CliException">The file cannot be used.</exception>
     public static HttpClient Open(Uri address, TimeSpan timeout, string? authority) => authority is null
         ? new HttpClient { BaseAddress = address, Timeout = timeout }

@@ -3,20 +3,20 @@ using OrleansPim.Client.Administration;
 namespace OrleansPim.Cli.Output;
 
 /// <summary>A device whose password an operator was shown.</summary>
-/// <param name="Id">Whose it is.</param>
+/// <param name="Id">The subscriber id.</param>
 /// <param name="Device">Its label.</param>
 /// <param name="CreatedAt">When the password was made.</param>
 /// <param name="LastUsedAt">When it was used last, if that is known.</param>
 /// <param name="IsFirst">Whether it came with the account or through its setup link, so that the subscriber may have no other.</param>
 internal sealed record KnownPassword(string Id, string Device, DateTimeOffset CreatedAt, DateTimeOffset? LastUsedAt, bool IsFirst);
 
-/// <summary>The passwords that one operator made and that still work, from the trail of orders.</summary>
-/// <param name="Name">Who.</param>
-/// <param name="Devices">Those that were found.</param>
-/// <param name="Unknown">Subscribers for whom this person made one, and who cannot be looked at now.</param>
+/// <summary>The passwords that one operator created and that still work, according to the audit log.</summary>
+/// <param name="Name">The operator's name.</param>
+/// <param name="Devices">The devices that have such a password.</param>
+/// <param name="Unknown">The subscribers for whom the operator created a password, and who cannot be checked now.</param>
 /// <remarks>
-/// An order is noted down before it is done, also if it then fails, and a label may have been given anew since. So the maker of a device is whoever
-/// ordered it nearest to the moment at which it was made.
+/// An action is logged before it runs, even if it then fails, and a label may have been reused since. So a device is attributed to the operator
+/// whose action is closest to the device's creation time.
 /// </remarks>
 internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> Devices, IReadOnlyList<string> Unknown)
 {
@@ -31,16 +31,16 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     /// <summary>How far apart an order and its device may be, by the clocks of two machines.</summary>
     private static readonly TimeSpan Nearness = TimeSpan.FromMinutes(5);
 
-    /// <summary>How long after it was shown at the desk a link may become a device.</summary>
+    /// <summary>How long a link may be redeemed after the support desk showed it.</summary>
     private static readonly TimeSpan LinkLifetime = TimeSpan.FromDays(1) + Nearness;
 
-    /// <summary>Lists of new subscribers that this person added: the trail does not name who is on them.</summary>
+    /// <summary>The lists of new subscribers that the operator added. The audit log does not name their members.</summary>
     public IReadOnlyList<string> Lists { get; init; } = [];
 
     /// <summary>When this person was first shown a one-time link; <see langword="null"/> if never.</summary>
     public DateTimeOffset? LinksSince { get; init; }
 
-    /// <summary>Reads all orders, and looks at each subscriber for whom this person made a password.</summary>
+    /// <summary>Reads the audit log, and checks each subscriber for whom the operator created a password.</summary>
     /// <exception cref="AdministrationException">The orders cannot be read.</exception>
     public static async Task<KnownPasswords> FindAsync(AdministrationClient client, string name, CancellationToken cancellationToken)
     {
@@ -63,7 +63,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
             }
             catch (AdministrationException exception) when (exception.Error != AdministrationError.Unreachable)
             {
-                // An order may name somebody who never was.
+                // A logged action may name a subscriber that never existed.
                 if (exception.Error != AdministrationError.NotFound)
                     unknown.Add(about.Key);
             }
@@ -114,6 +114,6 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
             words => order.What.StartsWith(words, StringComparison.Ordinal)))
         .ToListAsync(cancellationToken);
 
-    /// <summary>An order that makes a password for one subscriber, or leads to one.</summary>
+    /// <summary>A logged action that creates a password, or a link to one.</summary>
     internal sealed record Making(string Id, string What, string By, DateTimeOffset At);
 }

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 
 namespace OrleansPim.Formats.Charsets;
 
-/// <summary>Gathers the words of a file that are no UTF-8, from which the character set of the program that wrote it is guessed.</summary>
+/// <summary>Collects the words of a file that are not valid UTF-8, from which the file's character set is guessed.</summary>
 internal sealed class CodePageCensus
 {
     private const int MaximumCarried = 3;
@@ -35,7 +35,7 @@ internal sealed class CodePageCensus
         var isFirst = true;
         while (await file.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is var read and > 0)
         {
-            // Two bytes for each letter are told by its begin.
+            // UTF-16 is recognized by the start of the file.
             census._isWide |= isFirst && SavedText.FindWide(buffer.AsSpan(0, read)) is not null;
             isFirst = false;
             census.Add(buffer.AsSpan(0, read));

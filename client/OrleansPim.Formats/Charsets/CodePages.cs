@@ -2,16 +2,16 @@ using System.Text;
 
 namespace OrleansPim.Formats.Charsets;
 
-/// <summary>Guesses in which character set of old programs a text was saved: the one in which its letters are those of a language, and stand where that has them.</summary>
+/// <summary>Guesses the legacy character set of a text, by how well the decoded letters and their positions fit a language.</summary>
 internal static class CodePages
 {
-    /// <summary>What a sign is worth beside a letter of the language.</summary>
+    /// <summary>The score of a symbol, relative to a letter of the language.</summary>
     public const double SignValue = 0.9;
 
-    /// <summary>How much better than the most common one another has to fit, before it is preferred.</summary>
+    /// <summary>The margin by which a character set must beat the most common one.</summary>
     private const double Doubt = 0.06;
 
-    /// <summary>How many letters, in sum, have to speak against another one before there is no doubt.</summary>
+    /// <summary>The lead, in letters, from which a guess is certain.</summary>
     private const double Evidence = 1;
 
     private static readonly (string[] Names, string[] Alphabets)[] Families =
@@ -44,12 +44,12 @@ internal static class CodePages
         }
     }
 
-    /// <summary>The most likely one.</summary>
+    /// <summary>Returns the most likely character set.</summary>
     public static Encoding Guess(CodePageCensus census) => Guess(census, out _);
 
-    /// <summary>The most likely one, and another that is hardly less likely and reads the text in another way.</summary>
-    /// <param name="census">What in a file is no UTF-8.</param>
-    /// <param name="rival">The other one; <see langword="null"/> if there is no doubt.</param>
+    /// <summary>Returns the most likely character set, and a nearly as likely one that decodes the text differently.</summary>
+    /// <param name="census">The file's words that are not valid UTF-8.</param>
+    /// <param name="rival">The second character set; <see langword="null"/> if the guess is certain.</param>
     public static Encoding Guess(CodePageCensus census, out Encoding? rival)
     {
         rival = null;
@@ -60,7 +60,7 @@ internal static class CodePages
             .OrderByDescending(one => one.Fit).ToList();
         var (best, most) = fits[0];
 
-        // Where both read the same letters, the usual one is told.
+        // If both character sets give the same letters, the usual one is returned.
         if (IsSame(census, best, Usual))
             best = Usual;
         var letters = census.Words.Sum(word => word.Count(unit => unit >= 0x80));
@@ -71,7 +71,7 @@ internal static class CodePages
     private static bool IsSame(CodePageCensus census, Encoding one, Encoding other) => census.Words.All(word => one.GetString(word) == other.GetString(word));
 }
 
-/// <summary>Tells how well words fit the alphabets of some languages in one character set.</summary>
+/// <summary>Scores how well words fit the alphabets of some languages in one character set.</summary>
 /// <remarks>
 /// An alphabet has the letters beyond ASCII, the most frequent first; those behind a bar are far more frequent in other languages. Beside the letters it counts where they
 /// stand: text in the wrong character set has capitals, quotes and foreign letters in the middle of its words.
@@ -84,16 +84,16 @@ internal static class AlphabetFit
     /// <summary>The same of an alphabet that shares no letter with ASCII.</summary>
     private const double WholeSlope = 0.25;
 
-    /// <summary>What a letter behind the bar is worth.</summary>
+    /// <summary>The score of a letter after the bar.</summary>
     private const double RareValue = 0.75;
 
-    /// <summary>What a capital is worth where one belongs.</summary>
+    /// <summary>The score of a capital in a usual position.</summary>
     private const double CapitalValue = 0.95;
 
-    /// <summary>What a letter is worth that is a capital, or none, where the other is usual.</summary>
+    /// <summary>The score of a letter whose case is unusual for its position.</summary>
     private const double MisplacedValue = 0.2;
 
-    /// <summary>What a word is worth that begins small: names and sentences do not.</summary>
+    /// <summary>The score of a word that starts in lower case, unlike names and sentences.</summary>
     private const double SmallBeginValue = 0.9;
 
     private const string Signs = "\u00A0“”„‘’‚–—…€«»°§·©®ªº´¿¡";

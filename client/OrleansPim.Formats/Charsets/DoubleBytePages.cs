@@ -2,10 +2,10 @@ using System.Text;
 
 namespace OrleansPim.Formats.Charsets;
 
-/// <summary>Tells the character sets of East Asia by their characters of daily use: two bytes make one.</summary>
+/// <summary>Recognizes the double-byte character sets of East Asia by their most frequent characters.</summary>
 internal static class DoubleBytePages
 {
-    /// <summary>What a character is worth that is common, and not in the list of those of daily use.</summary>
+    /// <summary>The score of a common character that is not among the most frequent.</summary>
     private const double CommonValue = 0.8;
 
     // In names, addresses and calendars.
@@ -67,7 +67,7 @@ internal static class DoubleBytePages
 
         public Encoding Encoding { get; }
 
-        /// <summary>What a character is worth. One alone in the middle of a plain word is none of East Asia, but may be a letter with an accent.</summary>
+        /// <summary>Scores a character. A single character inside an ASCII word is not East Asian, but may be an accented letter.</summary>
         public double ValueOf(byte first, byte second, bool isInPlainWord, bool isBesideWide) =>
             IsLetter(first, second) ? (isInPlainWord ? 1 : 0)
             : IsSign(first, second) ? CodePages.SignValue

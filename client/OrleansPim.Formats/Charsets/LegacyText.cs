@@ -10,10 +10,10 @@ internal static class LegacyText
 {
     private const string Escaped = "\\;,nN";
 
-    /// <summary>Bytes as text: in the character set that the property names, otherwise in UTF-8, and what is none of that in an old one.</summary>
+    /// <summary>Decodes bytes in the property's character set, or else as UTF-8. Invalid bytes are decoded in the legacy character set.</summary>
     /// <param name="bytes">The bytes.</param>
     /// <param name="charset">The name; <see langword="null"/> if there is none.</param>
-    /// <param name="old">What the file was saved in.</param>
+    /// <param name="old">The file's legacy character set.</param>
     public static string Decode(byte[] bytes, string? charset, Encoding old)
     {
         if (charset is not null && CodePages.Find(charset) is { } named && (named is not UTF8Encoding || Utf8.IsValid(bytes)))
@@ -40,13 +40,13 @@ internal static class LegacyText
         return strays > others ? old.GetString(bytes) : text.ToString();
     }
 
-    /// <summary>Whether a text is in UTF-8. In the character sets of East Asia some words look like two letters of it each; that has three bytes for their characters.</summary>
+    /// <summary>Whether a text is UTF-8. A double-byte East Asian word can look like two-byte UTF-8, but would have three-byte characters in UTF-8.</summary>
     /// <param name="bytes">The text.</param>
-    /// <param name="old">What the file was saved in, where it is no UTF-8.</param>
+    /// <param name="old">The file's legacy character set.</param>
     public static bool IsUtf8(ReadOnlySpan<byte> bytes, Encoding old) =>
         Utf8.IsValid(bytes) && (!IsEastern(old) || bytes.IndexOfAnyInRange((byte)0xE0, (byte)0xFF) >= 0 || Ascii.IsValid(bytes) || HasAccents(bytes));
 
-    /// <summary>Whether something beyond ASCII stands beside a plain letter, as an accented one does in a name. Its property may have been in UTF-8 in whatever file.</summary>
+    /// <summary>Whether a non-ASCII character is next to an ASCII letter, as in an accented name. Such a property may be UTF-8 in any file.</summary>
     private static bool HasAccents(ReadOnlySpan<byte> text)
     {
         while (text.IndexOfAnyInRange((byte)0x80, (byte)0xFF) is >= 0 and var begin)
@@ -62,7 +62,7 @@ internal static class LegacyText
 
     private static bool IsEastern(Encoding old) => !old.IsSingleByte && old is not (UTF8Encoding or UnicodeEncoding or UTF32Encoding);
 
-    /// <summary>Undoes quoted-printable (RFC 2045 section 6.7). What is none stays as it is.</summary>
+    /// <summary>Decodes quoted-printable (RFC 2045 section 6.7). Invalid sequences stay unchanged.</summary>
     public static byte[] Unquote(byte[] value)
     {
         var length = 0;

@@ -10,7 +10,7 @@ internal static class SavedText
     /// <summary>Room for the first lines, which show how all of them end.</summary>
     private const int StartLength = 4_096;
 
-    /// <summary>The encoding of a file that has two bytes for each letter; <see langword="null"/> if it has not.</summary>
+    /// <summary>The encoding of a UTF-16 file; <see langword="null"/> for any other file.</summary>
     /// <param name="start">Its first bytes.</param>
     public static Encoding? FindWide(ReadOnlySpan<byte> start) => start switch
     {
@@ -20,7 +20,7 @@ internal static class SavedText
     };
 
     /// <summary>A file as if it had been saved with one byte for each plain letter, and with lines that end as usual.</summary>
-    /// <param name="file">Is left open, and read from where it stands.</param>
+    /// <param name="file">The file. It is read from its current position, and left open.</param>
     /// <param name="cancellationToken">Stops the wait for its first bytes.</param>
     public static async Task<Stream> OpenAsync(Stream file, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ namespace OrleansPim.Formats.Fields;
 /// </remarks>
 internal static class Duplicates
 {
-    /// <summary>With how many of the same name or number a contact is compared: a whole company may have one.</summary>
+    /// <summary>The most contacts with the same name or number that a contact is compared with. A whole company may share a number.</summary>
     private const int MaximumCompared = 8;
 
     /// <summary>The most words of a name that are compared one by one; the rest counts as one more.</summary>

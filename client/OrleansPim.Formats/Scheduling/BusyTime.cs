@@ -4,15 +4,15 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Scheduling;
 
-/// <summary>Collects when events make somebody busy, and puts spans together that touch.</summary>
-/// <param name="range">What is of interest.</param>
-/// <param name="budget">What it may cost.</param>
+/// <summary>Collects the busy periods of events, and merges adjacent periods.</summary>
+/// <param name="range">The requested time range.</param>
+/// <param name="budget">The limit for expanding recurrences.</param>
 internal sealed class BusyTime(TimeRange range, StepBudget budget)
 {
     /// <summary>The most spans of one answer.</summary>
     public const int MaximumSpans = 10_000;
 
-    /// <summary>The most spans of an event that has more than that: what is left of it must leave room for the others.</summary>
+    /// <summary>The most spans that are kept of an event above that limit, which leaves room for other events.</summary>
     private const int RemainingSpans = 1_000;
 
     private readonly List<(DateTime Start, DateTime End)> _firm = [];
@@ -77,7 +77,7 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
             }
             Join(status == "TENTATIVE" ? tentative : firm, (start < range.Start ? range.Start : start, end > range.End ? range.End : end));
 
-            // There is no more to be known of it.
+            // No further instance of this event can be computed.
             isWhole = firm is [var only] && only == (range.Start, range.End);
             if (isWhole || firm.Count + tentative.Count > MaximumSpans)
                 break;
@@ -89,7 +89,7 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
         _isFull = _firm.Count + _tentative.Count > MaximumSpans;
     }
 
-    /// <summary>Adds a span to those of one event, which come in order: one that touches the last makes that longer.</summary>
+    /// <summary>Adds a span of one event, or extends the last span if the two touch. Spans arrive in order.</summary>
     private static void Join(List<(DateTime Start, DateTime End)> spans, (DateTime Start, DateTime End) span)
     {
         if (spans is [.., var last] && span.Start >= last.Start && span.Start <= last.End)

@@ -8,13 +8,13 @@ using OrleansPim.Portal.Items;
 namespace OrleansPim.Portal.Calendars;
 
 /// <summary>One instance of an event as lists show it.</summary>
-/// <param name="Title">What it is called.</param>
-/// <param name="Place">Where it is.</param>
-/// <param name="Start">When it begins.</param>
-/// <param name="End">When it ends; of whole days the day after the last.</param>
+/// <param name="Title">The title.</param>
+/// <param name="Place">The location.</param>
+/// <param name="Start">The start.</param>
+/// <param name="End">The end. For an all-day event, it is the day after the last.</param>
 /// <param name="Written">Its start as it is written.</param>
-/// <param name="Name">Which one of a series it is.</param>
-/// <param name="IsCancelled">Whether it was called off.</param>
+/// <param name="Name">The instance's recurrence id.</param>
+/// <param name="IsCancelled">Whether the instance is cancelled.</param>
 internal sealed record EventInstance(string Title, string Place, EventTime Start, EventTime End, ICalendarDate Written, DateTime? Name, bool IsCancelled)
 {
     /// <summary>Whether read-only shares hide it, or its details.</summary>
@@ -57,7 +57,7 @@ internal sealed record EventDigest(CollectionId Collection, ItemName Name, Event
 /// <param name="Collection">Its list.</param>
 /// <param name="Name">Its name there.</param>
 /// <param name="Version">Its tag.</param>
-/// <param name="Title">What it is called.</param>
+/// <param name="Title">The title.</param>
 /// <param name="Due">When it is due, if ever.</param>
 /// <param name="DoneAt">When it was completed, or else last changed, if it is done or cancelled; <see langword="null"/> while it is open.</param>
 internal sealed record TaskDigest(CollectionId Collection, ItemName Name, ETag Version, string Title, EventTime? Due, DateTimeOffset? DoneAt) : ItemDigest(Collection, Name)
@@ -89,7 +89,7 @@ internal sealed record TaskDigest(CollectionId Collection, ItemName Name, ETag V
         DoneAt is null && Due is { } due && (due.IsDay ? due.In(zone).Date < now.Date : due.In(zone) < now);
 }
 
-/// <summary>What is in a calendar and on no page: a note of a day, or something that is malformed, damaged or beyond the list's memory.</summary>
+/// <summary>An item that no page lists: a journal entry, or an item that is malformed, damaged or beyond the list's memory.</summary>
 internal sealed record UnlistedDigest(CollectionId Collection, ItemName Name, string? Component) : ItemDigest(Collection, Name);
 
 /// <summary>All events and tasks of a subscriber.</summary>

@@ -43,7 +43,7 @@ internal static class SameEvents
     private static EventIdentity IdentityOf(ItemDigest item) => item is EventDigest single ? single.Identity : ((SeriesDigest)item).Identity;
 }
 
-/// <summary>What tells the copies of one event in several calendars.</summary>
+/// <summary>The values that identify the copies of one event in several calendars.</summary>
 /// <param name="Uid">A hash of its UID.</param>
 /// <param name="HasOrganizer">Whether it has an organizer.</param>
 internal readonly record struct EventIdentity(Guid Uid, bool HasOrganizer)

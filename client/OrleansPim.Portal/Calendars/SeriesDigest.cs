@@ -10,7 +10,7 @@ namespace OrleansPim.Portal.Calendars;
 /// <param name="Zone">By whose clocks times without a zone are read.</param>
 /// <param name="Month">The month.</param>
 /// <param name="Instances">In no order.</param>
-/// <param name="IsIncomplete">Whether there may be more: too many, or by a rule that nobody here follows.</param>
+/// <param name="IsIncomplete">Whether instances may be missing, because there are too many or the rule is not supported.</param>
 internal sealed record SeriesMonth(string Zone, YearMonth Month, IReadOnlyList<EventInstance> Instances, bool IsIncomplete)
 {
     private const int InstanceBytes = 200;
@@ -108,7 +108,7 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
     /// <summary>Its instances around a month.</summary>
     /// <param name="zone">The reader's.</param>
     /// <param name="month">The month.</param>
-    /// <param name="budget">What all series of a page may cost.</param>
+    /// <param name="budget">The expansion budget that all series of a page share.</param>
     public SeriesMonth In(DateTimeZone zone, YearMonth month, StepBudget budget)
     {
         if (Array.Find(_months, known => known.Month == month && known.Zone == zone.Id) is { } remembered)

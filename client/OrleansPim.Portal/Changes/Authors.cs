@@ -6,12 +6,12 @@ using OrleansPim.Portal.Messages;
 
 namespace OrleansPim.Portal.Changes;
 
-/// <summary>What the person calls those who changed something, devices that were signed out since among them.</summary>
+/// <summary>The display names of the authors of changes, including devices that have been signed out.</summary>
 internal sealed class Authors(Visit visit, AccessInfo access)
 {
     private readonly IReadOnlyList<DeviceInfo> _devices = [.. access.Devices.Concat(access.SignedOut.Select(gone => gone.Device)).DistinctBy(device => device.Id)];
 
-    /// <summary>Those by whom the history can be narrowed.</summary>
+    /// <summary>The authors by which the history can be filtered.</summary>
     public IEnumerable<DeviceId> All => _devices.Select(device => device.Id).Prepend(visit.Author).Concat(InShares(visit))
         .Concat(visit.Scheduling is null ? [] : [DeviceId.Scheduling]).Append(DeviceId.Administration);
 
@@ -21,10 +21,10 @@ internal sealed class Authors(Visit visit, AccessInfo access)
 
     public static async Task<Authors> ReadAsync(Visit visit) => new(visit, await visit.Access().GetAsync(visit.Cancellation));
 
-    /// <summary>As it stands by itself, or begins a sentence.</summary>
+    /// <summary>An author's name, for use alone or at the start of a sentence.</summary>
     public string NameOf(DeviceId author) => NameOf(visit, _devices, author);
 
-    /// <summary>The same, as far as some devices tell.</summary>
+    /// <summary>An author's name, looked up in the given devices.</summary>
     public static string NameOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) => author == DeviceId.Administration ? visit.Words["history.by.staff"]
         : author == DeletionMessenger.Author ? visit.Brand.Name
         : author == DeviceId.Scheduling ? visit.Words["history.by.scheduling"]

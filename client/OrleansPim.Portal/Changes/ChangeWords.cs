@@ -36,11 +36,11 @@ internal static class ChangeWords
         return words.RichCount($"history.{tense}.{Key(first.Key)}", first.Sum(sum => sum.Count), Things(words, first.Select(sum => (sum.Kind, sum.Count))));
     }
 
-    /// <summary>What the person called the collection of a count at that time.</summary>
+    /// <summary>The name that a count's collection had at the time of the change.</summary>
     public static string Place(Visit visit, ChangeCount count) =>
         visit.FindShare(count.Collection) is null ? Place(visit, count.Collection, count.DisplayName) : visit.NameOf(count.Collection);
 
-    /// <summary>What the person called a collection while it had a display name.</summary>
+    /// <summary>The name of a collection, given its display name at that time.</summary>
     public static string Place(Visit visit, CollectionId collection, string? displayName) =>
         visit.NameOf(collection, displayName is null ? null : new Dictionary<string, string> { [Visit.DisplayName] = displayName });
 

@@ -13,7 +13,7 @@ internal interface ISignInGate
     Task<SubscriberId?> FindSubscriberAsync(Guest guest);
 }
 
-/// <summary>What a form needs of whoever sends it.</summary>
+/// <summary>The authentication that a form requires.</summary>
 internal enum Need
 {
     /// <summary>To be signed in.</summary>

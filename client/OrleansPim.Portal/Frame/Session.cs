@@ -4,13 +4,13 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Frame;
 
-/// <summary>What a cookie says.</summary>
-/// <param name="Subscriber">Whose pages they are.</param>
+/// <summary>The content of a session cookie.</summary>
+/// <param name="Subscriber">The subscriber id.</param>
 /// <param name="Device">The device whose password was given.</param>
 /// <param name="CreatedAt">When that was made.</param>
 /// <param name="Stamp">Its <see cref="DeviceInfo.Stamp"/>.</param>
 /// <param name="Since">When the password was given.</param>
-/// <param name="IsTyped">Whether somebody entered it then.</param>
+/// <param name="IsTyped">Whether the password was typed at sign-in.</param>
 internal sealed record Session(string Subscriber, string Device, DateTimeOffset CreatedAt, long Stamp, DateTimeOffset Since, bool IsTyped)
 {
     /// <summary>How long somebody stays signed in.</summary>
@@ -49,7 +49,7 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
 
     public RememberedBrowser? FindBrowser(SubscriberInfo info) => info.SignIn?.Browsers.FirstOrDefault(browser => browser.Id.Value == Browser);
 
-    /// <summary>Whether this is its device, and no other of the same label. A silo of an older release tells no stamp.</summary>
+    /// <summary>Whether a device is the session's, and not another with the same label. A silo of an older release reports no stamp.</summary>
     public bool IsOf(DeviceInfo device) =>
         device.Id.Value == Device && device.CreatedAt == CreatedAt && (device.Stamp == Stamp || device.Stamp == 0 || Stamp == 0);
 

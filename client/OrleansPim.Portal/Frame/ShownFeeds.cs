@@ -3,7 +3,7 @@ using OrleansPim.Gateway.Feeds;
 
 namespace OrleansPim.Portal.Frame;
 
-/// <summary>Finds the outside calendars that the pages show among the subscriber's own. Birthdays they have from the contacts.</summary>
+/// <summary>Finds the external calendars that pages show beside the subscriber's own. Birthdays come from the contacts instead.</summary>
 internal sealed class ShownFeeds(OutsideCalendars outside)
 {
     /// <summary>How long a page waits for a site.</summary>
@@ -36,7 +36,7 @@ internal sealed class ShownFeeds(OutsideCalendars outside)
     }
 }
 
-/// <summary>An outside calendar in the one state that a page sees of it.</summary>
+/// <summary>The version of an external calendar that one page shows.</summary>
 internal sealed record ShownFeed(CollectionInfo Collection, ICollectionSource Source)
 {
     /// <summary>Whether its events are not to be had now.</summary>

@@ -24,8 +24,8 @@ internal enum SearchGroup
 internal readonly record struct SearchHit(SearchGroup Group, ItemDigest Item, EventInstance? Instance);
 
 /// <summary>One page of search results.</summary>
-/// <param name="Hits">Those of the page.</param>
-/// <param name="Skip">How many come before it.</param>
+/// <param name="Hits">The results on this page.</param>
+/// <param name="Skip">The number of results on earlier pages.</param>
 /// <param name="Count">How many there are.</param>
 /// <param name="Unreadable">How many events and tasks could not be searched.</param>
 internal sealed record SearchView(IReadOnlyList<SearchHit> Hits, int Skip, int Count, int Unreadable)
