@@ -1,5 +1,4 @@
 using OrleansPim.Formats.Editing;
-using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client.Sharing;
 
@@ -7,7 +6,9 @@ namespace OrleansPim.Client.Sharing;
 /// Puts and deletes items in another subscriber's collection, for every front end. It protects private items, keeps each person's alarms apart, and
 /// uploads nothing for a refused request.
 /// </summary>
-/// <remarks>The grain does not parse items. So this class reads the affected items first, and binds each change to the version that it has checked.</remarks>
+/// <remarks>
+/// The grain checks the grant, but neither privacy nor alarms. So this class reads the affected items first, and binds each change to the checked version.
+/// </remarks>
 internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, SubscriberId holder, ReaderFilter filter)
 {
     /// <summary>How often the items are read again because one was changed between the read and the commit.</summary>
@@ -170,7 +171,7 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
             properties[view.ListProperty] = null;
 
         // Scheduling changes an event with an organizer a moment later, so its writer needs the tag that outlasts that.
-        ETag? sent = put.Scheduling is not null && SchedulePlanner.MayHaveOrganizer(body) ? null : RecipientView.TagOf(body);
+        ETag? sent = put.Scheduling is not null && OrganizerScan.MayHaveOrganizer(body) ? null : RecipientView.TagOf(body);
         plan.Tags[index] = tag => tag == sent ? RecipientView.TagOf(alarms.Show(body)) : RecipientView.VersionOf(tag, alarms);
         put = put with { Properties = properties.Count == 0 ? null : properties };
         return ReferenceEquals(body, next) ? put : put with { Body = body, Content = null };
