@@ -22,11 +22,11 @@ inputs_models() { files tests/models | without '\.md$'; }
 
 # These tests run the commands of some pages.
 inputs_integration() { inputs_code && files docs/internals/encryption.md; }
-inputs_packages() { inputs_code && files docs/library.md docs/tools.md docs/orleans-providers.md; }
+inputs_packages() { inputs_code && files docs/build/library.md docs/start/tools.md docs/build/orleans-providers.md; }
 inputs_kubernetes() {
     files k8s tests/kubernetes 'tests/*/RealClusterTests.cs' | without '\.md$|^k8s/drills/' &&
         files .ci/install.sh silo/OrleansPim.Silo/{Hosting,Settings} &&
-        files docs/kubernetes.md docs/disaster-recovery.md docs/reference/kubernetes-upgrade.md
+        files docs/deploy/kubernetes.md docs/recover/disaster-recovery.md docs/reference/kubernetes-upgrade.md
 }
 
 # hash_set SET: prints a hash of the names and contents of its files, committed or not. Outside a git checkout, it prints "unknown".

@@ -100,7 +100,7 @@ spec:
             preStop:
               sleep:
                 seconds: 10
-          # Sized for 100,000 subscribers; see docs/kubernetes.md.
+          # Sized for 100,000 subscribers; see docs/deploy/kubernetes.md.
           resources:
             requests:
               cpu: 500m

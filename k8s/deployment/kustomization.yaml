@@ -1,4 +1,4 @@
-# The regions and secrets of one deployment, shared by all its clusters. docs/kubernetes.md explains what to fill in.
+# The regions and secrets of one deployment, shared by all its clusters. docs/deploy/kubernetes.md explains what to fill in.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

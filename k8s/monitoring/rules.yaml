@@ -248,7 +248,7 @@ spec:
             runbook: runbooks/PimNoPhoneServed.md
             runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNoPhoneServed.md'
 
-    # The SLOs of docs/slos.md, for each `kind` (read, write): 99.95 % of requests are served, and 99 % of the timed ones are fast.
+    # The SLOs of docs/operate/slos.md, for each `kind` (read, write): 99.95 % of requests are served, and 99 % of the timed ones are fast.
     # The burn rates are from the SRE Workbook, chapter 5: 14.4 and 6 page, and 1 is a ticket. The rate of 6 also needs the last five minutes, so that a
     # page ends with its fault. The minimum counts keep a few bad requests from alerting where there is little traffic.
     - name: orleanspim-slo

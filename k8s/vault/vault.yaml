@@ -73,7 +73,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 2
-          # Sized for 100,000 subscribers with their photos; see docs/kubernetes.md.
+          # Sized for 100,000 subscribers with their photos; see docs/deploy/kubernetes.md.
           resources:
             requests:
               cpu: 100m

@@ -62,7 +62,7 @@ public sealed partial class CiRules
     [Fact]
     public void Gate_builds_the_release_that_the_upgrade_page_calls_the_previous_one()
     {
-        var version = PreviousVersion().Match(Repository.Read("docs/upgrading.md")).Groups[1].Value;
+        var version = PreviousVersion().Match(Repository.Read("docs/operate/upgrading.md")).Groups[1].Value;
 
         Assert.Contains($"\nprevious_release={version}\n", Script, StringComparison.Ordinal);
     }

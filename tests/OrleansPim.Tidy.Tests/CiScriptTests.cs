@@ -17,8 +17,8 @@ public sealed partial class CiScriptTests : IDisposable
 
     private static readonly (string File, string Parts)[] Readers =
     [
-        ("docs/limits.md", "tests"), ("README.md", "tests"), ("tests/models/README.md", "tests"),
-        ("docs/tools.md", "tests packages"), ("docs/kubernetes.md", "tests kubernetes"),
+        ("docs/concepts/limits.md", "tests"), ("README.md", "tests"), ("tests/models/README.md", "tests"),
+        ("docs/start/tools.md", "tests packages"), ("docs/deploy/kubernetes.md", "tests kubernetes"),
         ("silo/New.cs", "format tests drill upgrade vault integration slow drills long packages failover"),
         ("grains/New.cs", $"{Gate} vault integration slow drills long packages failover determinism mutants seeds"),
         ("k8s/monitoring/runbooks/New.md", $"{Gate} vault integration slow drills long packages failover determinism mutants seeds"),

@@ -21,7 +21,7 @@ public sealed partial class DocumentRules
     {
         var readmes = Repository.Files(".csproj").Append("Directory.Build.props").SelectMany(path => PackageReadme().Matches(Repository.Read(path))).Select(match => match.Groups[1].Value).Distinct();
 
-        Assert.Equal(["docs/library.md", "docs/orleans-providers.md", "docs/tools.md"], readmes.Order(StringComparer.Ordinal));
+        Assert.Equal(["docs/build/library.md", "docs/build/orleans-providers.md", "docs/start/tools.md"], readmes.Order(StringComparer.Ordinal));
         Assert.Empty(readmes.SelectMany(path => LinksToPages(Repository.Read(path)).Select(target => $"{path}: {target}")));
     }
 

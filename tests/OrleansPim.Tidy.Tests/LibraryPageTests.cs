@@ -28,7 +28,7 @@ public sealed partial class LibraryPageTests
     // As the SDK does: a program may get a newer assembly than the one that a package was made with.
     private static readonly string[] Unheeded = ["CS1701", "CS1702"];
 
-    [Theory, InlineData("docs/library.md", 8), InlineData("docs/orleans-providers.md", 2)]
+    [Theory, InlineData("docs/build/library.md", 8), InlineData("docs/build/orleans-providers.md", 2)]
     public void Every_sample_compiles(string page, int atLeast)
     {
         var programs = Programs(Repository.Read(page)).ToList();
@@ -43,13 +43,13 @@ public sealed partial class LibraryPageTests
 
     [Fact]
     public void Library_page_shows_no_call_that_is_kept_for_earlier_programs() =>
-        Assert.DoesNotMatch(@"\bpim\.(Subscriber|Shares|Scheduling)\(|\.Announce\(|\.AuthenticateAsync\(", Repository.Read("docs/library.md"));
+        Assert.DoesNotMatch(@"\bpim\.(Subscriber|Shares|Scheduling)\(|\.Announce\(|\.AuthenticateAsync\(", Repository.Read("docs/build/library.md"));
 
     [Fact]
     public void Quotes_are_from_the_sample_front_end_which_has_fewer_than_200_lines()
     {
         var sources = SourcesOf("client/OrleansPim.Sample/");
-        var quotes = Quote().Matches(Repository.Read("docs/library.md")).Select(match => Unindent(match.Groups[1].Value)).ToList();
+        var quotes = Quote().Matches(Repository.Read("docs/build/library.md")).Select(match => Unindent(match.Groups[1].Value)).ToList();
         var quotable = Unindent(sources + SourcesOf("tests/OrleansPim.Sample.Tests/"));
 
         Assert.InRange(sources.Count(character => character == '\n'), 1, 199);

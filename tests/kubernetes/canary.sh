@@ -7,7 +7,7 @@ VERSION=$(sed -n 's/.*newTag: //p' k8s/image/kustomization.yaml)
 # The west shows that the canary follows the overlay that it names.
 install_cluster() {
     prepare_operator_inputs
-    CLUSTER=west documented kubernetes.md 'First start' 3 4 5 6
+    CLUSTER=west documented deploy/kubernetes.md 'First start' 3 4 5 6
     kubectl apply --kustomize k8s/overlays/region-west
     printf 'Name=value\n' | tee k8s/vault/vault.secrets >k8s/vault/pruner.secrets
     kubectl apply --kustomize k8s/vault
@@ -17,7 +17,7 @@ install_cluster() {
 # canary STEP...: runs the steps in the west, and reports new pods as ready meanwhile. The pods never run, so no `pim rollout` takes part.
 canary() {
     local steps
-    CLUSTER=west documented kubernetes.md Canary "$@" &
+    CLUSTER=west documented deploy/kubernetes.md Canary "$@" &
     steps=$!
     while kill -0 $steps 2>/dev/null; do
         mark_ready orleanspim-west 'app.kubernetes.io/name in (silo,silo-canary,gateway,gateway-canary)' >/dev/null 2>&1 || true

@@ -48,7 +48,7 @@ configure() {
     container_url vault rcwdl >pim/vault/pruner
     fit_one_machine
     prepare_operator_inputs
-    documented kubernetes.md 'First start' 3 4 5 6
+    documented deploy/kubernetes.md 'First start' 3 4 5 6
 }
 
 # A busy machine causes timeouts, which are rightly logged. Lost regions and missing silos would be false alarms.
@@ -113,7 +113,7 @@ signal.pause()"
 
 lock_vault() {
     vault key | awk '/^  [^ ]/ { print $1 }' >pim/vault/recovery-keys
-    documented kubernetes.md 'First start' 10
+    documented deploy/kubernetes.md 'First start' 10
     vault status | grep 'locked with recovery key'
 }
 
@@ -151,7 +151,7 @@ images() {
 
 upgrade() {
     sed -i 's|newTag: .*|newTag: second|' k8s/image/kustomization.yaml
-    documented kubernetes.md 'Rolling upgrade and rollback' 2
+    documented deploy/kubernetes.md 'Rolling upgrade and rollback' 2
     await 180 prints 'second second second second second' images
 }
 
@@ -162,7 +162,7 @@ wrong_region_name() {
 }
 
 # restore STEP...
-restore() { documented disaster-recovery.md 'Full restore in Kubernetes' "$@"; }
+restore() { documented recover/disaster-recovery.md 'Full restore in Kubernetes' "$@"; }
 
 # write_reader [CONTAINER]
 write_reader() {
@@ -197,10 +197,10 @@ protect_host
 require 'the control plane starts' start_control_plane
 require 'the node, the storage accounts and Prometheus start' start_node
 require 'first start: secrets, components and namespace' configure
-check 'first start: a missing Secret fails the step and is named' fails_with 2 'Secret orleanspim-credentials' documented kubernetes.md 'First start' 8
-require 'first start: regions, silos and gateways' documented kubernetes.md 'First start' 7 8 9
+check 'first start: a missing Secret fails the step and is named' fails_with 2 'Secret orleanspim-credentials' documented deploy/kubernetes.md 'First start' 8
+require 'first start: regions, silos and gateways' documented deploy/kubernetes.md 'First start' 7 8 9
 check 'first start: no process reports lost regions or missing silos' no_false_alarm_is_logged
-require 'first start: the vault and the monitoring' documented kubernetes.md 'First start' 10 11
+require 'first start: the vault and the monitoring' documented deploy/kubernetes.md 'First start' 10 11
 require 'subscribers are added through the admin Service' add_subscribers
 require 'the vault gets a recovery key' lock_vault
 check "pim status shows the pods' addresses" status_shows_pod_addresses

@@ -19,7 +19,7 @@ secrets_are_required() {
 }
 
 vault_inputs_are_checked() {
-    documented kubernetes.md 'First start' 3
+    documented deploy/kubernetes.md 'First start' 3
     mv pim/vault/gamma pim/vault/gama
     fails_with 1 'pim/vault/gamma is missing' k8s/vault/new-secrets.sh pim/vault
     cp pim/vault/beta pim/vault/gamma
@@ -79,7 +79,7 @@ silo_versions() {
 install_second_cluster() {
     local part
     prepare_operator_inputs
-    CLUSTER=west documented kubernetes.md 'First start' 4 5 6
+    CLUSTER=west documented deploy/kubernetes.md 'First start' 4 5 6
     for part in overlays/region-west monitoring; do kubectl apply --server-side --validate=strict --warnings-as-errors --kustomize "k8s/$part"; done
 }
 

@@ -53,7 +53,7 @@ internal static class CheckCommand
         FindingText.Print(printer, report.Findings ?? [], running: "pim check");
         printer.Line(
             $"{Count(CheckLineReport.Pass)} passed, {Count(CheckLineReport.Fail)} failed, and {Count(CheckLineReport.Unverified)} must be verified by hand. "
-            + "See docs/production-checklist.md.");
+            + "See docs/deploy/production-checklist.md.");
 
         int Count(string result) => report.Lines.Count(line => line.Result == result);
     }

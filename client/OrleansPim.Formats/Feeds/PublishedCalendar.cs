@@ -14,7 +14,7 @@ namespace OrleansPim.Formats.Feeds;
 /// <param name="since">Events that ended before are left out; UTC.</param>
 internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime since)
 {
-    // Exactly what docs/feeds.md lists. A URL, for example, may be the key to a meeting.
+    // Exactly what docs/use/feeds.md lists. A URL, for example, may be the key to a meeting.
     private static readonly FrozenSet<string> Details = FrozenSet.Create(StringComparer.Ordinal, "SUMMARY", "DESCRIPTION", "LOCATION", "CATEGORIES");
 
     private static readonly FrozenSet<string> Repeatable = FrozenSet.Create(StringComparer.Ordinal, "RRULE", "RDATE", "EXRULE", "EXDATE", "CATEGORIES");

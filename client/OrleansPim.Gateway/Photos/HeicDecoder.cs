@@ -130,7 +130,7 @@ internal sealed partial class HeicDecoder(IReadOnlyList<string>? command, TimePr
 
     [LoggerMessage(4460, LogLevel.Warning,
         "HEIC photos, which iPhones take, get no thumbnails: libheif 1.13 or later with an HEVC decoder was not found. On Debian or Ubuntu, install "
-        + "libheif1 (and libheif-plugin-libde265, where that package exists), and restart. See docs/configuration.md#heic-thumbnails.")]
+        + "libheif1 (and libheif-plugin-libde265, where that package exists), and restart. See docs/deploy/one-node.md#heic-thumbnails.")]
     private static partial void LogMissing(ILogger logger);
 
     [LoggerMessage(4461, LogLevel.Warning, "The HEIC decoder exited with code {ExitCode}, so one photo has no thumbnail. If this recurs, update libheif.")]

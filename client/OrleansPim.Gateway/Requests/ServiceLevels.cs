@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>Counts requests by how well they were served. These counts are the service level indicators (SLIs) of docs/slos.md.</summary>
+/// <summary>Counts requests by how well they were served. These counts are the service level indicators (SLIs) of docs/operate/slos.md.</summary>
 /// <remarks>Thread-safe; one for a process. Every series is reported from the start, so that the first failure is an increase.</remarks>
 internal sealed class ServiceLevels
 {

@@ -43,7 +43,7 @@ internal sealed record PruningResult(DateTimeOffset Horizon)
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
 }
 
-/// <summary>Bounds the memory and the scratch space of a pruning. docs/capacity-planning.md derives its sizes from the defaults.</summary>
+/// <summary>Bounds the memory and the scratch space of a pruning. docs/operate/capacity-planning.md derives its sizes from the defaults.</summary>
 internal sealed record PruningLimits
 {
     /// <summary>The old packs that one step takes, apart from those for each subscriber. The names of a step's packs are in memory.</summary>

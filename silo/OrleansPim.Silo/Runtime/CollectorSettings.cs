@@ -75,5 +75,5 @@ internal sealed record CollectorSettings(bool IsServer, long LargeObjectThreshol
         (HeapLimit > 0 ? string.Create(CultureInfo.InvariantCulture, $"The process ran out of memory: its heap is limited to {HeapLimit >> 20:N0} MiB. ")
             : "The process ran out of memory. ")
         + (DescribeCorrections() is { Length: > 0 } corrections ? $"Set {corrections}, or give it more memory" : "Give it more memory")
-        + " (docs/capacity-planning.md, \"Vault memory\").";
+        + " (docs/operate/capacity-planning.md, \"Vault memory\").";
 }

@@ -51,7 +51,7 @@ internal static class BillBenchmark
         {
             usage.WriteTo("docs/reference/bill.md");
             rows[0].WriteTo("docs/reference/bill.md");
-            totals.WriteTo("docs/capacity-planning.md");
+            totals.WriteTo("docs/operate/capacity-planning.md");
         }
 
         return 0;

@@ -37,7 +37,7 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
     }
 
     /// <summary>Runs only the vault, under a heap limit: the first backup, and two starts with ten times the packs.</summary>
-    /// <remarks>It sets the two variables that docs/capacity-planning.md requires of the vault process under a memory limit.</remarks>
+    /// <remarks>It sets the two variables that docs/operate/capacity-planning.md requires of the vault process under a memory limit.</remarks>
     /// <exception cref="InvalidOperationException">A backup or a restore test failed.</exception>
     public static async Task RunVaultAsync(int size, CancellationToken cancellationToken)
     {

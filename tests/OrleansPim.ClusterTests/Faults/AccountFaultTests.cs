@@ -59,7 +59,7 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
         });
     }
 
-    // A younger copy is inside the window in which a rollback may go undetected (docs/limits.md), and may not differ from the account at all.
+    // A younger copy is inside the window in which a rollback may go undetected (docs/concepts/limits.md), and may not differ from the account at all.
     private async Task PulseAdvancesAsync(AzuriteProcess account)
     {
         using var store = new AzureRegionStore(

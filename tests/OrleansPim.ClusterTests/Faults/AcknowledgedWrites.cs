@@ -9,7 +9,7 @@ namespace OrleansPim.ClusterTests.Faults;
 
 /// <summary>Writes versions of contacts without a pause, and remembers which of them were acknowledged.</summary>
 /// <remarks>
-/// The writes are conditional, like a phone's. A write that got 503 may still complete, for example when a hung silo resumes (docs/limits.md). Without a
+/// The writes are conditional, like a phone's. A write that got 503 may still complete, for example when a hung silo resumes (docs/concepts/limits.md). Without a
 /// condition it would then replace later versions.
 /// </remarks>
 /// <param name="client">The phone.</param>

@@ -37,7 +37,7 @@ public sealed class TwoClustersTests
         TestContext.Current.TestOutputHelper?.WriteLine($"Two clusters: {load.AcknowledgedAt(0)} and {load.AcknowledgedAt(1)} writes of the same subscribers acknowledged, none lost.");
     }
 
-    /// <summary>The failover that docs/cluster.md recommends. The passive cluster has served the phone before, so its memory is out of date.</summary>
+    /// <summary>The failover that docs/deploy/cluster.md recommends. The passive cluster has served the phone before, so its memory is out of date.</summary>
     [Fact]
     public async Task Phone_continues_its_sync_in_the_passive_cluster_after_the_active_one_is_killed()
     {

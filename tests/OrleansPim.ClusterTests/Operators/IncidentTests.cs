@@ -9,7 +9,7 @@ using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Operators;
 
-/// <summary>Goal: each step that a message or docs/troubleshooting.md names works. Method: processes on folders, and <c>pim</c> as an operator types it.</summary>
+/// <summary>Goal: each step that a message or docs/operate/troubleshooting.md names works. Method: processes on folders, and <c>pim</c> as an operator types it.</summary>
 [Trait("Category", "Slow")]
 public sealed class IncidentTests : IAsyncLifetime
 {

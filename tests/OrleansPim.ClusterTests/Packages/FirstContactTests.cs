@@ -4,7 +4,7 @@ using OrleansPim.ClusterTests.Programs;
 
 namespace OrleansPim.ClusterTests.Packages;
 
-/// <summary>Goal: another team stores its first contact by what docs/library.md says. Method: its commands and its first sample, against a node.</summary>
+/// <summary>Goal: another team stores its first contact by what docs/build/library.md says. Method: its commands and its first sample, against a node.</summary>
 [Trait("Category", "Slow"), Collection(nameof(PackedFolder))]
 public sealed class FirstContactTests(PackedFolder packed)
 {
@@ -13,7 +13,7 @@ public sealed class FirstContactTests(PackedFolder packed)
     {
         using var folder = new TemporaryFolder();
         await using var node = await NodeProcess.StartNewAsync();
-        var page = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "docs", "library.md"), TestContext.Current.CancellationToken);
+        var page = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "docs/build/library.md"), TestContext.Current.CancellationToken);
         var sample = page.Split("```csharp\n")[1].Split("```")[0];
 
         // Whatever is unpacked of these packages is gone with this folder; those of others are where the checkout has them.

@@ -4,14 +4,14 @@ using OrleansPim.ClusterTests.Programs;
 
 namespace OrleansPim.ClusterTests.Packages;
 
-/// <summary>Goal: the install commands of docs/tools.md work as written. Method: run them, start the installed node, and ask it with the installed pim.</summary>
+/// <summary>Goal: the install commands of docs/start/tools.md work as written. Method: run them, start the installed node, and ask it with the installed pim.</summary>
 [Collection(nameof(PackedFolder))]
 public sealed class InstalledToolsTests(PackedFolder packed)
 {
     // The first command packs; the others install.
     private static readonly string[][] Commands =
     [
-        .. File.ReadAllText(Path.Combine(Checkout.Root, "docs", "tools.md")).Split("```sh\n")[1].Split("\n```")[0].Split('\n').Select(line => line.Split(' ')),
+        .. File.ReadAllText(Path.Combine(Checkout.Root, "docs/start/tools.md")).Split("```sh\n")[1].Split("\n```")[0].Split('\n').Select(line => line.Split(' ')),
     ];
 
     [Fact, Trait("Category", "Slow")]

@@ -10,7 +10,7 @@ using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Clustering.Clusters;
 
-/// <summary>Begins a host of some application, with regions as docs/orleans-providers.md shows.</summary>
+/// <summary>Begins a host of some application, with regions as docs/build/orleans-providers.md shows.</summary>
 internal static class ClusterHost
 {
     /// <summary>A host on the regions of a simulated cluster, which it watches itself.</summary>

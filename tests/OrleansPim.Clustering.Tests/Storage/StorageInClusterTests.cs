@@ -9,7 +9,7 @@ using OrleansPim.Tests.Clustering.Clusters;
 
 namespace OrleansPim.Tests.Clustering.Storage;
 
-/// <summary>Goal: an Orleans application uses the storage as docs/orleans-providers.md shows. Method: a real silo, on regions that it forms itself.</summary>
+/// <summary>Goal: an Orleans application uses the storage as docs/build/orleans-providers.md shows. Method: a real silo, on regions that it forms itself.</summary>
 public sealed class StorageInClusterTests
 {
     [Fact]

@@ -11,7 +11,7 @@ namespace OrleansPim.Tests.Kubernetes;
 public sealed class SizingTests
 {
     private const string Subscribers = "100,000";
-    private const string Planning = "docs/capacity-planning.md";
+    private const string Planning = "docs/operate/capacity-planning.md";
     private const string Page = "docs/reference/kubernetes-sizing.md";
     private const string Vault = "orleanspim-vault", Restore = "orleanspim-vault-restore", Pruner = "orleanspim-vault-pruner";
     private const string Size = @"([\d.]+) (bytes|[KMGT]i?B)";
@@ -145,7 +145,7 @@ public sealed class SizingTests
         Row(Planning, "## Sizing examples", row)[Array.IndexOf(Row(Planning, "## Sizing examples", "subscribers"), Subscribers)];
 
     // The CPU time of one request, in milliseconds.
-    private static decimal Measured(string request) => Number(Row("docs/performance.md", "## Polling phones", request)[^1].Split(' ')[0]);
+    private static decimal Measured(string request) => Number(Row("docs/reference/performance.md", "## Polling phones", request)[^1].Split(' ')[0]);
 
     private static decimal Number(string text) => decimal.Parse(text, CultureInfo.InvariantCulture);
 

@@ -6,7 +6,7 @@ using OrleansPim.TestKit.Simulation;
 
 namespace OrleansPim.Simulation.Directed;
 
-/// <summary>Plays a transcript line by line, and so defines its syntax. docs/reference/simulation.md has an example.</summary>
+/// <summary>Plays a transcript line by line, and so defines its syntax. docs/internals/simulation.md has an example.</summary>
 /// <remarks>Another answer than the one written down stops nothing: what a fault of the product leads to is for the checkers to see.</remarks>
 internal sealed class Performance(Stage stage)
 {

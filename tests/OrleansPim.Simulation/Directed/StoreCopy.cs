@@ -21,7 +21,7 @@ internal sealed record StoreCopy(int Region, StoreIncarnation? Incarnation, IRea
                 region.Quarantine(present, "An operator restores an older copy.");
         }
 
-        // Until it begins a new incarnation no process may start, unless the witness tells it (docs/limits.md, "Failures that a quorum cannot detect").
+        // Until it begins a new incarnation no process may start, unless the witness tells it (docs/concepts/limits.md, "Failures that a quorum cannot detect").
         Put(world);
     }
 

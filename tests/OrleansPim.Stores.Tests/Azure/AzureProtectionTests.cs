@@ -33,7 +33,7 @@ public sealed class AzureProtectionTests(ProtectedAccountFixture fixture) : ICla
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>docs/azure.md says to leave such a policy off: a region with it takes new blobs, and is denied for everything else.</summary>
+    /// <summary>docs/deploy/azure.md says to leave such a policy off: a region with it takes new blobs, and is denied for everything else.</summary>
     [Theory, InlineData(Immutability.ContainerRetention), InlineData(Immutability.ContainerLegalHold)]
     public async Task A_policy_for_a_whole_container_denies_overwriting_and_deleting_and_is_no_lost_race(Immutability immutability)
     {

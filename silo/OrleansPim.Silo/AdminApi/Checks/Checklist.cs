@@ -3,7 +3,7 @@ using OrleansPim.Silo.StatusPage;
 namespace OrleansPim.Silo.AdminApi.Checks;
 
 /// <summary>The production checklist.</summary>
-/// <remarks>To add a line, add it here and to docs/production-checklist.md, and add its check to the facts that it needs.</remarks>
+/// <remarks>To add a line, add it here and to docs/deploy/production-checklist.md, and add its check to the facts that it needs.</remarks>
 internal static class Checklist
 {
     public static IReadOnlyList<ChecklistLine> Lines { get; } =
@@ -21,7 +21,7 @@ internal static class Checklist
         new ChecklistLine<ClusterFacts>("regions-separate", "Each region has its own disk volume or storage account.",
             "Give each region its own location in Pim:Regions, and move one region at a time.", facts => facts.CheckSeparation()),
         new ChecklistLine<ClusterFacts>("lifecycle-rules", "Cloud regions have versioning and the lifecycle rules, and no geo-redundancy.",
-            "Compare each account's settings with docs/azure.md or docs/s3.md.", facts => facts.CheckCloudSettings()),
+            "Compare each account's settings with docs/deploy/azure.md or docs/deploy/s3.md.", facts => facts.CheckCloudSettings()),
         new ChecklistLine<ClusterFacts>("record-authentication", "All records are authenticated.",
             "Set Pim:Replication:RecordKeys:0 on all silos and the vault process, and run pim region seal.", facts => facts.CheckSeals()),
         new ChecklistLine<ClusterFacts>("regions-encrypted", "All data in the regions is encrypted, and the vault is as well protected.",
@@ -57,13 +57,13 @@ internal static class Checklist
         new ManualLine("failure-domains", "The regions and the vault share no physical disk or site.",
             "Check where each volume and account is located."),
         new ManualLine("permissions", "The vault is immutable, and each process has only the storage permissions that it needs.",
-            "Compare the retention policy and the credentials with docs/reference/vault-storage.md, and docs/azure.md or docs/s3.md."),
+            "Compare the retention policy and the credentials with docs/reference/vault-storage.md, and docs/deploy/azure.md or docs/deploy/s3.md."),
         new ManualLine("encryption", "The data folders, which contain keys, are on encrypted storage.",
             "Check the encryption of each process's disk."),
         new ManualLine("key-copies", "The recovery key has copies outside the deployment.",
             "Check that each owner can find the copies."),
         new ManualLine("mail", "If the service sends mail, its domain passes SPF, DKIM and DMARC, and the provider's limits are set.",
-            "Set Pim:Mail:DailyLimit, or invitations may use up the mails for sign-in links. Then run pim mail test as in docs/mail.md."),
+            "Set Pim:Mail:DailyLimit, or invitations may use up the mails for sign-in links. Then run pim mail test as in docs/deploy/mail.md."),
         new ManualLine("alerts", "Prometheus runs the shipped alerts, and a page reaches an operator.",
             "Install k8s/monitoring, and send a test alert."),
     ];

@@ -4,7 +4,7 @@ namespace OrleansPim.Silo.AdminApi.Checks;
 
 /// <summary>A line of the production checklist.</summary>
 /// <param name="Name">The stable name that scripts use.</param>
-/// <param name="Requirement">What the line requires, in the words of docs/production-checklist.md.</param>
+/// <param name="Requirement">What the line requires, in the words of docs/deploy/production-checklist.md.</param>
 /// <param name="Step">What an operator does if the line fails or is unverified.</param>
 internal abstract record ChecklistLine(string Name, string Requirement, string Step)
 {

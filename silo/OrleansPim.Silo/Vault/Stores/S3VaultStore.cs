@@ -251,7 +251,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
     }
 
     [LoggerMessage(5340, LogLevel.Warning, "The server of the vault {Place} ignores the condition 'If-None-Match: *', so it does not protect backups from being "
-        + "overwritten. Backups continue. Check that no proxy removes that header, or move the vault to a provider that supports it (docs/s3.md).")]
+        + "overwritten. Backups continue. Check that no proxy removes that header, or move the vault to a provider that supports it (docs/deploy/s3.md).")]
     private static partial void LogIgnored(ILogger logger, string place);
 
     private static string AdviceFor(RegionUnavailableException failure) => failure.Reason switch

@@ -85,7 +85,7 @@ public sealed partial class SettingNamesTests
         var named = Repository.Files().Where(path => path is "README.md" || path.StartsWith("docs/", StringComparison.Ordinal) || path.StartsWith("k8s/", StringComparison.Ordinal))
             .Where(path => !path.EndsWith(".png", StringComparison.Ordinal))
             .SelectMany(path => Name().Matches(Repository.Read(path)).Select(match => match.Value))
-            .Concat(AzureRow().Matches(Repository.Read("docs/azure.md")).SelectMany(row => Quoted().Matches(row.Value)).Select(match => $"Pim:Regions:N:Azure:{match.Groups[1].Value}"))
+            .Concat(AzureRow().Matches(Repository.Read("docs/deploy/azure.md")).SelectMany(row => Quoted().Matches(row.Value)).Select(match => $"Pim:Regions:N:Azure:{match.Groups[1].Value}"))
             .Select(name => name.Replace("__", ":", StringComparison.Ordinal)).Distinct().ToList();
 
         Assert.Contains("Pim:Vault:S3:Bucket", named);

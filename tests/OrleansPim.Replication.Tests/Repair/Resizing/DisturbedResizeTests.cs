@@ -164,7 +164,7 @@ public sealed class DisturbedResizeTests
         if (!world.TryAdvance(process, steps))
             return false;
 
-        // A copy that is younger than the last raise of its counter is beyond rollback detection (docs/limits.md), so it may keep its old marker.
+        // A copy that is younger than the last raise of its counter is beyond rollback detection (docs/concepts/limits.md), so it may keep its old marker.
         var isUnseen = world.Stores[region].Peek(WitnessRecord.Key) is { } counter && copy?.GetValueOrDefault(WitnessRecord.Key).Version == counter.Version;
         world.Stores[region].Restore(copy);
         world.Finish(process, target);

@@ -31,7 +31,7 @@ public sealed class ChecklistTests(RunningNode node)
     public async Task Page_and_command_have_the_same_lines_in_the_same_order()
     {
         var check = await CommandLine.RunAsync(node, "check", "--json");
-        var rows = Repository.Read("docs/production-checklist.md").Split('\n').Where(line => line.StartsWith("| `", StringComparison.Ordinal))
+        var rows = Repository.Read("docs/deploy/production-checklist.md").Split('\n').Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(row => row.Replace("`", "", StringComparison.Ordinal).Split('|', StringSplitOptions.TrimEntries));
 
         Assert.Equal(
