@@ -21,7 +21,7 @@ inputs_core() { inputs_code | without '^silo/|^tests/OrleansPim\.[^/]*Tests/'; }
 inputs_models() { files tests/models | without '\.md$'; }
 
 # These tests run the commands of some pages.
-inputs_integration() { inputs_code && files docs/internals/encryption.md; }
+inputs_integration() { inputs_code && files docs/internals/encryption.md docs/start/tutorial.md; }
 inputs_packages() { inputs_code && files docs/build/library.md docs/start/tools.md docs/build/orleans-providers.md; }
 inputs_kubernetes() {
     files k8s tests/kubernetes 'tests/*/RealClusterTests.cs' | without '\.md$|^k8s/drills/' &&

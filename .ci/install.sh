@@ -15,11 +15,10 @@ is_beyond_gate() {
 install_debian_packages() {
     local package missing=() packages=(ca-certificates gcc git libc6-dev openssl procps python3)
     if is_beyond_gate; then
-        packages+=(bsdutils cadaver chromium dbus dovecot-imapd evolution-data-server gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard
+        packages+=(bsdutils cadaver chromium curl dbus dovecot-imapd evolution-data-server gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard
             libfaketime libheif1 litmus nextcloud-desktop-cmd postfix prometheus python3-gi spin sqlite3 vdirsyncer)
     fi
     if among long "${parts[@]}"; then packages+=(thunderbird); fi
-    if among kubernetes "${parts[@]}"; then packages+=(curl); fi
     for package in "${packages[@]}"; do
         dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
     done

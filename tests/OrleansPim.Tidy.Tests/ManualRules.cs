@@ -9,8 +9,10 @@ public sealed partial class ManualRules
         [.. Repository.Files(".md").Where(path => !path.Contains('/', StringComparison.Ordinal) || path.StartsWith("docs/", StringComparison.Ordinal))];
 
     [Fact]
-    public void Every_page_is_linked_from_another() => Assert.DoesNotContain(Pages.Except(["README.md"]), page => !Pages.Except([page])
-        .Any(other => Repository.Read(other).Contains($"({Path.GetRelativePath(Path.GetDirectoryName($"/{other}")!, $"/{page}")}", StringComparison.Ordinal)));
+    public void Every_page_is_linked_from_another() => Assert.DoesNotContain(
+        Pages.Except(["README.md", .. GuideRules.ReleasedPages.Select(page => $"docs/{page}")]),
+        page => !Pages.Except([page]).Any(other =>
+            Repository.Read(other).Contains($"({Path.GetRelativePath(Path.GetDirectoryName($"/{other}")!, $"/{page}")}", StringComparison.Ordinal)));
 
     [Fact]
     public void Only_the_changelog_names_commits_and_only_those_of_the_two_builds_without_a_number() => Assert.Equal(
