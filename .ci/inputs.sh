@@ -26,7 +26,7 @@ inputs_packages() { inputs_code && files docs/build/library.md docs/start/tools.
 inputs_kubernetes() {
     files k8s tests/kubernetes 'tests/*/RealClusterTests.cs' | without '\.md$|^k8s/drills/' &&
         files .ci/install.sh silo/OrleansPim.Silo/{Hosting,Settings} &&
-        files docs/deploy/kubernetes.md docs/recover/disaster-recovery.md docs/reference/kubernetes-upgrade.md
+        files docs/deploy/kubernetes.md docs/recover/full-restore.md docs/operate/kubernetes.md
 }
 
 # hash_set SET: prints a hash of the names and contents of its files, committed or not. Outside a git checkout, it prints "unknown".

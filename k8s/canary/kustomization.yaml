@@ -1,5 +1,5 @@
 # Silos and gateways of a new version beside those of one overlay. Set the overlay below, and the image in image.yaml.
-# Apply this folder only with the label selectors in docs/deploy/kubernetes.md, and never run `kubectl delete -k` on it: it contains the whole overlay.
+# Apply this folder only with the label selectors in docs/operate/kubernetes.md, and never run `kubectl delete -k` on it: it contains the whole overlay.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

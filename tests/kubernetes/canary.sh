@@ -17,7 +17,7 @@ install_cluster() {
 # canary STEP...: runs the steps in the west, and reports new pods as ready meanwhile. The pods never run, so no `pim rollout` takes part.
 canary() {
     local steps
-    CLUSTER=west documented deploy/kubernetes.md Canary "$@" &
+    CLUSTER=west documented operate/kubernetes.md Canary "$@" &
     steps=$!
     while kill -0 $steps 2>/dev/null; do
         mark_ready orleanspim-west 'app.kubernetes.io/name in (silo,silo-canary,gateway,gateway-canary)' >/dev/null 2>&1 || true

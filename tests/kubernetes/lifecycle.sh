@@ -151,7 +151,7 @@ images() {
 
 upgrade() {
     sed -i 's|newTag: .*|newTag: second|' k8s/image/kustomization.yaml
-    documented deploy/kubernetes.md 'Rolling upgrade and rollback' 2
+    documented operate/kubernetes.md 'Rolling upgrade and rollback' 2
     await 180 prints 'second second second second second' images
 }
 
@@ -162,7 +162,7 @@ wrong_region_name() {
 }
 
 # restore STEP...
-restore() { documented recover/disaster-recovery.md 'Full restore in Kubernetes' "$@"; }
+restore() { documented recover/full-restore.md 'Full restore in Kubernetes' "$@"; }
 
 # write_reader [CONTAINER]
 write_reader() {

@@ -62,7 +62,7 @@ install_previous_version() {
 upgrade() {
     local before
     before=$(identities)
-    documented reference/kubernetes-upgrade.md 'Kubernetes manifests of 0.2.0' 1 2 3
+    documented operate/kubernetes.md 'Kubernetes manifests of 0.2.0' 1 2 3
     kubectl apply --kustomize k8s/vault
     prints "$before" identities
     prints '' kubectl get priorityclass orleanspim --output jsonpath='{.metadata.labels}'

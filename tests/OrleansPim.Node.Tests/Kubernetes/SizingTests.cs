@@ -12,7 +12,7 @@ public sealed class SizingTests
 {
     private const string Subscribers = "100,000";
     private const string Planning = "docs/operate/capacity-planning.md";
-    private const string Page = "docs/reference/kubernetes-sizing.md";
+    private const string Page = "docs/deploy/kubernetes.md";
     private const string Vault = "orleanspim-vault", Restore = "orleanspim-vault-restore", Pruner = "orleanspim-vault-pruner";
     private const string Size = @"([\d.]+) (bytes|[KMGT]i?B)";
     private const int PeakFactor = 4, MergeFactor = 2, ChunkLength = 1 << 20;

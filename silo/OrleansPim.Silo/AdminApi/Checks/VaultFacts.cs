@@ -60,7 +60,7 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, Time
         : Vault.CompleteAt is null ? Unverified("A key is set, but no backup run has completed since the process started.")
         : HasUnlockedSecrets ? Unverified("Files from before the key was set are still unlocked. They contain subscribers' keys or the service's secrets.") with
         {
-            Step = "If others could read the vault, rotate the node token, the integrity key and the sync token key (docs/concepts/security.md). "
+            Step = "If others could read the vault, rotate the node token, the integrity key and the sync token key (docs/operate/keys.md). "
                 + "pim vault prune deletes the files once the key is 35 days old. "
                 + "If this line remains after that, check the files in keys/ and secrets/ whose names do not end in .locked.",
         }
