@@ -65,7 +65,7 @@ spec:
             - name: temporary
               emptyDir: {}
 ---
-# Full restore from the vault into empty regions, after all were lost. Follow the steps in docs/recover/disaster-recovery.md. An interrupted restore resumes.
+# Full restore from the vault into empty regions, after all were lost. Follow the steps in docs/recover/full-restore.md. An interrupted restore resumes.
 # `run-job.sh NAMESPACE vault-repair` uses this template too, to copy what the regions of a running deployment lack.
 # The Secret orleanspim-vault-reader holds Pim__Vault__Azure__ContainerUri with a SAS token for read and list, and the vault's recovery key if it has one.
 apiVersion: batch/v1

@@ -240,7 +240,7 @@ internal sealed class UnprovenRegisters
         // An attacker with access to one region can cause this too, and a key that is declared lost would make those records count.
         var warning = _unproven.Values.Select(record => record.Region).Distinct().ToList() is [var region]
             ? $"All of them are in region {region}. If that key was never yours, the region was tampered with: do not declare the key lost, "
-                + "but see docs/recover/disaster-recovery.md, \"Region under an unknown key\". Otherwise: "
+                + "but see docs/recover/keys.md, \"Region under an unknown key\". Otherwise: "
             : null;
         throw new CorruptReplicasException(
             $"Most records ({_unproven.Count:N0} of {_unproven.Count + proven:N0}) are not authenticated with this process's integrity key, "

@@ -37,7 +37,7 @@ internal sealed record UnknownKey(RecordKeyId Id, UnknownKeyKind Kind, bool MayB
     /// <summary>Says which data key is missing, and how to get it.</summary>
     public static string DescribeDataKey(RecordKeyId id) =>
         $"The data is encrypted with the data key of integrity key {id}, which this process cannot obtain. Restore that integrity key (record.key, or "
-        + "Pim:Replication:RecordKeys), or bring two intact regions online (docs/recover/disaster-recovery.md, \"Lost integrity key\"). "
+        + "Pim:Replication:RecordKeys), or bring two intact regions online (docs/recover/keys.md, \"Lost integrity key\"). "
         + "If neither is possible, run a full restore from the vault.";
 
     /// <summary>Names the key and the way out, for a store or a record that the text before has named.</summary>
@@ -56,7 +56,7 @@ internal sealed record UnknownKey(RecordKeyId Id, UnknownKeyKind Kind, bool MayB
             + "If the key was rotated, add that key to Pim:Replication:RecordKeys beside the former one, or restore it from the vault with "
             + "`pim vault restore --keys`, and restart. "
             + $"If the region was tampered with, or to accept the loss of the changes that only it has, run `pim region quarantine {region}` "
-            + "(docs/recover/disaster-recovery.md, \"Region under an unknown key\").";
+            + "(docs/recover/keys.md, \"Region under an unknown key\").";
 
     /// <summary>Says how data under the key becomes usable.</summary>
     public string DescribeRemedy() => Kind == UnknownKeyKind.Retired
@@ -64,7 +64,7 @@ internal sealed record UnknownKey(RecordKeyId Id, UnknownKeyKind Kind, bool MayB
             + $"and only if no outsider could write to them, set Pim:Replication:LostRecordKeys:0 to {Id}."
         : "Restore that key (record.key in the data folder of the node that created it, Pim:Replication:RecordKeys, or `pim vault restore --keys`), "
             + $"and restart. Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {Id} "
-            + "(docs/recover/disaster-recovery.md, \"Lost integrity key\").";
+            + "(docs/recover/keys.md, \"Lost integrity key\").";
 }
 
 /// <summary>The kinds of <see cref="UnknownKey"/>.</summary>

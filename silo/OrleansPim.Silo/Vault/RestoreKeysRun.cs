@@ -132,7 +132,7 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         {
             throw Refuse(
                 cause,
-                "Use the newest copy of the vault. Only if the key is permanently lost (docs/recover/disaster-recovery.md, \"Lost integrity key\"), run:"
+                "Use the newest copy of the vault. Only if the key is permanently lost (docs/recover/keys.md, \"Lost integrity key\"), run:"
                 + $"{NewLine}  Pim__Replication__LostRecordKeys__0={key} {RestoreAllCommandLine.OfKeys(settings, asksForKey: true)}");
         }
 

@@ -12,7 +12,7 @@ internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister con
     /// <summary>The advice for settings that list too few regions.</summary>
     public const string OtherNumber =
         "Only `pim region resize` changes the number of regions, and every process must list all five until it has finished "
-        + "(docs/operate/troubleshooting.md, \"Change the number of regions\").";
+        + "(docs/operate/regions.md, \"Change the number of regions\").";
 
     private bool _areRight;
     private string? _sameStore;

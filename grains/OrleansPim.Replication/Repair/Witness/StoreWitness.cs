@@ -30,7 +30,7 @@ namespace OrleansPim.Replication.Repair.Witness;
 /// 7. Nothing is recorded from a store under an unknown key. It is compared by what it claims: if even that is behind, it is an old copy or a forgery, and
 /// is rebuilt. So is a store under an earlier key (<see cref="UnknownKey"/>). Any other stays unproven, and <see cref="UnknownKeyCheck"/> decides.
 /// </para>
-/// <para>docs/internals/repair.md, "Rollback detection", has the limits. Thread-safe, except that calls of <see cref="RaiseAsync"/> must not overlap.</para>
+/// <para>docs/concepts/limits.md has the limits. Thread-safe, except that calls of <see cref="RaiseAsync"/> must not overlap.</para>
 /// </remarks>
 internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSource ids, ILogger logger)
 {

@@ -233,7 +233,7 @@ internal sealed class Triage
         Stop,
         new(
             "Only if the key is permanently lost, and no outsider could write to the regions, declare that. In a cluster, also set a new key "
-            + "(docs/recover/disaster-recovery.md, \"Lost integrity key\").",
+            + "(docs/recover/keys.md, \"Lost integrity key\").",
             $"export Pim__Replication__LostRecordKeys__{_found.LostKeys}={key}"),
         .. NewKey(),
         Again,
