@@ -8,6 +8,9 @@ namespace OrleansPim.Tests.Tidy;
 /// <remarks>A sample that begins with <c>using</c> is a whole program. Every other one goes on from the program before it.</remarks>
 public sealed partial class LibraryPageTests
 {
+    // The samples of the later pages continue the program of the first.
+    private const string LibraryPages = "docs/build/library.md docs/build/front-end.md docs/reference/library.md";
+
     // What the SDK and Orleans add to every file of a new project.
     private const string ImplicitUsings = """
         global using System;
@@ -28,10 +31,10 @@ public sealed partial class LibraryPageTests
     // As the SDK does: a program may get a newer assembly than the one that a package was made with.
     private static readonly string[] Unheeded = ["CS1701", "CS1702"];
 
-    [Theory, InlineData("docs/build/library.md", 8), InlineData("docs/build/orleans-providers.md", 2)]
-    public void Every_sample_compiles(string page, int atLeast)
+    [Theory, InlineData(LibraryPages, 8), InlineData("docs/build/orleans-providers.md", 2)]
+    public void Every_sample_compiles(string pages, int atLeast)
     {
-        var programs = Programs(Repository.Read(page)).ToList();
+        var programs = Programs(Read(pages)).ToList();
 
         Assert.InRange(programs.Count, atLeast, 30);
         Assert.All(programs, program => Assert.Empty(Errors(program)));
@@ -43,19 +46,21 @@ public sealed partial class LibraryPageTests
 
     [Fact]
     public void Library_page_shows_no_call_that_is_kept_for_earlier_programs() =>
-        Assert.DoesNotMatch(@"\bpim\.(Subscriber|Shares|Scheduling)\(|\.Announce\(|\.AuthenticateAsync\(", Repository.Read("docs/build/library.md"));
+        Assert.DoesNotMatch(@"\bpim\.(Subscriber|Shares|Scheduling)\(|\.Announce\(|\.AuthenticateAsync\(", Read(LibraryPages));
 
     [Fact]
     public void Quotes_are_from_the_sample_front_end_which_has_fewer_than_200_lines()
     {
         var sources = SourcesOf("client/OrleansPim.Sample/");
-        var quotes = Quote().Matches(Repository.Read("docs/build/library.md")).Select(match => Unindent(match.Groups[1].Value)).ToList();
+        var quotes = Quote().Matches(Read(LibraryPages)).Select(match => Unindent(match.Groups[1].Value)).ToList();
         var quotable = Unindent(sources + SourcesOf("tests/OrleansPim.Sample.Tests/"));
 
         Assert.InRange(sources.Count(character => character == '\n'), 1, 199);
         Assert.NotEmpty(quotes);
         Assert.All(quotes, quote => Assert.Contains(quote, quotable, StringComparison.Ordinal));
     }
+
+    private static string Read(string pages) => string.Concat(pages.Split(' ').Select(page => Repository.Read(page)));
 
     private static string SourcesOf(string folder) =>
         string.Concat(Repository.Sources.Where(file => file.Path.StartsWith(folder, StringComparison.Ordinal)).Select(file => file.Text));
