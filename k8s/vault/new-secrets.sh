@@ -46,7 +46,7 @@ bucket() {
     id=$(setting 'aws_access_key_id *' "$input/$2" | tr -d '[:space:]')
     secret=$(setting 'aws_secret_access_key *' "$input/$2" | tr -d '[:space:]')
     [ -n "$id" ] && [ -n "$secret" ] || fail "$input/$2 must hold aws_access_key_id and aws_secret_access_key, because $2 is an S3 region."
-    grep -E "^Pim__Regions__$1__S3__(Bucket|Region|Endpoint|Owner|NetworkTimeoutMilliseconds)=" "$deployment/regions.env"
+    grep -E "^Pim__Regions__$1__S3__(Bucket|Region|Endpoint|VirtualHosted|WithoutVersioning|Owner|NetworkTimeoutMilliseconds)=" "$deployment/regions.env"
     printf 'Pim__Regions__%s__S3__%s\n' "$1" "AccessKey=$id" "$1" "SecretKey=$secret"
 }
 

@@ -52,7 +52,8 @@ public sealed class MixedExampleTests : IDisposable
     {
         foreach (var file in (string[])["k8s/vault/new-secrets.sh", "k8s/vault/vault.env", "k8s/base/silo.env"])
             Write(file, Repository.Read(file));
-        Write("k8s/deployment/regions.env", Repository.Read($"{Example}/regions.env"));
+        const string Traits = "Pim__Regions__2__S3__VirtualHosted=true\nPim__Regions__2__S3__WithoutVersioning=true\n";
+        Write("k8s/deployment/regions.env", Repository.Read($"{Example}/regions.env") + Traits);
         Write("k8s/deployment/silo.secrets", $"Pim__Replication__RecordKeys__0={new string('b', 64)}\n");
         Write("k8s/deployment/gateway.secrets", string.Empty);
         Write("keys/alpha", "https://pimalpha.blob.core.windows.net/pim?sv=2024-11-04&sig=abc");
@@ -72,6 +73,7 @@ public sealed class MixedExampleTests : IDisposable
         var regions = Read(Manifests.Settings("k8s/vault/vault.env").Concat(secrets).Append(new("Pim__Role", "vault"))).Node.Regions;
         Assert.Equal([null, "example-pim-beta", "example-pim-gamma"], regions.Select(region => region.S3?.Bucket));
         Assert.All(regions.Skip(1), region => Assert.True(region.S3 is { AccessKey: "reader", SecretKey: "se/cr+et=", CredentialFile: null }));
+        Assert.True(regions[2].S3 is { VirtualHosted: true, WithoutVersioning: true });
     }
 
     private async Task<(int Code, string Output)> RunScriptAsync() => await ShortProgram.RunAsync(
