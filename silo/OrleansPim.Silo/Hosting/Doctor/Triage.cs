@@ -54,8 +54,8 @@ internal sealed class Triage
 
     private string NewerThanRegions => $"The changes that the remaining regions lack. {ListingClients} {LaterHolds}"
         + (Vault.Condition == VaultCondition.HasBackups
-            ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --from-fork` restores them."
-                + " In a cluster, send the first command to the vault process with --url."
+            ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --only-missing`"
+                + " restores their missing items. In a cluster, send the first command to the vault process with --url."
             : null);
 
     /// <summary>Decides.</summary>
