@@ -16,6 +16,14 @@ public sealed partial class DocumentRules
     [InlineData("[x](missing.md)"), InlineData("[x](README.md#no-such-heading)"), InlineData("[x](#nowhere)"), InlineData("![x](missing.png)")]
     public void A_link_that_leads_nowhere_is_found(string text) => Assert.NotEmpty(BrokenLinks("ARCHITECTURE.md", text));
 
+    /// <summary>A node serves the runbooks without the manual, so they name its sections as plain text.</summary>
+    [Fact]
+    public void Every_section_that_a_runbook_names_exists() => Assert.Empty(
+        from path in Repository.Files(".md")
+        from section in NamedSection().Matches(Repository.Read(path))
+        from broken in BrokenLinks("README.md", section.Result("[x]($1.md$2)"))
+        select $"{path}: {section.Value}");
+
     [Fact]
     public void No_package_links_to_a_page_that_it_does_not_bring()
     {
@@ -63,6 +71,9 @@ public sealed partial class DocumentRules
 
     [GeneratedRegex(@"!?\[[^\]]*\]\(([^)\s]+)\)")]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"(?<![\w/])(docs/[\w/-]+)(#[\w-]+)")]
+    private static partial Regex NamedSection();
 
     [GeneratedRegex("^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Fenced();

@@ -11,8 +11,8 @@ public sealed partial class GuideRules
     /// <summary>The pages that messages and alerts of released versions name. A page that has moved leaves a link at its former path.</summary>
     internal static readonly string[] ReleasedPages =
     [
-        "azure.md", "backup-and-restore.md", "capacity-planning.md", "configuration.md", "disaster-recovery.md", "operations.md", "production-checklist.md",
-        "repair.md", "s3.md", "security.md", "troubleshooting.md", "vault.md", "vault-format.md",
+        "azure.md", "backup-and-restore.md", "capacity-planning.md", "configuration.md", "disaster-recovery.md", "kubernetes.md", "operations.md",
+        "production-checklist.md", "repair.md", "s3.md", "security.md", "troubleshooting.md", "upgrading.md", "vault.md", "vault-format.md",
         "reference/providers.md", "reference/settings.md", "reference/vault-format.md", "reference/vault-storage.md",
     ];
 

@@ -1,7 +1,7 @@
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
 using OrleansPim.ClusterTests.Programs;
-using OrleansPim.TestKit;
+using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.ClusterTests.Manual;
 
