@@ -54,8 +54,8 @@ internal sealed class Triage
 
     private string NewerThanRegions => $"The changes that the remaining regions lack. {ListingClients} {LaterHolds}"
         + (Vault.Condition == VaultCondition.HasBackups
-            ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --from-fork` restores them."
-                + " In a cluster, send the first command to the vault process with --url."
+            ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --only-missing`"
+                + " restores their missing items. In a cluster, send the first command to the vault process with --url."
             : null);
 
     /// <summary>Decides.</summary>
@@ -233,7 +233,7 @@ internal sealed class Triage
         Stop,
         new(
             "Only if the key is permanently lost, and no outsider could write to the regions, declare that. In a cluster, also set a new key "
-            + "(docs/disaster-recovery.md, \"Lost integrity key\").",
+            + "(docs/recover/keys.md, \"Lost integrity key\").",
             $"export Pim__Replication__LostRecordKeys__{_found.LostKeys}={key}"),
         .. NewKey(),
         Again,
