@@ -14,8 +14,8 @@ using OrleansPim.Silo.Subscribers;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Adds the subscribers of a list, part by part, and reissues their links, for operators.</summary>
-/// <remarks>All parts name the same list, and so are one order. The key is in the body, which the trail does not keep.</remarks>
+/// <summary>Admin routes that add the subscribers of a list in batches, and reissue their one-time links.</summary>
+/// <remarks>All batches name the same list, so they count as one admin action. The key is in the body, which the audit log does not record.</remarks>
 internal static class NewSubscribersEndpoint
 {
     private static readonly RoundPace Pace = new(SubscriberListEndpoints.MaximumParallel, SubscriberListEndpoints.Patience);
@@ -74,7 +74,7 @@ internal static class NewSubscribersEndpoint
             throw new InvalidException(InvalidReason.Limit, mistake);
     }
 
-    // Who asked for a link cannot have a password made with the same key.
+    // The request id depends on the kind of secret, so a caller who asked for a link cannot obtain a password with the same key.
     private static ProvisionRequest NewRequest(NewSubscribers part, string id, DeviceId device, SubscriberProfile? profile) => new()
     {
         RequestId = new RequestId(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{part.Key}\n{part.LinkDays is null}\n{id}")).AsSpan(0, 16))),

@@ -7,13 +7,13 @@ using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Who may do what, for owners.</summary>
+/// <summary>Admin routes that manage operators, their roles and their tokens.</summary>
 internal static class OperatorEndpoints
 {
-    /// <summary>How long a token works if nobody says it, in days.</summary>
+    /// <summary>The default lifetime of a token, in days.</summary>
     public const int DefaultDays = 90;
 
-    /// <summary>The longest that a token works, in days.</summary>
+    /// <summary>The maximum lifetime of a token, in days.</summary>
     public const int MaximumDays = 366;
 
     public static void MapOperators(this IEndpointRouteBuilder routes)
@@ -25,7 +25,7 @@ internal static class OperatorEndpoints
         routes.MapPost("/token", RenewTokenAsync).NeedsToAct(OperatorRole.Owner);
     }
 
-    // The new one is not shown: it is for whoever may read the node's folder.
+    // The response omits the new token: only users who can read the node's data folder may have it.
     private static Task<IResult> RenewTokenAsync(BearerToken token, AdminRequest admin) =>
         admin.RunAsync(new ActionKind("change the node's own token"), () => token.TryRenew()
             ? TypedResults.NoContent()
@@ -46,7 +46,7 @@ internal static class OperatorEndpoints
                 Share = one.Role == OperatorRole.Program ? one.Share : null,
             }),
 
-            // Who has no token here can be revoked all the same, and so has to be seen.
+            // Owners who signed in through SSO have no stored token, but can be revoked, so they are listed too.
             .. list.SignedIn.Where(one => now < one.CountsUntil || one.RevokedAt is not null).Select(one => new OperatorFigures(
                 one.Name, NeededRole.NameOf(OperatorRole.Owner), one.RevokedAt is null, one.RememberedAt, OperatorFigures.Company, one.CountsUntil, one.RevokedAt)),
         ]);

@@ -8,10 +8,10 @@ using OrleansPim.Silo.Monitoring.Health;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Turns the kinds of <see cref="PimException"/> into answers of the administration.</summary>
+/// <summary>Maps <see cref="PimException"/> and other expected failures to problem responses of the admin API.</summary>
 internal sealed partial class ProblemFilter(Readiness readiness, ILogger<ProblemFilter> logger) : IEndpointFilter
 {
-    /// <summary>What a caller is asked to wait before it tries again, in seconds.</summary>
+    /// <summary>The value of the Retry-After header, in seconds.</summary>
     public const int RetryAfterSeconds = 2;
 
     /// <summary>The refusal before the start has finished.</summary>
@@ -85,7 +85,7 @@ internal sealed partial class ProblemFilter(Readiness readiness, ILogger<Problem
     private partial void LogCallFailed(string failure);
 }
 
-/// <summary>Marks what is answered while the process still waits for its regions: what an operator needs to end that wait.</summary>
+/// <summary>Marks routes that are served while the process still waits for its regions, because an operator needs them to end that wait.</summary>
 internal sealed class AnsweredBeforeStart
 {
     /// <summary>The mark.</summary>

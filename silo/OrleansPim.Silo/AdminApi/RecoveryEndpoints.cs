@@ -83,7 +83,7 @@ internal static class RecoveryEndpoints
                     statusCode: StatusCodes.Status412PreconditionFailed);
             }
 
-            // One that somebody declared while the regions voted may have been a mistake: without it everybody is served as before.
+            // A declared recovery may have been a mistake, so it may end at any time: all subscribers are then served as before.
             if (regions.Recovery is { Cause: not RecoveryCause.Declared } current && current.Id == recovery
                 && await round.FindHeldAsync(recovery, cancellationToken) is { } held)
             {

@@ -14,15 +14,15 @@ using OrleansPim.Silo.StatusPage;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Regions and what repairs them, for operators.</summary>
+/// <summary>Admin routes that report on regions and repair them.</summary>
 internal static class RegionEndpoints
 {
-    /// <summary>How the regions are, and all else that the status page says.</summary>
+    /// <summary>Maps the route that returns the state of the regions and the rest of the status page.</summary>
     public static void MapRegions(this IEndpointRouteBuilder routes) => routes
         .MapGet("/regions", static (StatusReader reader) => TypedResults.Ok(reader.Report()))
         .WithMetadata(AnsweredBeforeStart.Mark).Needs(OperatorRole.Viewer);
 
-    /// <summary>What repairs them, where ledgers are held.</summary>
+    /// <summary>Maps the repair routes. Only processes that host ledgers have them.</summary>
     public static void MapRepair(this IEndpointRouteBuilder routes)
     {
         routes.MapPost("/regions/{name}/quarantine", QuarantineAsync).WithMetadata(AnsweredBeforeStart.Mark).NeedsToAct(OperatorRole.Operator);

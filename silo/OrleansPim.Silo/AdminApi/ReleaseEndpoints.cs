@@ -12,7 +12,7 @@ using OrleansPim.Silo.Subscribers;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Which releases of the service wrote to whom, and the way back from a bad one, for operators.</summary>
+/// <summary>Admin routes that list which software versions wrote to each subscriber, and revert the changes of a faulty version.</summary>
 internal static class ReleaseEndpoints
 {
     public static void MapReleases(this IEndpointRouteBuilder routes)

@@ -10,7 +10,7 @@ using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Brings back what subscribers had, for operators.</summary>
+/// <summary>Admin routes that restore a subscriber's earlier state from the ledger's history.</summary>
 internal static class RestoreEndpoints
 {
     private static readonly ActionKind Undelete =
@@ -25,7 +25,7 @@ internal static class RestoreEndpoints
             return TypedResults.Ok(ToReport(subscriber.Id.Value, request.Sequence, await subscriber.RestoreAsync(request, cancellationToken)));
         });
 
-    /// <summary>Only tells what a restore would do, to whoever may order it.</summary>
+    /// <summary>Returns the effect of a restore without running it. It needs the same role as the restore.</summary>
     public static async Task<Ok<RestoreReport>> PreviewAsync(
         string id, [AsParameters] RestoreQuery query, PimClient client, CancellationToken cancellationToken)
     {
@@ -50,7 +50,7 @@ internal static class RestoreEndpoints
             return TypedResults.Ok(new RestoreReport(id, deletions.Min(deletion => deletion.Before), before, last, restored, Removed: 0));
         });
 
-    /// <summary>What a restore to an entry did.</summary>
+    /// <summary>Builds the report of a restore to the given sequence.</summary>
     public static RestoreReport ToReport(string id, long to, RestoreResult result) =>
         new(id, to, result.Before, result.Sequence, result.Restored, result.Removed) { Repeated = result.IsRepeated };
 }

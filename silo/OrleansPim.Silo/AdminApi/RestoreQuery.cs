@@ -10,19 +10,19 @@ using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>What an operator wants back, as a request names it.</summary>
+/// <summary>The query parameters of a restore request.</summary>
 /// <param name="To">A sequence or a time.</param>
-/// <param name="OnlyMissing">Whether only what is missing comes back.</param>
-/// <param name="OnlyRestores">Whether only what restores have done since is undone.</param>
+/// <param name="OnlyMissing">Whether only missing items are restored.</param>
+/// <param name="OnlyRestores">Whether only the changes of later restores are undone.</param>
 /// <param name="Collection">Only this collection, as kind and name.</param>
 /// <param name="Item">Only this item of it.</param>
-/// <param name="Again">Whether it is done anew although the same was done a moment ago.</param>
-/// <param name="Time">What time it is.</param>
-/// <param name="Ids">Names an order that is done anew.</param>
+/// <param name="Again">Whether to run the restore again although an identical one has just run.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="Ids">Generates the request id of a restore that runs again.</param>
 internal sealed record RestoreQuery(string To, bool? OnlyMissing, bool? OnlyRestores, string? Collection, string? Item, bool? Again, TimeProvider Time, IIdSource Ids)
 {
     /// <summary>The request for one subscriber.</summary>
-    /// <exception cref="InvalidException">It makes no sense.</exception>
+    /// <exception cref="InvalidException">A parameter is invalid, or no data existed at that time.</exception>
     public async Task<RestoreRequest> ReadAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
     {
         var collection = Collection is null ? (CollectionId?)null : ReadCollection(Collection);
@@ -41,7 +41,7 @@ internal sealed record RestoreQuery(string To, bool? OnlyMissing, bool? OnlyRest
             Order = Again == true ? new RequestId(Ids.NextId()) : null,
             OnlyRestores = OnlyRestores == true,
 
-            // Of one item a silo of an older release knows nothing: it does no harm then.
+            // A silo of an older version ignores Item. OnlyMissing keeps it from overwriting the other items.
             OnlyMissing = OnlyMissing == true || Item is not null,
         };
     }
@@ -57,7 +57,7 @@ internal sealed record RestoreQuery(string To, bool? OnlyMissing, bool? OnlyRest
     }
 
     /// <summary>Reads a collection that is named as kind and name.</summary>
-    /// <exception cref="InvalidException">It is none.</exception>
+    /// <exception cref="InvalidException">The text is not a valid collection.</exception>
     public static CollectionId ReadCollection(string text)
     {
         var parts = text.Split('/', 2);

@@ -18,7 +18,7 @@ namespace OrleansPim.Silo.AdminApi;
 /// <summary>Subscribers and their devices, for operators.</summary>
 internal static class SubscriberEndpoints
 {
-    /// <summary>The first device's label when nobody gives one.</summary>
+    /// <summary>The default label of the first device.</summary>
     public const string DefaultDevice = "phone";
 
     public static void MapSubscribers(this IEndpointRouteBuilder routes)
@@ -74,7 +74,7 @@ internal static class SubscriberEndpoints
             return TypedResults.Ok(ToReport(id, hold));
         });
 
-    /// <summary>What was given up with a hold that has ended.</summary>
+    /// <summary>Describes the loss that was accepted when a hold was lifted.</summary>
     public static AcceptedLoss ToReport(string id, SubscriberHold hold) => new(id, hold.Sequence, hold.Witnessed, hold.MayBeMissing) { Detail = hold.Detail };
 
     private static Task<IResult> AddDeviceAsync(string id, string device, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
@@ -164,7 +164,7 @@ internal static class SubscriberEndpoints
         };
 
     /// <summary>Reads a device's label.</summary>
-    /// <exception cref="InvalidException">It is none.</exception>
+    /// <exception cref="InvalidException">The label is invalid.</exception>
     public static DeviceId Device(string text) => DeviceId.IsValid(text)
         ? new DeviceId(text)
         : throw new InvalidException(InvalidReason.DeviceId, $"A device label must have 1 to {DeviceId.MaximumLength} characters from a-z 0-9 . _ -");

@@ -9,17 +9,17 @@ using OrleansPim.Silo.Subscribers;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Does one thing to each subscriber of a list, for operators.</summary>
+/// <summary>Admin routes that apply one action to each subscriber of a list.</summary>
 /// <remarks>
-/// The answer has an outcome for each of them, in order: one who cannot be helped does not stop the others. Who needs nothing any more is left
-/// alone, so a list that broke off is finished by sending it again.
+/// The response has one outcome per subscriber, in order, and one failure does not stop the others. Subscribers who need no change are
+/// skipped, so an interrupted list can be completed by sending it again.
 /// </remarks>
 internal static class SubscriberListEndpoints
 {
-    /// <summary>How many subscribers are treated at a time: each waits for the regions most of the time.</summary>
+    /// <summary>The number of subscribers processed concurrently. It is high because each call mostly waits for the regions.</summary>
     public const int MaximumParallel = 128;
 
-    /// <summary>How long one subscriber may take.</summary>
+    /// <summary>The timeout for one subscriber.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     public static void MapSubscriberLists(this IEndpointRouteBuilder routes)
@@ -52,11 +52,11 @@ internal static class SubscriberListEndpoints
                 return result.Sequence == result.Before ? null : RestoreEndpoints.ToReport(id, request.Sequence, result);
             }, MaximumParallel, cancellationToken));
 
-    /// <summary>Treats all of them.</summary>
-    /// <param name="ids">For whom.</param>
-    /// <param name="round">Asks a few at a time.</param>
-    /// <param name="treat">Treats one; <see langword="null"/> if nothing had to be done.</param>
-    /// <param name="parallel">How many at a time.</param>
+    /// <summary>Applies an action to each subscriber and collects the outcomes.</summary>
+    /// <param name="ids">The subscriber ids.</param>
+    /// <param name="round">Runs the calls with bounded concurrency.</param>
+    /// <param name="treat">Processes one subscriber; returns <see langword="null"/> if nothing had to be done.</param>
+    /// <param name="parallel">The maximum number of concurrent calls.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public static async Task<Ok<SubscriberOutcome<T>[]>> TreatAsync<T>(
         string[] ids, SubscriberRound round, Func<string, CancellationToken, Task<T?>> treat, int parallel, CancellationToken cancellationToken)

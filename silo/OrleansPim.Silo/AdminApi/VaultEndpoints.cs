@@ -16,15 +16,15 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>The vault, for operators.</summary>
+/// <summary>Admin routes for the backup (the vault).</summary>
 internal static class VaultEndpoints
 {
     private const int MaximumReasonLength = 1_000;
 
-    /// <summary>A whole history is in memory for each.</summary>
+    /// <summary>Low, because each restore holds a subscriber's whole history in memory.</summary>
     private const int ParallelRestores = 8;
 
-    /// <summary>How it is, that it is brought up to date, and what is disputed.</summary>
+    /// <summary>Maps the routes for the vault's status, recovery key, backup runs and forks.</summary>
     public static IEndpointRouteBuilder MapVault(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/vault", static (StatusReader status) => TypedResults.Ok(status.Report().Vault)).Needs(OperatorRole.Viewer);
@@ -36,7 +36,7 @@ internal static class VaultEndpoints
         return routes;
     }
 
-    /// <summary>What comes back from it into the process that serves everybody.</summary>
+    /// <summary>Maps the restore routes of a process that both has the vault and serves subscribers.</summary>
     public static void MapVaultRestores(this IEndpointRouteBuilder routes)
     {
         routes.MapPost("/vault/restores/{id}", RestoreAsync).NeedsToAct(OperatorRole.Support);
@@ -46,10 +46,10 @@ internal static class VaultEndpoints
         routes.MapPost("/vault/fork-restores", RestoreForksAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    /// <summary>Says why there is none, where there is none.</summary>
+    /// <summary>Maps the vault routes of a process without a vault. They explain which process to use.</summary>
     public static void MapNoVault(this IEndpointRouteBuilder routes)
     {
-        // The vault's own process does it, but cannot note it down or have it approved.
+        // The vault process accepts the forks, but cannot write the audit log or store an approval. This route does both for it.
         routes.MapPost("/vault/forks", static ([FromBody] string[] ids, string reason, bool? dryRun, AdminRequest admin) =>
             admin.RunAsync(AcceptForks(reason), ids, isDryRun: dryRun == true, () => Task.FromResult<IResult>(NoVault()))).NeedsToAct(OperatorRole.Operator);
         routes.MapGet("/vault/recovery-key", static Results<Ok<RecoveryKeyReport>, ProblemHttpResult> (bool? orForSettings, HttpContext http) =>
@@ -62,7 +62,7 @@ internal static class VaultEndpoints
         + "A node with the role 'all' has a vault unless Pim:Vault:Enabled is false.",
         statusCode: StatusCodes.Status412PreconditionFailed);
 
-    /// <summary>Names the way by which people come back where no process both reads the vault and writes the regions.</summary>
+    /// <summary>Maps restore routes that point to <c>--direct</c>, for clusters, where no process both reads the vault and writes the regions.</summary>
     public static void MapDirectRestores(this IEndpointRouteBuilder routes)
     {
         routes.MapPost("/vault/restores/{id}", static (string id) => NameDirect(id)).Needs(OperatorRole.Support);
@@ -75,7 +75,7 @@ internal static class VaultEndpoints
         + $"in the environment, then run: pim vault restore {id} --direct",
         statusCode: StatusCodes.Status412PreconditionFailed);
 
-    // Nothing of it is kept before somebody says that it was noted down.
+    // The proposed key is not stored until the operator confirms having written it down.
     private static Task<IResult> ProposeKeyAsync(bool? orForSettings, HttpContext http, VaultLock vault, AdminRequest admin) =>
         admin.RunAsync(Lock(vault, AuditRule.LogApprovalOnly), () =>
         {
@@ -100,7 +100,7 @@ internal static class VaultEndpoints
             return TypedResults.Ok(status.Describe(await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
         });
 
-    // What is under way goes on if the operator does not wait for it.
+    // The backup run continues if the request is aborted.
     private static Task<IResult> RunAsync(bool? begin, VaultKeeper keeper, StatusReader status, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"bring the vault up to date{(begin == true ? ", and begin a new one if it is gone" : "")}"), async () =>
             TypedResults.Ok(status.Describe(await keeper.RunAsync(begin == true).WaitAsync(cancellationToken))));

@@ -7,20 +7,20 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Cluster;
 
-/// <summary>Tells Orleans which silos take calls: those that silos themselves name, and while none says so, those that the settings name as well.</summary>
+/// <summary>Gives Orleans the silos that accept calls: the list that silos report, plus the configured names once that list is stale.</summary>
 /// <remarks>
-/// Names are looked up each time, so one that stands for many silos, such as a headless service of Kubernetes, follows them. Silos know better, though: a name
-/// keeps a silo that hangs, and they have declared it dead within seconds. Thread-safe.
+/// Names are resolved on each use, so a name for many silos, such as a headless Kubernetes service, stays current. The reported list takes precedence:
+/// DNS keeps listing a hung silo, whereas the other silos declare it dead within seconds. Thread-safe.
 /// </remarks>
-/// <param name="places">What the settings name.</param>
-/// <param name="time">Measures how old it is what silos said.</param>
-/// <param name="options">How often Orleans asks.</param>
+/// <param name="places">The configured host names and ports.</param>
+/// <param name="time">Measures the age of the reported list.</param>
+/// <param name="options">Sets how often Orleans refreshes the list.</param>
 internal sealed class NamedSilos(IReadOnlyList<SiloPlace> places, TimeProvider time, IOptions<GatewayOptions> options) : IGatewayListProvider
 {
-    /// <summary>How long nothing counts but what silos said last.</summary>
+    /// <summary>How long the last reported list is used without the configured names.</summary>
     public static readonly TimeSpan Freshness = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a name may take.</summary>
+    /// <summary>The timeout for resolving one name.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private volatile Saying? _last;
@@ -34,10 +34,10 @@ internal sealed class NamedSilos(IReadOnlyList<SiloPlace> places, TimeProvider t
     /// <inheritdoc/>
     public bool IsUpdatable => true;
 
-    /// <summary>What the settings name, for people.</summary>
+    /// <summary>The configured names, for messages.</summary>
     public string Names => string.Join(", ", places);
 
-    /// <summary>A silo said who takes calls now.</summary>
+    /// <summary>Records the active silos that a silo has reported.</summary>
     public void Learn(IEnumerable<IPEndPoint> silos)
     {
         IReadOnlyList<Uri> list = [.. silos.Select(AddressOf)];
@@ -45,7 +45,7 @@ internal sealed class NamedSilos(IReadOnlyList<SiloPlace> places, TimeProvider t
             _last = new Saying(list, time.GetTimestamp());
     }
 
-    /// <summary>No silo is connected any more: those that take their place may be others.</summary>
+    /// <summary>Marks the reported list as unreliable once no silo is connected: replacement silos may have other addresses.</summary>
     public void Doubt() => _last = _last is { } last ? last with { IsDoubted = true } : null;
 
     /// <inheritdoc/>
@@ -65,11 +65,11 @@ internal sealed class NamedSilos(IReadOnlyList<SiloPlace> places, TimeProvider t
         var found = await Task.WhenAll(places.Select(place => FindAsync(place, cancellationToken)));
         IReadOnlyList<Uri> named = [.. found.SelectMany(one => one.Silos).Distinct()];
 
-        // Silos may say nothing for long because one of them hangs, and that may be the only one that the settings name.
+        // A stale list is still included: a hung silo can delay the reports, and it may be the only silo that the settings name.
         if (named.Count > 0)
             return [.. isFresh ? named : named.Union(last?.Silos ?? [])];
 
-        // Names may be gone although the silos are not.
+        // DNS can fail while the silos are still running.
         return last is not null
             ? [.. last.Silos]
             : throw new SiloUnavailableException("No silo is known: no name in Pim:Gateway:Silos resolves to an address. "
@@ -95,7 +95,7 @@ internal sealed class NamedSilos(IReadOnlyList<SiloPlace> places, TimeProvider t
         }
     }
 
-    // Without a generation, which a name does not tell: a silo that was started again is reached as before.
+    // DNS does not supply a generation. Without one, the address also stays valid when the silo restarts.
     private static Uri AddressOf(IPEndPoint silo) => SiloAddress.New(silo, 0).ToGatewayUri();
 
     private sealed record Saying(IReadOnlyList<Uri> Silos, long At)

@@ -1,6 +1,6 @@
 namespace OrleansPim.Silo.Cluster;
 
-/// <summary>Knows whether any silo is connected, and tells the log when that changes.</summary>
+/// <summary>Tracks how many silos are connected, and logs the loss and the recovery of the connection.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed partial class SiloContact(ILogger<SiloContact> logger, NamedSilos? silos = null) : IClusterConnectionStatusObserver
 {

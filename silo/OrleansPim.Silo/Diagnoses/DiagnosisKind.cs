@@ -1,24 +1,24 @@
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>What ails a region.</summary>
+/// <summary>The condition of a region.</summary>
 internal enum DiagnosisKind
 {
-    /// <summary>Nothing: it answers, votes and lacks nothing that is known of.</summary>
+    /// <summary>The region responds, votes and is not known to lack data.</summary>
     Healthy,
 
-    /// <summary>It holds what no release put there, or what is nobody's; that is left alone.</summary>
+    /// <summary>It contains unknown or orphaned blobs, which are left in place.</summary>
     Strays,
 
     /// <summary>Its disk is nearly full.</summary>
     FillingUp,
 
-    /// <summary>Its credential ends soon, or a newer one cannot be used.</summary>
+    /// <summary>Its credential expires soon, or a newer one cannot be used.</summary>
     Expiring,
 
     /// <summary>It has blobs in an offline tier, which cannot be read until they are rehydrated.</summary>
     Archived,
 
-    /// <summary>It votes, and lacks records of which the regions cannot tell together what they held.</summary>
+    /// <summary>It votes, but lacks records whose last value the regions cannot determine.</summary>
     Undecided,
 
     /// <summary>It votes, and lacks something that the others have.</summary>
@@ -27,13 +27,13 @@ internal enum DiagnosisKind
     /// <summary>It answers much later than the others.</summary>
     Slow,
 
-    /// <summary>It answers, and was not judged yet or is no region of the configuration.</summary>
+    /// <summary>It responds, but has not been evaluated yet or is not in the deployment's configuration.</summary>
     WithoutVote,
 
-    /// <summary>It forgot something, has no vote, and is being refilled.</summary>
+    /// <summary>It lost data and is being rebuilt.</summary>
     Rebuilding,
 
-    /// <summary>It forgot something and has no vote.</summary>
+    /// <summary>It lost data and has no vote.</summary>
     Quarantined,
 
     /// <summary>It does not answer.</summary>
@@ -42,13 +42,13 @@ internal enum DiagnosisKind
     /// <summary>Its store is gone.</summary>
     Missing,
 
-    /// <summary>It refuses us.</summary>
+    /// <summary>Its store denies access.</summary>
     Denied,
 
-    /// <summary>It lies where nobody may write.</summary>
+    /// <summary>Its storage is read-only.</summary>
     ReadOnly,
 
-    /// <summary>It has no room left.</summary>
+    /// <summary>It has no free space.</summary>
     Full,
 
     /// <summary>Its file is damaged.</summary>
@@ -58,7 +58,7 @@ internal enum DiagnosisKind
 /// <summary>How kinds of diagnoses are written, and how urgent they are.</summary>
 internal static class DiagnosisKinds
 {
-    /// <summary>The kind for people and scripts: small letters, and a hyphen between two words.</summary>
+    /// <summary>The kind's name in reports and logs, in kebab case.</summary>
     public static string Name(this DiagnosisKind kind) => kind switch
     {
         DiagnosisKind.FillingUp => "filling-up",
@@ -67,7 +67,7 @@ internal static class DiagnosisKinds
         _ => kind.ToString().ToLowerInvariant(),
     };
 
-    /// <summary>Whether it stays so until a person does something.</summary>
+    /// <summary>Whether the condition lasts until an operator acts.</summary>
     public static bool NeedsPerson(this DiagnosisKind kind) =>
         kind is DiagnosisKind.Full or DiagnosisKind.Malformed or DiagnosisKind.ReadOnly or DiagnosisKind.Denied or DiagnosisKind.Undecided
             or DiagnosisKind.Archived;

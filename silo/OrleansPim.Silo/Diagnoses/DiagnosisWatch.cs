@@ -3,8 +3,8 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Has every region judged once a second, and tells the log when a diagnosis begins and when it ends.</summary>
-/// <remarks>Readers may be many, looks are one at a time.</remarks>
+/// <summary>Diagnoses every region once a second, and logs when a diagnosis begins and ends.</summary>
+/// <remarks>Thread-safe. Updates are serialized.</remarks>
 internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions, TimeProvider time, ILogger<DiagnosisWatch> logger) : IPeriodicJob
 {
     private readonly Lock _gate = new();
@@ -14,13 +14,13 @@ internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions
 
     public int FailureEvent => 5032;
 
-    /// <summary>What ails each region, in the order of the configuration.</summary>
+    /// <summary>The diagnosis of each region, in the order of the configuration.</summary>
     public IReadOnlyList<RegionDiagnosis> Diagnoses => _diagnoses ?? Look();
 
-    /// <summary>What ails one region.</summary>
+    /// <summary>The diagnosis of one region.</summary>
     public RegionDiagnosis Of(RegionName region) => Diagnoses.Single(diagnosis => diagnosis.Region == region);
 
-    /// <summary>Looks once.</summary>
+    /// <summary>Updates and returns the diagnoses.</summary>
     public IReadOnlyList<RegionDiagnosis> Look()
     {
         lock (_gate)

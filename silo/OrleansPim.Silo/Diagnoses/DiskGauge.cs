@@ -1,15 +1,15 @@
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Measures how much room the disk of a folder has, and never makes anybody wait for it.</summary>
+/// <summary>Measures the free space of a folder's disk in the background, so callers never block.</summary>
 internal sealed class DiskGauge(string folder)
 {
     private volatile DiskSpace? _space;
     private Task _look = Task.CompletedTask;
 
-    /// <summary>What the last look found; <see langword="null"/> if it could not tell.</summary>
+    /// <summary>The last measurement; <see langword="null"/> if there is none or it failed.</summary>
     public DiskSpace? Space => _space;
 
-    /// <summary>Begins to look, unless the last look has not ended: a disk that hangs keeps one thread, and not one more with each look.</summary>
+    /// <summary>Starts a measurement unless one is running, so a hung disk blocks at most one thread.</summary>
     public void Look()
     {
         if (_look.IsCompleted)
@@ -18,7 +18,7 @@ internal sealed class DiskGauge(string folder)
 
     private async Task LookAsync()
     {
-        // On a thread of its own from here on.
+        // Continues on the thread pool.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
@@ -27,7 +27,7 @@ internal sealed class DiskGauge(string folder)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            // That the folder is gone is told by the store.
+            // The store reports a missing folder.
             _space = null;
         }
     }

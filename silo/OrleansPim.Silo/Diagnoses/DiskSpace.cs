@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>How much room a disk has.</summary>
-/// <param name="FreeBytes">What a process may still write.</param>
-/// <param name="TotalBytes">How large it is.</param>
+/// <summary>The free and total space of a disk.</summary>
+/// <param name="FreeBytes">The bytes available to this process.</param>
+/// <param name="TotalBytes">The size of the disk.</param>
 internal sealed record DiskSpace(long FreeBytes, long TotalBytes)
 {
     private const double Mebibyte = 1024 * 1024;
 
-    // A tenth of a large disk lasts for long.
+    // On a large disk, less than a tenth can still be enough for a long time.
     private const long Plenty = 20L * 1024 * 1024 * 1024;
 
     /// <summary>Whether less than a tenth is free, and less than 20 GiB.</summary>

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Warns of signatures weeks before they end, and says in which order they do: those that were made together end together.</summary>
+/// <summary>Warns weeks before a SAS token expires. It lists all regions' expiry dates, because tokens created together expire together.</summary>
 internal static class Expiry
 {
-    /// <summary>How long before the end.</summary>
+    /// <summary>How long before the expiry the warning starts.</summary>
     public static readonly TimeSpan Notice = TimeSpan.FromDays(21);
 
     /// <summary>The warning about one region.</summary>
-    /// <param name="region">Its signs.</param>
+    /// <param name="region">The region's measurements.</param>
     /// <param name="regions">Those of all regions.</param>
     /// <param name="now">When they were measured.</param>
-    /// <returns><see langword="null"/> if there is nothing to warn of, as far as its credential tells.</returns>
+    /// <returns><see langword="null"/> if the credential needs no warning.</returns>
     public static string? Warn(RegionSigns region, IReadOnlyList<RegionSigns> regions, DateTimeOffset now)
     {
         if (region.Credential?.Failure is { } failure)

@@ -4,15 +4,15 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Says in one sentence what a person should do next about a region, and never sends anybody to a healthy one.</summary>
-/// <remarks>Pure. That a store is taken away is said only where the other regions are a quorum that votes and lacks nothing.</remarks>
+/// <summary>Recommends an operator's next step for a region. It never advises work on a healthy region.</summary>
+/// <remarks>Pure. Except for the last source of a running rebuild, it advises replacing a store only if the others form a complete quorum.</remarks>
 internal static class NextStep
 {
-    /// <summary>The step.</summary>
-    /// <param name="kind">What ails the region.</param>
-    /// <param name="region">Its signs.</param>
+    /// <summary>Returns the next step; empty for a healthy region.</summary>
+    /// <param name="kind">The region's diagnosis.</param>
+    /// <param name="region">The region's measurements.</param>
     /// <param name="regions">Those of all regions.</param>
-    /// <param name="quorum">How many regions decide.</param>
+    /// <param name="quorum">The quorum size.</param>
     public static string Of(DiagnosisKind kind, RegionSigns region, IReadOnlyList<RegionSigns> regions, int quorum)
     {
         var name = region.Name;
@@ -107,6 +107,6 @@ internal static class NextStep
             : $"{spare} until regions {string.Join(" and ", others)} are complete and voting: only then can it be rebuilt.";
     }
 
-    // One that is silent, full or read-only still has what it had.
+    // An unreachable, full or read-only region still has its data.
     private static bool IsLeft(RegionSigns region) => !region.IsQuarantined && region.Trouble?.Failure is not (RegionFailure.Corrupt or RegionFailure.Missing);
 }

@@ -4,20 +4,20 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Judges from what is measured what ails each region; everybody else only shows it.</summary>
-/// <remarks>Pure. What a person can mend is said first: a full region is behind as well.</remarks>
+/// <summary>Derives each region's diagnosis from its measurements. All other code only displays the result.</summary>
+/// <remarks>Pure. Causes that an operator can fix take precedence: a full region is also behind, but is reported as full.</remarks>
 internal static class Physician
 {
-    /// <summary>How long a region may lack something before it is behind: a lost answer is brought again within seconds.</summary>
+    /// <summary>How long a region may lack data before it counts as behind. A single missed write is repaired within seconds.</summary>
     private static readonly TimeSpan LongLag = TimeSpan.FromSeconds(5);
 
-    /// <summary>Answers that take so long are slow, if the fastest region takes less than a fifth: otherwise it is this node that is busy.</summary>
+    /// <summary>The latency at which a region is slow, provided that the fastest is five times as fast. Otherwise this node is the busy one.</summary>
     public static readonly TimeSpan LongAnswer = TimeSpan.FromMilliseconds(250);
     private const int SlowFactor = 5;
 
-    /// <summary>Judges all regions, since each is safe to touch only if the others are whole.</summary>
-    /// <param name="regions">The signs of all of them.</param>
-    /// <param name="quorum">How many regions decide.</param>
+    /// <summary>Diagnoses all regions together, because work on one is safe only if the others are complete.</summary>
+    /// <param name="regions">The measurements of all regions.</param>
+    /// <param name="quorum">The quorum size.</param>
     /// <param name="now">When they were measured.</param>
     public static IReadOnlyList<RegionDiagnosis> Judge(IReadOnlyList<RegionSigns> regions, int quorum, DateTimeOffset now) => [.. regions.Select(region =>
     {

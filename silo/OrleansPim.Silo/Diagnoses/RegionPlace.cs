@@ -4,8 +4,8 @@ using OrleansPim.Stores.S3;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Where a region's store lies, as a person finds it.</summary>
-/// <param name="Address">A whole path, or the address of a container or bucket without any secret.</param>
+/// <summary>The location of a region's store, as shown to operators.</summary>
+/// <param name="Address">A full path, or the URL of a container or bucket without any secret.</param>
 /// <param name="IsFolder">Whether it is a folder.</param>
 internal sealed record RegionPlace(string Address, bool IsFolder)
 {

@@ -5,27 +5,27 @@ using OrleansPim.Stores.Metering;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>What has to be remembered of one region to tell how it is now: a single look may meet a good moment of a bad store.</summary>
+/// <summary>Keeps the recent observations of one region, because a single check can miss an intermittent failure.</summary>
 /// <param name="region">Which region.</param>
-/// <param name="health">How its store fails and how fast it answers.</param>
-/// <param name="place">Where it lies.</param>
+/// <param name="health">The store's failures and latency.</param>
+/// <param name="place">The store's location.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlace place, TimeProvider time)
 {
-    /// <summary>How long a failure tells of the present: what is tried again is tried more often.</summary>
+    /// <summary>How long a failure counts as current. Retries are more frequent, so a lasting failure stays visible.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
 
     /// <summary>How long an archived blob is reported: it is noticed only when it is read, which may be rare.</summary>
     private static readonly TimeSpan ArchiveMemory = TimeSpan.FromHours(1);
 
-    /// <summary>How long silence does, which is asked for every second.</summary>
+    /// <summary>How long a failed inspection counts as current. Inspections run every second.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
 
-    /// <summary>So many looks give the pace, one a second.</summary>
+    /// <summary>The number of samples, one per second, over which latency is averaged.</summary>
     private const int PacedLooks = 5;
     private const int FewestAnswers = 3;
 
-    // What only a person can mend comes first, and what has passed already last.
+    // The failures in order of precedence: those that only an operator can fix come first.
     private static readonly RegionFailure[] Telling =
         [RegionFailure.Corrupt, RegionFailure.Full, RegionFailure.ReadOnly, RegionFailure.Denied, RegionFailure.Missing];
 
@@ -35,14 +35,14 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
     private StoreIncarnation _damaged;
     private (long At, string Reason, StoreIncarnation Incarnation)? _silence;
 
-    /// <summary>The signs, but for what is known of all regions together.</summary>
+    /// <summary>Returns the region's measurements, except those that depend on other regions.</summary>
     public RegionSigns Read(RegionStatus status)
     {
         _disk?.Look();
         if (!status.IsAvailable)
             _silence = (time.GetTimestamp(), status.Reason, region.Standing.Incarnation);
 
-        // What was rebuilt since answers, and its silence was that of the store before it.
+        // A failed inspection of an earlier incarnation does not count against the rebuilt store.
         var isSilent = _silence is { } silence && time.GetElapsedTime(silence.At) < Silence && silence.Incarnation == region.Standing.Incarnation;
         var missed = region.Figures.Missed;
         return new RegionSigns(region.Name, place)
@@ -78,7 +78,7 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
             .FirstOrDefault(trouble => trouble is not null && IsPresent(trouble, isSilent, rebuild));
     }
 
-    // Damage does not pass by itself, and shows only where somebody reads it: it stays until the store has a new incarnation, or was read whole.
+    // Corruption does not heal, and shows only when the damaged part is read. So it is reported until a new incarnation or a complete deep scrub.
     private void SeeDamage(StoreTrouble? damage)
     {
         if (damage is null || damage == _damage)

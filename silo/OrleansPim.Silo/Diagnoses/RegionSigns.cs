@@ -6,9 +6,9 @@ using OrleansPim.Stores.Metering;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Everything that is measured of one region and may tell what ails it; by default a region that is well.</summary>
+/// <summary>The measurements (vital signs) from which a region is diagnosed. The defaults describe a healthy region.</summary>
 /// <param name="Name">Which region.</param>
-/// <param name="Place">Where its store lies.</param>
+/// <param name="Place">The store's location.</param>
 internal sealed record RegionSigns(RegionName Name, RegionPlace Place)
 {
     /// <summary>Whether its store answered every inspection of the last seconds.</summary>
@@ -23,7 +23,7 @@ internal sealed record RegionSigns(RegionName Name, RegionPlace Place)
     /// <summary>Whether it has no vote until it was rebuilt.</summary>
     public bool IsQuarantined { get; init; }
 
-    /// <summary>Whether it was rebuilt and verified, and waits for an order to vote.</summary>
+    /// <summary>Whether it is rebuilt and verified, and waits for an operator to admit it.</summary>
     public bool IsVerified { get; init; }
 
     /// <summary>Why it does not answer or has no vote, as its supervisor says; empty when all is well.</summary>
@@ -32,13 +32,13 @@ internal sealed record RegionSigns(RegionName Name, RegionPlace Place)
     /// <summary>How far its rebuild is; <see langword="null"/> when none is under way.</summary>
     public RebuildProgress? Rebuild { get; init; }
 
-    /// <summary>Whether it gets its vote back without an order, once it was wiped.</summary>
+    /// <summary>Whether a wiped store is rebuilt and admitted without an operator.</summary>
     public bool RebuildsByItself { get; init; } = true;
 
-    /// <summary>How its store fails now, in a way that says more than that it does not answer.</summary>
+    /// <summary>The store's current failure, if it is more specific than being unreachable.</summary>
     public StoreTrouble? Trouble { get; init; }
 
-    /// <summary>What its store said when it last failed in the last seconds, in whatever way; empty if it did not.</summary>
+    /// <summary>The message of the store's latest failure of any kind in the last seconds; empty if there was none.</summary>
     public string Complaint { get; init; } = string.Empty;
 
     /// <summary>The store's description of the last archived blob that was read recently; empty if there was none.</summary>
@@ -53,21 +53,21 @@ internal sealed record RegionSigns(RegionName Name, RegionPlace Place)
     /// <summary>How long it has lacked the oldest of them.</summary>
     public TimeSpan Lag { get; init; }
 
-    /// <summary>What it holds that is left alone.</summary>
+    /// <summary>Its unknown or orphaned blobs, which are left in place.</summary>
     public BlobSample Strays { get; init; } = BlobSample.None;
 
-    /// <summary>The records that it lacks, and of which the other regions cannot tell what they held.</summary>
+    /// <summary>The records that it lacks and whose last value the other regions cannot determine.</summary>
     public BlobSample Undecided { get; init; } = BlobSample.None;
 
-    /// <summary>How long an answer took in the last seconds, on average; <see langword="null"/> if too few came to tell.</summary>
+    /// <summary>The mean latency in the last seconds; <see langword="null"/> if there were too few responses.</summary>
     public TimeSpan? Pace { get; init; }
 
-    /// <summary>How much room its disk has; <see langword="null"/> of a container, or if it cannot be told.</summary>
+    /// <summary>Its disk space; <see langword="null"/> for a cloud store, or if unknown.</summary>
     public DiskSpace? Disk { get; init; }
 
-    /// <summary>How long its credential holds; <see langword="null"/> of a folder.</summary>
+    /// <summary>The state and expiry of its credential; <see langword="null"/> for a folder.</summary>
     public AzureCredentialState? Credential { get; init; }
 
-    /// <summary>Whether it has everything that is known of, so that others may be refilled from it.</summary>
+    /// <summary>Whether it has all known data, so that other regions may be rebuilt from it.</summary>
     public bool IsWhole => Answers && HasVote && Trouble is null && Archived.Length == 0 && IsCompared && Missing == 0;
 }

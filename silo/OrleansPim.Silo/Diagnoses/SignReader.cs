@@ -5,8 +5,8 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Diagnoses;
 
-/// <summary>Gathers the signs of all regions, from what others have measured.</summary>
-/// <remarks>Touches no store. Reads are one at a time.</remarks>
+/// <summary>Collects the existing measurements of all regions for diagnosis.</summary>
+/// <remarks>Accesses no store. Not thread-safe.</remarks>
 internal sealed class SignReader(
     ConfiguredRegions regions,
     RegionSupervisor supervisor,
@@ -18,10 +18,10 @@ internal sealed class SignReader(
     private readonly RegionRecord[] _records = [.. regions.Set.Regions.Select((region, index) =>
         new RegionRecord(region, regions.HealthOf(region.Name), RegionPlace.Of(options.Value.Regions[index], options.Value.PathOf(options.Value.Regions[index])), time))];
 
-    /// <summary>The signs now, in the order of the configuration.</summary>
+    /// <summary>Returns the current measurements, in the order of the configuration.</summary>
     public IReadOnlyList<RegionSigns> Read()
     {
-        // A gateway compares nothing, so it cannot tell that another region may be refilled from this one.
+        // A gateway does not scrub, so it cannot know whether a region is complete enough to be the source of a rebuild.
         var compares = options.Value.Role.HoldsLedgers();
         return [.. supervisor.Statuses.Select((status, index) => _records[index].Read(status) with
         {

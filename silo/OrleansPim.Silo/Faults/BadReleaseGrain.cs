@@ -11,13 +11,13 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Silo.Faults;
 
-/// <summary>An activation beside the subscriber's own, which signs as another release: just what a silo of that release would be.</summary>
-/// <remarks>Only for subscribers whose data belong to drills, and only where faults are allowed: whoever reaches a silo can call a grain.</remarks>
+/// <summary>Simulates a silo of a faulty version: a second writer to the subscriber's ledger, whose entries name that version.</summary>
+/// <remarks>The grain itself checks for a drill subscriber and enabled fault injection, because any client of the silo can call it.</remarks>
 internal sealed partial class BadReleaseGrain(
     FaultInjector injector, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, ILogger<BadReleaseGrain> logger)
     : Grain, IBadReleaseGrain
 {
-    /// <summary>How the ids of subscribers begin that may be damaged.</summary>
+    /// <summary>The id prefix of the subscribers that may be damaged.</summary>
     public const string DrillPrefix = "drill-";
 
     private const int MaximumRelease = 64;
@@ -51,7 +51,7 @@ internal sealed partial class BadReleaseGrain(
         var contacts = state.FindCollection(CollectionId.Contacts)?.Items.Items.ToList() ?? [];
         foreach (var batch in contacts.Select((contact, index) => Damage(contact.Name, contact.Uid, isOverwritten: index % 2 == 0)).Chunk(ChangeRequest.MaximumChanges))
         {
-            // What an operator orders is no device's mass deletion.
+            // The author is the administration, so that the damage is not detected as a device's mass deletion.
             var request = new ChangeRequest { RequestId = new RequestId(settings.Ids.NextId()), Device = DeviceId.Administration, Changes = batch };
             await changes.RunAsync(request.RequestId, request.Device, (now, time) => ChangeDecider.Decide(now, request, time), cancellationToken);
         }
@@ -75,15 +75,15 @@ internal sealed partial class BadReleaseGrain(
     private partial void LogDamage(string release);
 }
 
-/// <summary>Does to a drill's subscriber what a release with a fault in it might do to all. The grain's key is the subscriber's id.</summary>
+/// <summary>Damages a drill subscriber's data as a faulty version might. The grain key is the subscriber id.</summary>
 [Alias("pim.IBadReleaseGrain")]
 internal interface IBadReleaseGrain : IGrainWithStringKey
 {
     /// <summary>Overwrites every other contact with garbage, and deletes the rest.</summary>
-    /// <param name="release">What the entries name as their writer: 1 to 64 characters, and not this silo's own release.</param>
+    /// <param name="release">The writer version recorded in the entries: 1 to 64 characters, and not this silo's own.</param>
     /// <param name="cancellationToken">Stops it between two commits.</param>
-    /// <returns>How many contacts.</returns>
-    /// <exception cref="InvalidException">Faults are not allowed here, it is no drill's subscriber, or no name for a bad release.</exception>
+    /// <returns>The number of damaged contacts.</returns>
+    /// <exception cref="InvalidException">Fault injection is disabled, the subscriber is not a drill's, or the version name is invalid.</exception>
     [Alias("Damage")]
     Task<int> DamageAsync(string release, CancellationToken cancellationToken);
 }

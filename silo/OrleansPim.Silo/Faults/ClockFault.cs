@@ -6,11 +6,11 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Faults;
 
-/// <summary>Sets the node's clock wrong on purpose, says so as long as it lasts, and sets it right: when told, after a while, and when the node stops.</summary>
+/// <summary>Injects and reports an offset of the node's clock. The offset ends on request, on expiry or at shutdown.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed partial class ClockFault : IHostedService, IDisposable
 {
-    /// <summary>The furthest that the clock is set wrong, both ways.</summary>
+    /// <summary>The maximum offset in either direction.</summary>
     public static readonly TimeSpan MaximumOffset = TimeSpan.FromDays(7);
 
     private readonly ShiftedClock _clock;
@@ -30,13 +30,13 @@ internal sealed partial class ClockFault : IHostedService, IDisposable
     /// <summary>Whether an operator allowed faults when the node was started.</summary>
     public bool IsAllowed { get; }
 
-    /// <summary>How wrong the clock is.</summary>
+    /// <summary>The current offset.</summary>
     public TimeSpan Offset => _clock.Offset;
 
-    /// <summary>Sets it wrong.</summary>
+    /// <summary>Applies an offset.</summary>
     /// <param name="offset">By how much, at most <see cref="MaximumOffset"/>.</param>
     /// <param name="duration">For how long.</param>
-    /// <exception cref="InvalidException">For too long.</exception>
+    /// <exception cref="InvalidException">The duration is out of range.</exception>
     public void Inject(TimeSpan offset, TimeSpan duration)
     {
         if (duration < TimeSpan.FromSeconds(1) || duration > FaultInjector.MaximumDuration)
@@ -46,7 +46,7 @@ internal sealed partial class ClockFault : IHostedService, IDisposable
         LogInjected(offset, duration);
     }
 
-    /// <summary>Sets it right.</summary>
+    /// <summary>Removes the offset.</summary>
     public void Heal()
     {
         if (_clock.Offset == TimeSpan.Zero)
@@ -75,13 +75,13 @@ internal sealed partial class ClockFault : IHostedService, IDisposable
     private partial void LogHealed();
 }
 
-/// <summary>The wall clock of a node that may be broken on purpose: right, until a drill sets it wrong.</summary>
-/// <remarks>Thread-safe. Timers and measured times go on as they were, as they do when somebody sets a machine's clock.</remarks>
+/// <summary>The wall clock of a node with fault injection enabled: the system time plus an offset that drills can set.</summary>
+/// <remarks>Thread-safe. Timers and elapsed times are unaffected, as when a machine's clock is set.</remarks>
 internal sealed class ShiftedClock : TimeProvider
 {
     private long _offset;
 
-    /// <summary>How far it is from the right time.</summary>
+    /// <summary>The offset from the system time.</summary>
     public TimeSpan Offset
     {
         get => new(Interlocked.Read(ref _offset));

@@ -13,10 +13,10 @@ using OrleansPim.Stores.Faults;
 
 namespace OrleansPim.Silo.Faults;
 
-/// <summary>Breaks regions on purpose, says so as long as it lasts, and heals them: when told, after a while, and when the node stops.</summary>
+/// <summary>Injects faults into regions and reports them. A fault is healed on request, on expiry or at shutdown.</summary>
 /// <remarks>
-/// Thread-safe. Whatever really destroys something is done only while every region is whole, and never beside another fault: a drill is
-/// one failure, and two at once are more than three regions can bear.
+/// Thread-safe. A destructive fault needs healthy regions and no other fault, because three regions tolerate only one failure.
+/// The exception is the loss fault, which may be injected into all regions but one to drill a recovery.
 /// </remarks>
 internal sealed partial class FaultInjector : IHostedService, IDisposable
 {
@@ -55,7 +55,7 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
     /// <summary>Whether an operator allowed faults when the node was started.</summary>
     public bool IsAllowed { get; }
 
-    /// <summary>What lasts now, by region.</summary>
+    /// <summary>The active faults, sorted by region.</summary>
     public IReadOnlyList<InjectedFault> Faults => [.. _faults.Values.OrderBy(fault => fault.Region.Value, StringComparer.Ordinal)];
 
     /// <summary>The store that a fault was injected into.</summary>
@@ -64,8 +64,8 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
     /// <summary>Whether there is such a region here.</summary>
     public bool Knows(RegionName region) => _stores.ContainsKey(region);
 
-    /// <summary>Injects a fault; returns when it is there.</summary>
-    /// <exception cref="ConflictException">Not beside what lasts already, or not while a region is not whole.</exception>
+    /// <summary>Injects a fault, and returns once it is in effect.</summary>
+    /// <exception cref="ConflictException">The fault is unsafe together with an active fault, or in the regions' current state.</exception>
     /// <exception cref="UnavailableException">The region itself failed meanwhile.</exception>
     public async Task<InjectedFault> InjectAsync(RegionName region, Fault fault, TimeSpan duration, CancellationToken cancellationToken)
     {
@@ -172,10 +172,10 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
     private partial void LogHealed(string kind, RegionName region);
 }
 
-/// <summary>A fault that lasts.</summary>
-/// <param name="Region">Where.</param>
-/// <param name="Fault">What.</param>
-/// <param name="StartedAt">Since when.</param>
+/// <summary>An active fault.</summary>
+/// <param name="Region">The affected region.</param>
+/// <param name="Fault">The fault.</param>
+/// <param name="StartedAt">When it was injected.</param>
 /// <param name="EndsAt">When it heals by itself.</param>
 internal sealed record InjectedFault(RegionName Region, Fault Fault, DateTimeOffset StartedAt, DateTimeOffset EndsAt)
 {

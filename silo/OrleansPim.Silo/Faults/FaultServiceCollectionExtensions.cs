@@ -5,10 +5,10 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Faults;
 
-/// <summary>Adds what drills break things with.</summary>
+/// <summary>Registers the fault injection services for drills.</summary>
 internal static class FaultServiceCollectionExtensions
 {
-    /// <summary>Adds the node's clock. Where nobody may set it wrong, nothing stands between the node and the time.</summary>
+    /// <summary>Registers the node's clock: the plain system clock unless fault injection is enabled.</summary>
     public static void AddClock(this IServiceCollection services)
     {
         services.AddSingleton<ShiftedClock>();

@@ -30,11 +30,11 @@ using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>The listener of operators: administration, status page, metrics and health, on an address and with a credential of its own.</summary>
+/// <summary>The admin listener: admin API, status page, metrics and health checks, with its own address and credentials.</summary>
 /// <remarks>
-/// A web application of its own beside the gateway's, so that no route of one can ever be reached through the other. It starts
-/// before the silo and stops after it: the process can be asked how it is while it starts and while it drains. One of a cluster starts it before it
-/// waits for its regions: that wait may need an operator.
+/// It is a separate web application, so that admin and gateway routes can never be reached through each other's listener. It starts
+/// before the silo and stops after it, so the process reports its state during startup and draining. A cluster member starts it before
+/// waiting for the regions, because an operator may have to end that wait.
 /// </remarks>
 internal sealed class AdministrationServer(IServiceProvider node, IOptions<AdministrationOptions> options, NodeSettings settings)
     : IAdminListener, IHostedService, IAsyncDisposable
@@ -86,7 +86,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
                 + $"the metrics fails or times out, as on a busy machine. Try again, or read {MetricsRoute}.\n";
     }
 
-    /// <summary>All that it answers, once started.</summary>
+    /// <summary>All endpoints, once started.</summary>
     internal IReadOnlyList<Endpoint> Endpoints => _application?.Services.GetRequiredService<EndpointDataSource>().Endpoints ?? [];
 
     private NodeRole Role => node.GetRequiredService<IOptions<NodeOptions>>().Value.Role;
@@ -107,13 +107,13 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         builder.Services.AddRouting();
         builder.Services.AddProblemDetails();
 
-        // The signals belong to the node's own host, which stops this application in its turn.
+        // The node's own host handles process signals, and then stops this application.
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         var shared = new SharedServices(node, builder.Services).Share<ILoggerFactory>().Share<Readiness>();
         return settings.KnowsRegions ? Complete(builder, shared) : BuildWithoutRegions(builder);
     }
 
-    // It cannot tell whose token it is, and what faces the internet should order nothing.
+    // Such a gateway cannot verify tokens, and a process that faces the internet should not run admin actions.
     private WebApplication BuildWithoutRegions(WebApplicationBuilder builder)
     {
         var application = builder.Build();
@@ -189,7 +189,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         return application;
     }
 
-    // Orders are noted down in the regions, which this process only reads; what it is told to accept, the vault itself keeps with the name.
+    // The audit log is in the regions, which this process only reads. The vault itself records an accepted fork with the operator's name.
     private static void MapVaultAlone(RouteGroupBuilder administration)
     {
         administration.MapRegions();
@@ -243,7 +243,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         }
         else
         {
-            // "Not found" would be taken for a region or subscriber that is not there.
+            // A 404 would be mistaken for an unknown region or subscriber.
             administration.MapFallback("{**path}", static () => Refuse("A gateway does not support this request. "
                 + "Use a silo's admin API.")).Needs(OperatorRole.Viewer);
         }

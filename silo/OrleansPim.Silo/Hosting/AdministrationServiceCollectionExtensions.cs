@@ -13,7 +13,7 @@ using OrleansPim.Silo.Subscribers;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>Adds the listener for operators, and all that it tells them.</summary>
+/// <summary>Registers the admin listener and the services behind it.</summary>
 internal static class AdministrationServiceCollectionExtensions
 {
     public static void AddAdministration(this IServiceCollection services, NodeSettings settings)

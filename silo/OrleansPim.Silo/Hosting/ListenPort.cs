@@ -6,7 +6,7 @@ using OrleansPim.Silo.Settings.Validation;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>Tries the ports before anything is built: whoever fails to listen later says neither by which setting, nor without a stack trace.</summary>
+/// <summary>Checks ports before the host is built. A later bind failure would print a stack trace and would not name the setting.</summary>
 internal static class ListenPort
 {
     /// <summary>Tries the port of an address.</summary>
@@ -27,7 +27,7 @@ internal static class ListenPort
     public static int Choose(string setting, IPAddress address, int port) =>
         Guard(setting, address, port, port == 0 ? static (address, _) => FreePort.Take(address) : Listen);
 
-    /// <summary>Whether somebody else listens on a port of the loopback address.</summary>
+    /// <summary>Whether a loopback port is in use.</summary>
     public static bool IsTaken(int port)
     {
         try

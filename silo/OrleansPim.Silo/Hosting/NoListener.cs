@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>Stands where Kestrel would in a process that no phone connects to.</summary>
+/// <summary>A server that does nothing. It replaces Kestrel in processes that serve no devices.</summary>
 internal sealed class NoListener : IServer
 {
     /// <inheritdoc/>

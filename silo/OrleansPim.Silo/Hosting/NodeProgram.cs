@@ -20,10 +20,10 @@ internal static class NodeProgram
         To operate the node, use the pim command: see pim --help. If it does not start, run pim doctor.
         """;
 
-    /// <summary>Runs until somebody stops it.</summary>
+    /// <summary>Runs the node until it is stopped or its job is done.</summary>
     /// <param name="arguments">The command line.</param>
-    /// <param name="output">Where a person reads.</param>
-    /// <param name="error">Where a person reads what is wrong.</param>
+    /// <param name="output">Standard output.</param>
+    /// <param name="error">Standard error.</param>
     /// <param name="prepare">Gets the configuration before anything else uses it.</param>
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(string[] arguments, TextWriter output, TextWriter error, Action<IConfiguration>? prepare = null)
@@ -71,7 +71,7 @@ internal static class NodeProgram
         }
         catch (Exception exception)
         {
-            // The edge of the process: whatever this is, a person must read it, and the exit code must not be 0.
+            // The top-level handler: any exception must be printed, and the exit code must not be 0.
             await error.WriteLineAsync($"OrleansPim stops because of an unexpected error:{Environment.NewLine}{exception}");
             return (int)NodeExitCode.Failed;
         }
@@ -85,8 +85,8 @@ internal static class NodeProgram
         }
         catch (Exception exception) when (node.WaitsForRegions && StartObstacle.Of(exception) is { } obstacle)
         {
-            // A silo waits for its regions while it joins; whatever else of a start may need them does not, and a half-started silo cannot
-            // be started again in the same process.
+            // A silo waits for its regions while it joins the cluster, but other startup steps do not, and a half-started silo cannot
+            // be restarted in the same process.
             throw new StartRefusedException(
                 NodeExitCode.Failed,
                 $"Too few regions responded during startup, so the node is not serving. Restart it; an orchestrator does so automatically. {obstacle}",
@@ -97,10 +97,10 @@ internal static class NodeProgram
     }
 }
 
-/// <summary>Tells whether a start failed for want of regions, which may pass.</summary>
+/// <summary>Recognizes startup failures caused by unavailable regions, which may be transient.</summary>
 internal static class StartObstacle
 {
-    /// <summary>What the regions said; <see langword="null"/> if the start failed for another reason, or for one that a person has to look at.</summary>
+    /// <summary>Returns the regions' error; <see langword="null"/> if the failure has another cause or needs an operator.</summary>
     public static string? Of(Exception exception) => exception switch
     {
         CorruptReplicasException => null,

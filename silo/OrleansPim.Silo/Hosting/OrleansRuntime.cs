@@ -16,7 +16,7 @@ using OrleansPim.Silo.Settings.Certificates;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>Adds Orleans to a process, as its role asks.</summary>
+/// <summary>Adds an Orleans silo or client to a process, depending on its role.</summary>
 internal static class OrleansRuntime
 {
     /// <summary>The application's name in Orleans: the same in every cluster, as all serve the same subscribers.</summary>
@@ -28,7 +28,7 @@ internal static class OrleansRuntime
     /// <summary>The cache of the grain directory has one entry for so many bytes of the heap limit.</summary>
     private const int HeapBytesPerCachedAddress = 8 * 1024;
 
-    /// <summary>A silo that is a cluster of its own, or one of many.</summary>
+    /// <summary>Adds a silo, either standalone or as a cluster member.</summary>
     public static void AddSilo(this WebApplicationBuilder builder, NodeSettings settings)
     {
         var address = IPAddress.Parse(settings.Silo.Address);
@@ -51,7 +51,7 @@ internal static class OrleansRuntime
             silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize =
                 (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / HeapBytesPerCachedAddress, 1_024, directory.CacheSize));
 
-            // What carries a trace from caller to grain costs every call something, so it is there only for who asked for traces.
+            // Trace propagation adds cost to every grain call, so it is added only if tracing is enabled.
             if (settings.Traces.IsOn)
                 silo.AddActivityPropagation();
             if (settings.Faults.Release is not (ReleaseDefect.None or ReleaseDefect.Good))

@@ -15,8 +15,8 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>One process of ours, whatever its role: silo, gateway, or all in one with embedded regions.</summary>
-/// <remarks>Stops in the reverse order: the gateway drains first, the administration answers to the end.</remarks>
+/// <summary>An OrleansPim process in any role, such as silo, gateway, or all in one with embedded regions.</summary>
+/// <remarks>Services stop in reverse start order: the gateway drains first, and the admin API responds until the end.</remarks>
 internal sealed class PimNode : IAsyncDisposable
 {
     private readonly WebApplication _application;
@@ -42,12 +42,12 @@ internal sealed class PimNode : IAsyncDisposable
     public Uri AdministrationAddress => Services.GetRequiredService<AdministrationServer>().Address
         ?? throw new InvalidOperationException("The node has not started.");
 
-    /// <summary>Where the administration's token lies; <see langword="null"/> if the configuration has it.</summary>
+    /// <summary>The path of the admin token; <see langword="null"/> if the token is set in the configuration or not needed.</summary>
     public string? TokenFile => _settings.KnowsRegions && string.IsNullOrEmpty(_settings.Administration.Token) ? NodeFiles.AdministrationToken(_settings.Node) : null;
 
     /// <summary>Builds a node; nothing of it runs yet.</summary>
-    /// <param name="arguments">Settings as <c>--Pim:Section:Name=value</c>, above the environment and the files.</param>
-    /// <param name="console">Where a person reads.</param>
+    /// <param name="arguments">Settings as <c>--Pim:Section:Name=value</c>, which override the environment and the files.</param>
+    /// <param name="console">Receives messages for the operator.</param>
     /// <param name="prepare">Gets the configuration before anything else uses it.</param>
     /// <exception cref="StartRefusedException">A setting is wrong.</exception>
     public static PimNode Build(string[] arguments, TextWriter console, Action<IConfiguration>? prepare = null)
@@ -62,7 +62,7 @@ internal sealed class PimNode : IAsyncDisposable
         var application = builder.Build();
         UnknownSettings.Report(settings, application.Services.GetRequiredService<ILogger<NodeSettings>>());
 
-        // Who listens to the instruments is there before the instruments, and so hears that they begin at zero.
+        // The meter provider must exist before the instruments, so that it records their initial zeros.
         application.Services.GetRequiredService<MeterProvider>();
         application.UseNamedProxies(settings.Gateway.Proxies);
         if (!settings.KnowsRegions)
@@ -82,7 +82,7 @@ internal sealed class PimNode : IAsyncDisposable
         return new PimNode(application, settings, console);
     }
 
-    /// <summary>Whether it does one thing and ends, see <see cref="RunOnceAsync"/>.</summary>
+    /// <summary>Whether it runs one job and exits; see <see cref="RunOnceAsync"/>.</summary>
     public bool RunsOnce => _settings.Node.Role.RunsOnce();
 
     /// <summary>Whether it runs as <c>pim doctor</c>.</summary>
@@ -91,11 +91,11 @@ internal sealed class PimNode : IAsyncDisposable
     /// <inheritdoc cref="NodeRoles.WorksOnVault"/>
     public bool WorksOnVault => _settings.Node.Role.WorksOnVault();
 
-    /// <summary>Whether it is one of many, which waits for regions that are away instead of ending.</summary>
+    /// <summary>Whether it is a cluster member, which waits for unavailable regions instead of exiting.</summary>
     public bool WaitsForRegions => _settings.Node.Role is NodeRole.Silo or NodeRole.Gateway or NodeRole.Vault;
 
-    /// <summary>Makes the regions, brings everybody back into new ones, or one person into those that are served; or prunes the vault.</summary>
-    /// <exception cref="StartRefusedException">It must not, or cannot; the message says what to do.</exception>
+    /// <summary>Runs the role's job: initializing regions, restoring keys or subscribers, repairing from the vault, or pruning it.</summary>
+    /// <exception cref="StartRefusedException">The job is unsafe or failed; the message says what to do.</exception>
     public Task RunOnceAsync(CancellationToken cancellationToken)
     {
         if (_settings.Node.Role == NodeRole.Keys)
@@ -124,7 +124,7 @@ internal sealed class PimNode : IAsyncDisposable
             _console);
     }
 
-    /// <summary>Starts the node, and welcomes whoever reads the console.</summary>
+    /// <summary>Starts the node and prints the startup message.</summary>
     /// <exception cref="StartRefusedException">It must not start, or cannot; the message says what to do.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -135,7 +135,7 @@ internal sealed class PimNode : IAsyncDisposable
         }
         catch
         {
-            // Asked before what did start is stopped, which looks the same.
+            // Read before the cleanup, which also signals ApplicationStopping.
             var isToldToStop = Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
             await AbandonAsync();
             if (isToldToStop)
@@ -144,7 +144,7 @@ internal sealed class PimNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until somebody stops the node, and for its end.</summary>
+    /// <summary>Waits until the node is asked to stop and has shut down.</summary>
     /// <exception cref="StartRefusedException">It stopped by itself; the message says why.</exception>
     public async Task WaitAsync()
     {
@@ -158,7 +158,7 @@ internal sealed class PimNode : IAsyncDisposable
     /// <summary>Drains and stops the node.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => _application.StopAsync(cancellationToken);
 
-    /// <summary>Disposes of it as the last act of the process, whose end does the same if the time of the stop is over.</summary>
+    /// <summary>Disposes the node just before the process exits, unless the shutdown timeout has passed.</summary>
     public async Task EndAsync()
     {
         if (!_limit.HasPassed)
@@ -172,7 +172,7 @@ internal sealed class PimNode : IAsyncDisposable
         _limit.Dispose();
     }
 
-    // Grains need it: a node without it would be ready, and answer nobody.
+    // Opened early because grains need the witness: without it the node would report ready but fail every request.
     private void OpenWitness()
     {
         try
@@ -187,7 +187,7 @@ internal sealed class PimNode : IAsyncDisposable
 
     private async Task StartPartsAsync(CancellationToken cancellationToken)
     {
-        // Nothing may listen, and no grain may answer, before it is certain that this is not a lost node that looks like a new one.
+        // No device may be served before the start has ruled out that this node lost its data and only looks new.
         var isAlone = _settings.Node.Role == NodeRole.All;
         if (isAlone)
             OpenWitness();
@@ -231,7 +231,7 @@ internal sealed class PimNode : IAsyncDisposable
             demo.Remember();
     }
 
-    /// <summary>Ends what did start of a failed start; the failure to report is the first one, not what follows from it.</summary>
+    /// <summary>Stops the started services after a failed start. Errors are only printed, so that they do not hide the original failure.</summary>
     private async Task AbandonAsync()
     {
         try

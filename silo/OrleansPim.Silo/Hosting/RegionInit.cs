@@ -10,19 +10,19 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary><c>pim region init</c>: makes the regions of a deployment that is new.</summary>
+/// <summary><c>pim region init</c>: creates the regions of a new deployment.</summary>
 /// <remarks>
-/// Harmless for one that is formed. What is missing there was lost, and may still be restored as long as nothing takes its place: it is made anew only
-/// by an order that names it, without a vote until it is rebuilt.
+/// It is safe to run on an existing deployment. A missing store there may still be restorable as long as nothing replaces it, so it is recreated
+/// only if the operator names it. It then has no vote until it is rebuilt.
 /// </remarks>
 internal sealed class RegionInit(
     RegionStart start, LossWatch watch, NodeMemoryFile memory, RegionSet regions, ConfiguredRegions configured, RegionSupervisor supervisor,
     DoctorRun doctor, IOptions<NodeOptions> options)
 {
-    /// <summary>Makes and forms.</summary>
-    /// <param name="console">Where a person reads what was done.</param>
-    /// <param name="cancellationToken">Stops it; it may be begun again.</param>
-    /// <exception cref="StartRefusedException">It must not, or cannot; the message says what to do.</exception>
+    /// <summary>Creates the stores and initializes the deployment.</summary>
+    /// <param name="console">Receives the results.</param>
+    /// <param name="cancellationToken">Cancels the command, which can be run again.</param>
+    /// <exception cref="StartRefusedException">The command is unsafe or failed; the message says what to do.</exception>
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
         // Empty regions hold no deployment to find, and an inspection would log them as wiped on every first start.
@@ -77,22 +77,22 @@ internal sealed class RegionInit(
     }
 }
 
-/// <summary>Decides whether <c>pim region init</c> may go on: it makes regions for a new deployment, and none in the place of one that was lost.</summary>
+/// <summary>Decides whether <c>pim region init</c> may proceed: it creates a new deployment's regions, but replaces no lost one unasked.</summary>
 /// <remarks>Pure.</remarks>
 internal static class InitDecision
 {
-    /// <summary>One region, and what lies in its place.</summary>
+    /// <summary>A region and the state of its store.</summary>
     /// <param name="Name">Its name.</param>
     /// <param name="Finding">What was found.</param>
-    /// <param name="HealsByItself">Whether silos make it anew and refill it, as they do with a folder.</param>
+    /// <param name="HealsByItself">Whether silos recreate and rebuild it automatically, as they do for a folder.</param>
     internal readonly record struct Place(string Name, StoreFinding Finding, bool HealsByItself);
 
-    /// <summary>Decides.</summary>
+    /// <summary>Checks whether the command may proceed.</summary>
     /// <param name="isKnown">Whether any region, or an earlier start of this node, knows a deployment.</param>
     /// <param name="places">The regions.</param>
-    /// <param name="recreated">The regions that an operator orders to be made anew.</param>
-    /// <param name="quorum">How many regions decide.</param>
-    /// <returns>Why not, and what to do; <see langword="null"/> if it may.</returns>
+    /// <param name="recreated">The regions that the operator asked to recreate.</param>
+    /// <param name="quorum">The quorum size.</param>
+    /// <returns>The reason for refusing and the next step; <see langword="null"/> if the command may proceed.</returns>
     public static string? FindObstacle(bool isKnown, IReadOnlyList<Place> places, IReadOnlyCollection<string> recreated, int quorum)
     {
         if (recreated.FirstOrDefault(name => !places.Any(place => place.Name == name)) is { } stranger)

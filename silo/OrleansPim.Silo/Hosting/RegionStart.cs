@@ -12,10 +12,10 @@ using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>The first thing that a node does: look at its regions, and decide whether it may start, and as what.</summary>
+/// <summary>A node's first startup step: probes the regions, and decides whether to initialize them, resume or refuse to start.</summary>
 /// <remarks>
-/// The memory of a first start is written last, after every store and the configuration exist. So a first start that broke off is
-/// simply begun again; it finds what it made before, and nothing was acknowledged in between.
+/// The record of the first start is written last, after all stores and the configuration exist. So an interrupted first start is
+/// simply repeated: it reuses the stores that it created, and no write was acknowledged in between.
 /// </remarks>
 internal sealed partial class RegionStart(
     LossWatch watch,
@@ -29,10 +29,10 @@ internal sealed partial class RegionStart(
     TimeProvider time,
     ILogger<RegionStart> logger)
 {
-    // The first request to a distant store also makes connections and asks for a token, and may take longer than a look lasts.
+    // The first request to a remote store also opens connections and fetches a token, so it may exceed the probe's timeout.
     private const int LooksBeforeRefusal = 3;
 
-    /// <summary>Looks, decides, and forms the regions if this is the first start.</summary>
+    /// <summary>Probes the regions, and initializes them if this is the first start.</summary>
     /// <exception cref="StartRefusedException">The node must not start; the message says why and what to do.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -78,7 +78,7 @@ internal sealed partial class RegionStart(
             throw doctor.Refuse("The new start after a total loss is unfinished.", unfinished);
         await keys.RequireAllAsync(isResumed: decision.Action != StartAction.Form, hasServed: memory is not null, cancellationToken);
 
-        // Remembered, they would be held against the right ones.
+        // Refuses before wrong region names are recorded, because the record would later conflict with the corrected settings.
         if (supervisor.SettingsFault is not null)
             throw await doctor.RefuseAsync("Pim:Regions does not list the deployment's regions.", NodeExitCode.WrongSetting, cancellationToken);
         recordKey.Keep();

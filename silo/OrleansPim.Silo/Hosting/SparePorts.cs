@@ -3,7 +3,7 @@ using OrleansPim.Silo.Settings;
 namespace OrleansPim.Silo.Hosting;
 
 /// <summary>Lets a single node start although another program listens on one of its default ports.</summary>
-/// <remarks>Only for ports that nobody set: whoever names a port has told it to others.</remarks>
+/// <remarks>Only default ports are changed, because clients rely on a port that was configured explicitly.</remarks>
 internal static class SparePorts
 {
     // Phones keep the address, so the next start should choose the same port again, not just any free one.
@@ -12,7 +12,7 @@ internal static class SparePorts
 
     /// <summary>Sets another port in the place of each default one that is taken.</summary>
     /// <param name="configuration">The settings, before they are read.</param>
-    /// <returns>What a person has to know, one on a line.</returns>
+    /// <returns>One notice for the operator per changed port.</returns>
     public static IEnumerable<string> Apply(IConfiguration configuration)
     {
         if (configuration[$"{NodeOptions.Section}:Role"] is { Length: > 0 } role && !role.Equals(nameof(NodeRole.All), StringComparison.OrdinalIgnoreCase))

@@ -45,7 +45,7 @@ internal sealed class TotalLossInit(
     };
 
     /// <summary>Runs the command.</summary>
-    /// <exception cref="StartRefusedException">It must not, or cannot; the message says what to do.</exception>
+    /// <exception cref="StartRefusedException">The command is unsafe or failed; the message says what to do.</exception>
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
         var names = settings.Node.Regions.Select(region => region.Name).ToList();

@@ -11,10 +11,10 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Monitoring;
 
-/// <summary>Tells operators how the regions are.</summary>
+/// <summary>Builds the report on the regions' state for operators.</summary>
 /// <remarks>
-/// Thread-safe; touches no store, but asks what the supervisor's last inspection found. A gateway compares nothing: it tells whether regions
-/// answer and vote, and leaves it to the silos to find what they lack.
+/// Thread-safe. It uses the supervisor's last inspection and accesses no store. A gateway does not scrub: it reports whether regions
+/// respond and vote, and only silos detect missing data.
 /// </remarks>
 internal sealed class RegionReporter(
     RegionSet regions,
@@ -29,7 +29,7 @@ internal sealed class RegionReporter(
     TimeProvider time,
     IOptions<NodeOptions> options)
 {
-    /// <summary>The regions now.</summary>
+    /// <summary>Returns the current report.</summary>
     public RegionsReport Report()
     {
         var reports = supervisor.Statuses.Select(Report).ToList();
@@ -46,7 +46,7 @@ internal sealed class RegionReporter(
             Replacement = ReportReplacement(),
             Resize = ReportResize(),
 
-            // Who has not read the configuration does not know of seals, which is not to say that there are none.
+            // Without a readable configuration the seal stage is unknown, which must not be reported as unsealed.
             Seals = supervisor.Configuration is null || supervisor.KeyObstacle is not null ? null : ReportSeals(),
             Encryption = supervisor is { Configuration: { } known, KeyObstacle: null } && options.Value.Role.HoldsLedgers()
                 ? EncryptionReporter.Describe(known, scrubber.EncryptedShare, hasSecondKey: regions.Seals.KeyIds.Count > 1)

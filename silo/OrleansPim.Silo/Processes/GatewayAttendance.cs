@@ -2,22 +2,22 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Silo.Processes;
 
-/// <summary>Remembers which gateways should serve, for longer than the list of processes does, and also when that list begins anew.</summary>
-/// <remarks>Not thread-safe. Nothing lasting says which gateways there are: a silo misses those that it has heard of since it started.</remarks>
+/// <summary>Tracks the expected gateways to detect missing ones, even after the process list has dropped them or was reset.</summary>
+/// <remarks>Not thread-safe. There is no durable list of gateways, so a silo can report only those that it has seen since its start.</remarks>
 internal sealed class GatewayAttendance
 {
     private static readonly TimeSpan MaximumSilence = TimeSpan.FromSeconds(ProcessFigures.MaximumSilence);
 
     private readonly Dictionary<ProcessNote, Entry> _gateways = [];
 
-    /// <summary>Takes what the list says now.</summary>
+    /// <summary>Updates the state from the current process list.</summary>
     public GatewaysReport Hear(IReadOnlyList<ProcessSighting> sightings, DateTimeOffset now)
     {
         var listed = sightings.Where(one => one.Process.SaysGoodbye).ToDictionary(one => one.Process);
         foreach (var (note, sighting) in listed)
             Hear(note, sighting, now);
 
-        // A list that began anew is full again within seconds; those in which nobody could look do not count against anybody.
+        // A reset list refills within seconds. Absence counts from its first observation, so time in which the list was unreadable does not count.
         foreach (var entry in _gateways.Where(one => !listed.ContainsKey(one.Key)).Select(one => one.Value))
             entry.IsMissing |= now - (entry.UnlistedSince ??= now) > MaximumSilence;
         Replace();
@@ -30,7 +30,7 @@ internal sealed class GatewayAttendance
     {
         if (sighting.HasEnded)
         {
-            // Whoever stops one in peace has looked: those that are left are as many as there should be.
+            // A graceful shutdown is deliberate, so the remaining gateways become the expected set.
             if (_gateways.Remove(note))
                 Forget(_gateways.Where(one => one.Value.IsMissing).Select(one => one.Key));
             return;
@@ -43,7 +43,7 @@ internal sealed class GatewayAttendance
             (entry.HeardAt, entry.IsMissing, entry.UnlistedSince) = (now - sighting.Silence, isSilent, null);
     }
 
-    // Each one that started after another fell silent takes the place of one, also if it has died since: a gateway that ends again and again is missing once.
+    // A gateway that started after another went silent replaces it, even if it has since died too. So a crash loop counts as one missing gateway.
     private void Replace()
     {
         foreach (var (note, missing) in _gateways.Where(one => one.Value.IsMissing).OrderBy(one => one.Value.HeardAt).ToList())
@@ -55,7 +55,7 @@ internal sealed class GatewayAttendance
         }
     }
 
-    // Holds whatever the clocks of two machines say.
+    // This comparison does not depend on the machines' clocks.
     private static bool IsAtPlaceOf(ProcessNote one, ProcessNote other) => one.Host == other.Host && one.Phones == other.Phones;
 
     private void Forget(IEnumerable<ProcessNote> notes)

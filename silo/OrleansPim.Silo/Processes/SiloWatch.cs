@@ -5,7 +5,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Processes;
 
-/// <summary>Tells that a silo of the cluster is missing: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
+/// <summary>Reports missing silos on the status page, in <c>pim status</c>, in the log and as a metric.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed partial class SiloWatch : IPeriodicJob
 {
@@ -21,7 +21,7 @@ internal sealed partial class SiloWatch : IPeriodicJob
             description: "Expected silos of the cluster that are not serving.");
     }
 
-    /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
+    /// <summary>The latest report; <see langword="null"/> until the membership table has been read.</summary>
     public SilosReport? Report => _report;
 
     public TimeSpan Period => TimeSpan.FromSeconds(5);

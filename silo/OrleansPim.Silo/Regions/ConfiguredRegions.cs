@@ -46,17 +46,17 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
         Set = new RegionSet([.. _options.Regions.Select(region => Make(region, areBreakable, pacing))]);
         pacing.Regions?.Regions = Set;
 
-        // A drill breaks regions, and this is none yet.
+        // Drills do not apply to the standby, which is not yet one of the deployment's regions.
         Standby = _options.Standby is { } standby ? Make(standby, isBreakable: false, pacing: null) : null;
     }
 
-    /// <summary>All of them: the N of every quorum.</summary>
+    /// <summary>The regions over which quorums are formed.</summary>
     public RegionSet Set { get; }
 
     /// <summary>The region that stands by to take another's place; <see langword="null"/> if none does.</summary>
     public Region? Standby { get; }
 
-    /// <summary>The stores that can be broken on purpose: all, where an operator allowed it, and otherwise none.</summary>
+    /// <summary>The stores that accept injected faults: all regions if fault injection is enabled, otherwise none.</summary>
     public IReadOnlyDictionary<RegionName, FaultInjectionStore> Breakable => _breakable;
 
     /// <summary>The stores that are at a storage provider, including the standby's.</summary>
@@ -68,7 +68,7 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     /// <summary>How a region's store has failed, and how fast it answers.</summary>
     public StoreHealth HealthOf(RegionName region) => _health[region];
 
-    /// <summary>How long a region's credential holds; <see langword="null"/> of a folder.</summary>
+    /// <summary>The state and expiry of a region's credential; <see langword="null"/> for a folder.</summary>
     public AzureCredentialState? CredentialOf(RegionName region) => _clouds.GetValueOrDefault(region)?.Credential;
 
     /// <summary>Probes all cloud regions concurrently, and logs the findings.</summary>
@@ -111,7 +111,7 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
         if (pacing?.Regions is { } paces)
             return new Region(name, paces.Add(name, pacing.Drill.Wrap(store), region.IsFolder ? null : SettingOf(region)), _seals);
 
-        // Its credentials should allow nothing else either.
+        // The vault process only reads the regions. Its credentials should be read-only too.
         return new Region(name, _options.Role == NodeRole.Vault ? new ReadOnlyRegionStore(store) : store, _seals);
     }
 

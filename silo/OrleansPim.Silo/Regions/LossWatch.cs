@@ -6,21 +6,21 @@ using OrleansPim.Silo.Runtime;
 namespace OrleansPim.Silo.Regions;
 
 /// <summary>Notices when the region stores of a running node are all gone, and stops it.</summary>
-/// <remarks>Judges nothing else: who has a vote is decided by the supervisor, from markers and the configuration.</remarks>
+/// <remarks>It does not decide which stores vote. The supervisor does that, from the markers and the configuration.</remarks>
 internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider time, RegionSupervisor? supervisor = null) : IPeriodicJob
 {
-    /// <summary>How many looks in a row must find everything gone: one could meet folders that are being moved.</summary>
+    /// <summary>The number of consecutive probes that must find all stores gone. A single probe could coincide with a move of the folders.</summary>
     private const int LooksThatProveLoss = 2;
 
     private int _lost;
 
     public TimeSpan Period => TimeSpan.FromSeconds(2);
 
-    /// <summary>Looks at every store once, all at the same time.</summary>
+    /// <summary>Probes all stores concurrently.</summary>
     public async Task<IReadOnlyList<StoreFinding>> LookAsync(CancellationToken cancellationToken) => await Task.WhenAll(
         regions.Regions.Select(region => StoreProbe.LookAsync(region.Store, time, cancellationToken)));
 
-    /// <summary>Looks once, and stops the node if everything was gone the last time too.</summary>
+    /// <summary>Checks the stores, and stops the node if all are gone for the second time in a row.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         // The supervisor reads the markers every second anyway, and a listing costs as much as a write.
@@ -37,8 +37,8 @@ internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider t
     }
 
     /// <summary>
-    /// Also true when the first store to be deleted was being remade while the others went: it is quarantined, and nothing is left
-    /// that it could be rebuilt from.
+    /// Whether no usable store remains. A store that was recreated while the others were being deleted is not usable: it is quarantined,
+    /// and has no source for its rebuild.
     /// </summary>
     private bool IsEverythingLost(IReadOnlyList<StoreFinding> findings)
     {

@@ -23,13 +23,13 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
         "`pim impact` lists single subscribers on hold. "
         + "If devices or reports show that many subscribers lack changes, `pim recover begin` puts all subscribers on hold for review.");
 
-    // What is left of the work once its recovery has ended: the last region gets what it lacks, and everybody is served.
+    // The work that continues after a recovery has ended: the last region catches up while all subscribers are served.
     private volatile Task? _rest;
 
-    /// <summary>The recovery has ended.</summary>
+    /// <summary>Records that the recovery has ended.</summary>
     public void End() => _rest = recoverer.WaitAsync();
 
-    /// <summary>Why a recovery is under way, for people.</summary>
+    /// <summary>A human-readable description of a recovery's cause.</summary>
     public static string Describe(RecoveryCause cause) => cause switch
     {
         RecoveryCause.GoneOn => "Too few regions remained, and a forced recovery continued from their data.",
@@ -55,12 +55,12 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
         }
         : null;
 
-    /// <summary>The state now; where no quorum votes, every store is looked at.</summary>
+    /// <summary>Returns the current state. Without a quorum, it inspects every store to plan a recovery.</summary>
     public async Task<RecoveryReport> ReportAsync(CancellationToken cancellationToken)
     {
         var work = recoverer.Work;
 
-        // As soon as the regions vote: what is left of the work is to bring the last of them what it lacks.
+        // Reported as soon as a quorum votes: the remaining work only brings the last region up to date.
         if (supervisor.HasQuorum && regions.Recovery is { } recovery)
         {
             return new RecoveryReport(

@@ -22,7 +22,7 @@ using OrleansPim.Stores.Metering;
 
 namespace OrleansPim.Silo.Regions;
 
-/// <summary>Adds the regions, and what forms, watches and repairs them.</summary>
+/// <summary>Registers the regions and the services that initialize, monitor and repair them.</summary>
 internal static class RegionServiceCollectionExtensions
 {
     public static void AddRegions(this IServiceCollection services, NodeSettings settings)
@@ -59,7 +59,7 @@ internal static class RegionServiceCollectionExtensions
         if (settings.Node.Role == NodeRole.Gateway)
             return;
 
-        // A vault's process knows the regions that are gone, and would not believe those that take their place: it begins anew.
+        // The vault process must stop too: it remembers the lost regions, and would reject their replacements until it restarts.
         services.AddPeriodicJob<LossWatch>();
         if (!settings.Node.Role.HoldsLedgers())
             return;
@@ -81,7 +81,7 @@ internal static class RegionServiceCollectionExtensions
         }
     }
 
-    // A gateway only looks: what it may write is nothing. Who makes regions repairs none, or it would make what was deleted.
+    // Only silos rebuild regions. A gateway must not write, and a job that may create stores would recreate deleted ones.
     private static SupervisorOptions SupervisionOf(NodeSettings settings)
     {
         var supervision = settings.Replication.ToSupervisor();

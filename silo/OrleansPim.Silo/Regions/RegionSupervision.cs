@@ -5,7 +5,7 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Regions;
 
-/// <summary>Lets the regions be watched as long as the process runs, and compared by those who hold ledgers.</summary>
+/// <summary>Runs the region supervisor for the life of the process, and the scrubber in processes that host ledgers.</summary>
 internal sealed class RegionSupervision(
     RegionSupervisor supervisor, RegionScrubber scrubber, RegionReplacer replacer, RegionResizer resizer, IOptions<NodeOptions> options)
     : BackgroundService

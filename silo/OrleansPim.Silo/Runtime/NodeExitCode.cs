@@ -1,12 +1,12 @@
 namespace OrleansPim.Silo.Runtime;
 
-/// <summary>What the process returns.</summary>
+/// <summary>The exit codes of the process.</summary>
 internal enum NodeExitCode
 {
-    /// <summary>Stopped because somebody asked it to.</summary>
+    /// <summary>The node stopped on request, or finished its job.</summary>
     Stopped = 0,
 
-    /// <summary>Failed in a way that is not foreseen below.</summary>
+    /// <summary>Any failure without a more specific code.</summary>
     Failed = 1,
 
     /// <summary>A setting is wrong, or an address is in use.</summary>

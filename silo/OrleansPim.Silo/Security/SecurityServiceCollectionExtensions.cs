@@ -21,7 +21,7 @@ internal static class SecurityServiceCollectionExtensions
         services.AddSingleton<ApprovalStore>();
         services.AddSingleton<SuspensionStore>();
 
-        // A process that is told all its secrets may have no folder.
+        // A process whose secrets all come from the settings may have no data folder.
         var folder = Directory.Exists(node.DataPath) ? node.DataPath : null;
         services.AddSingleton(provider => new AuditLogMemory(NodeFiles.SeenOrders(folder), provider.GetRequiredService<ILogger<AuditLogMemory>>()));
         services.AddSingleton(new WaitingOrders(NodeFiles.WaitingOrders(folder)));

@@ -18,14 +18,14 @@ internal sealed class AdministrationOptions
     [ListenUrl(ErrorMessage = "Pim:Admin:Url must look like http://127.0.0.1:8081: an IP address or localhost, and no path.")]
     public string Url { get; set; } = "http://127.0.0.1:8081";
 
-    /// <summary>What operators are shown if <see cref="Url"/> begins with <c>https://</c>.</summary>
+    /// <summary>The server certificate, used if <see cref="Url"/> begins with <c>https://</c>.</summary>
     public CertificateOptions Certificate { get; set; } = new();
 
     /// <summary>The bearer token; when it is empty one is generated into <c>admin.token</c> in the data folder.</summary>
     [RegularExpression("[!-~]{16,512}", ErrorMessage = "Pim:Admin:Token must have 16 to 512 visible ASCII characters; leave it empty to have one generated.")]
     public string? Token { get; set; }
 
-    /// <summary>How many subscribers one person may help within an hour before a second person is needed, default 20.</summary>
+    /// <summary>The number of accounts that one operator may act on per hour without approval; default 20.</summary>
     [Between(1, 100_000, ErrorMessage = "Pim:Admin:AccountsPerHour must be 1 to 100000.")]
     public int AccountsPerHour { get; set; } = 20;
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>Whether regions may be broken on purpose, section <c>Pim:Faults</c>.</summary>
+/// <summary>The fault injection settings, section <c>Pim:Faults</c>.</summary>
 internal sealed class FaultOptions
 {
     /// <summary>The section of the configuration.</summary>
@@ -11,7 +11,7 @@ internal sealed class FaultOptions
     /// <summary>The environment in which permission has to be given twice.</summary>
     public const string Production = "production";
 
-    /// <summary>Whether the administration may inject faults; default false, and then the code for it is not in the way of any request.</summary>
+    /// <summary>Whether the admin API may inject faults. Default false, which keeps the injection code out of the request path.</summary>
     public bool Allowed { get; set; }
 
     /// <summary>What kind of environment this is, free text; default empty. <c>production</c> asks for <see cref="AllowedInProduction"/> too.</summary>
@@ -26,7 +26,7 @@ internal sealed class FaultOptions
     /// <summary>The version that the process simulates, for drills of a rollout. It needs <see cref="Allowed"/>.</summary>
     public ReleaseDefect Release { get; set; }
 
-    /// <summary>Whether one permission does not suffice.</summary>
+    /// <summary>Whether faults are allowed in production without the required confirmation.</summary>
     public bool LacksSecondPermission =>
         Allowed && !AllowedInProduction && string.Equals(Environment, Production, StringComparison.OrdinalIgnoreCase);
 }

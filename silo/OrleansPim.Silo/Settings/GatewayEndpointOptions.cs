@@ -14,12 +14,12 @@ internal sealed class GatewayEndpointOptions
     [ListenUrl(ErrorMessage = "Pim:Gateway:Url must look like http://127.0.0.1:8080: an IP address or localhost, and no path.")]
     public string Url { get; set; } = "http://127.0.0.1:8080";
 
-    /// <summary>What phones are shown if <see cref="Url"/> begins with <c>https://</c>.</summary>
+    /// <summary>The server certificate, used if <see cref="Url"/> begins with <c>https://</c>.</summary>
     public CertificateOptions Certificate { get; set; } = new();
 
     /// <summary>
-    /// Proxies in front of the gateway, <c>Pim:Gateway:Proxies:N</c>: addresses, or networks such as <c>10.0.0.0/8</c>. What they say in <c>X-Forwarded-For</c>,
-    /// <c>X-Forwarded-Proto</c> and <c>X-Forwarded-Host</c> counts, and what anybody else says there does not. None by default.
+    /// Trusted proxies, <c>Pim:Gateway:Proxies:N</c>: addresses, or networks such as <c>10.0.0.0/8</c>. The headers <c>X-Forwarded-For</c>,
+    /// <c>X-Forwarded-Proto</c> and <c>X-Forwarded-Host</c> are accepted only from them. None by default.
     /// </summary>
     [Networks(ErrorMessage = "Pim:Gateway:Proxies:N must be an IP address, or a network such as 10.0.0.0/8.")]
     public IList<string> Proxies { get; } = [];
@@ -31,7 +31,7 @@ internal sealed class GatewayEndpointOptions
     [SiloPlaces(ErrorMessage = "Pim:Gateway:Silos:N must look like silos.example:30000: a host name or an IP address, and the silos' Pim:Silo:GatewayPort.")]
     public IList<string> Silos { get; } = [];
 
-    /// <summary>What signs sync tokens, as gateways have it: here for a vault's process, which keeps it.</summary>
+    /// <summary>The gateways' key for signing sync tokens. It is bound here for the vault process, which backs it up.</summary>
     public string? SyncTokenKey { get; set; }
 }
 

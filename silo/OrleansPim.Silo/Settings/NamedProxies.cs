@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.HttpOverrides;
 
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>Believes what proxies that the settings name say about a request: the phone's address, the scheme and the host.</summary>
+/// <summary>Accepts forwarded headers (client address, scheme and host) from the configured proxies.</summary>
 internal static class NamedProxies
 {
     /// <summary>Reads an address, or a network such as <c>10.0.0.0/8</c>.</summary>
@@ -19,7 +19,7 @@ internal static class NamedProxies
     /// <summary>The networks of the proxies in the settings.</summary>
     public static IEnumerable<System.Net.IPNetwork> FindAll(IEnumerable<string> proxies) => proxies.Select(Find).OfType<System.Net.IPNetwork>();
 
-    /// <summary>Puts it before whatever looks at a request. Without a proxy nothing stands there.</summary>
+    /// <summary>Adds the middleware if any proxy is configured. Call it before any middleware that reads the request.</summary>
     public static void UseNamedProxies(this WebApplication application, IEnumerable<string> proxies)
     {
         var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.All & ~ForwardedHeaders.XForwardedPrefix, ForwardLimit = null };

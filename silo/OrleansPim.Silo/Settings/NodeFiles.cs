@@ -26,13 +26,13 @@ internal static class NodeFiles
     /// <summary>The key that sync tokens are signed with.</summary>
     public static string SyncTokenKey(NodeOptions options) => In(options, "sync-token.key");
 
-    /// <summary>The key that seals what lies in the regions.</summary>
+    /// <summary>The integrity key, which authenticates the data in the regions.</summary>
     public static string RecordKey(NodeOptions options) => In(options, "record.key");
 
     /// <summary>The integrity keys that rotations have replaced, one on each line. Copies of regions need them.</summary>
     public static string FormerKeys(NodeOptions options) => In(options, "former.keys");
 
-    /// <summary>The recovery keys that lock what the vault has of keys and secrets, the newest first.</summary>
+    /// <summary>The recovery keys, which encrypt the keys and secrets in the vault, newest first.</summary>
     public static string RecoveryKeys(NodeOptions options) => In(options, "recovery.keys");
 
     /// <summary>The restored secrets of a cluster's silos, as an environment file.</summary>
@@ -44,19 +44,19 @@ internal static class NodeFiles
     /// <summary>Where a restore keeps the former content of a secret's file.</summary>
     public static string Replaced(string path, string hash) => Path.Combine(Path.GetDirectoryName(path)!, $"{ReplacedPrefix}{hash}-{Path.GetFileName(path)}");
 
-    /// <summary>Where the node had its vault.</summary>
+    /// <summary>The record of the vault that the node last used.</summary>
     public static string SeenVault(NodeOptions options) => In(options, "vault.seen");
 
-    /// <summary>How far the ledgers were seen, beside the regions that hold them.</summary>
+    /// <summary>The ledgers' high-water marks, for rollback detection.</summary>
     public static string Witness(NodeOptions options) => In(options, "witness");
 
-    /// <summary>How far the regions were seen.</summary>
+    /// <summary>The regions' high-water mark, for rollback detection.</summary>
     public static string RegionNotes(NodeOptions options) => In(options, "regions.seen");
 
-    /// <summary>That a restore of everybody is under way.</summary>
+    /// <summary>The marker of an unfinished full restore.</summary>
     public static string Restore(NodeOptions options) => In(options, "restore.json");
 
-    /// <summary>Who lacks something after a restore of everybody, and what.</summary>
+    /// <summary>The subscribers with missing data after a full restore, and the data that each lacks.</summary>
     public static string Incomplete(NodeOptions options) => In(options, "restore-incomplete.txt");
 
     /// <summary>The shares, links and accounts that the last full restore closed.</summary>
@@ -65,7 +65,7 @@ internal static class NodeFiles
     /// <summary>The accounts that had no device after the last full restore, one id on each line.</summary>
     public static string LockedOut(NodeOptions options) => In(options, "restore-locked-out.txt");
 
-    /// <summary>Which devices had seen more than was brought back.</summary>
+    /// <summary>The devices that have seen a newer state than was restored.</summary>
     public static string AheadDevices(NodeOptions options) => In(options, "devices-ahead.jsonl");
 
     /// <summary>How full the regions and the vault were in the last week; the vault's process may share its folder with silos.</summary>
@@ -77,8 +77,8 @@ internal static class NodeFiles
         && (file.StartsWith(SetAsidePrefix, StringComparison.Ordinal) || file.StartsWith(ReplacedPrefix, StringComparison.Ordinal)
             || Names.Any(name => file == name || AtomicFile.IsDraftOf(file, name)));
 
-    /// <summary>The files that describe one deployment, and would be held against another. No key is among them.</summary>
-    /// <remarks>The last one names that deployment, and so shows that the others may not be set aside yet.</remarks>
+    /// <summary>The files that describe one deployment, and would conflict with a new one. They contain no keys.</summary>
+    /// <remarks>The last file identifies the deployment. While it exists, the others may not have been moved aside yet.</remarks>
     public static IEnumerable<string> OfDeployment(NodeOptions options) =>
     [
         In(options, "node.json"), Witness(options), SeenVault(options), Restore(options), Incomplete(options), RestoredAccess(options),
@@ -87,9 +87,9 @@ internal static class NodeFiles
 
     private static string In(NodeOptions options, string name) => Path.Combine(Path.GetFullPath(options.DataPath), name);
 
-    /// <summary>How far the node saw the orders reach; <see langword="null"/> without a folder.</summary>
+    /// <summary>The audit log's high-water mark; <see langword="null"/> without a folder.</summary>
     public static string? SeenOrders(string? folder) => folder is null ? null : Path.Combine(folder, "orders.seen");
 
-    /// <summary>Orders that no quorum took yet; <see langword="null"/> without a folder.</summary>
+    /// <summary>The audit records that have not reached a quorum yet; <see langword="null"/> without a folder.</summary>
     public static string? WaitingOrders(string? folder) => folder is null ? null : Path.Combine(folder, "orders.waiting");
 }

@@ -1,6 +1,6 @@
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>What a process is, <c>Pim:Role</c>.</summary>
+/// <summary>The role of a process, <c>Pim:Role</c>.</summary>
 internal enum NodeRole
 {
     /// <summary>Everything in one process, a cluster of its own.</summary>
@@ -12,16 +12,16 @@ internal enum NodeRole
     /// <summary>One of many gateways: serves phones, finds the silos through the regions, holds no data.</summary>
     Gateway,
 
-    /// <summary>Makes the regions, says what it did, and ends. The only one that may make the regions of a cluster.</summary>
+    /// <summary>Creates the regions, prints the result, and exits. Silos and gateways never initialize a cluster's regions.</summary>
     Init,
 
-    /// <summary>Makes the regions anew, brings back everybody whom the vault knows, and ends.</summary>
+    /// <summary>Restores from the vault, by default all subscribers into new regions, and exits.</summary>
     Restore,
 
-    /// <summary>Keeps the vault of a cluster: only reads the regions, and is no part of Orleans.</summary>
+    /// <summary>Backs up a cluster to its vault. It only reads the regions, and does not run Orleans.</summary>
     Vault,
 
-    /// <summary>Deletes what nobody may go back to any more from the vault, and ends. The only one who needs to delete there.</summary>
+    /// <summary>Deletes backups beyond the retention period, and exits. In a cluster, only this role needs permission to delete from the vault.</summary>
     Prune,
 
     /// <summary>Restores the secrets of existing regions from the vault, and ends.</summary>
@@ -34,7 +34,7 @@ internal enum NodeRole
     StartAgain,
 }
 
-/// <summary>What roles have in common.</summary>
+/// <summary>Classifies the roles.</summary>
 internal static class NodeRoles
 {
     /// <summary>Whether such a process holds ledgers, and compares and repairs regions.</summary>
@@ -43,7 +43,7 @@ internal static class NodeRoles
     /// <summary>Whether phones connect to such a process.</summary>
     public static bool ServesPhones(this NodeRole role) => role is NodeRole.All or NodeRole.Gateway;
 
-    /// <summary>Whether such a process does one thing and ends: nobody connects to it.</summary>
+    /// <summary>Whether such a process runs one job and exits, without listening for connections.</summary>
     public static bool RunsOnce(this NodeRole role) =>
         role is NodeRole.Init or NodeRole.Restore or NodeRole.Prune or NodeRole.Keys or NodeRole.Doctor or NodeRole.StartAgain;
 

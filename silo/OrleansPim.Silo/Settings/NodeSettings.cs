@@ -16,8 +16,8 @@ namespace OrleansPim.Silo.Settings;
 /// <param name="Gateway">Where phones reach the node.</param>
 /// <param name="Administration">Where operators reach it.</param>
 /// <param name="Traces">Where traces go.</param>
-/// <param name="Demo">Whom a first start provisions.</param>
-/// <param name="Vault">The copy apart from the regions.</param>
+/// <param name="Demo">The demo subscriber that the first start creates.</param>
+/// <param name="Vault">The backup settings.</param>
 internal sealed record NodeSettings(
     NodeOptions Node,
     ReplicationOptions Replication,
@@ -90,7 +90,7 @@ internal sealed record NodeSettings(
     /// <summary>Whether this process keeps a vault.</summary>
     public bool KeepsVault => Node.Role == NodeRole.Vault || (Node.Role == NodeRole.All && Vault.Enabled);
 
-    /// <summary>Whether this process uses the regions; a gateway that is told where silos are does not.</summary>
+    /// <summary>Whether this process uses the regions. A gateway with configured silo addresses does not.</summary>
     public bool KnowsRegions => Node.Role != NodeRole.Gateway || Gateway.Silos.Count == 0;
 
     /// <summary>Whether the settings let a gateway find silos without the regions.</summary>
@@ -113,7 +113,7 @@ internal sealed record NodeSettings(
             throw new StartRefusedException(NodeExitCode.WrongSetting, string.Join(Environment.NewLine, unknown));
     }
 
-    // Only one way to the silos: whoever left the regions in has their credentials where they should not be.
+    // A gateway with silo addresses must not also have region settings, which would expose the regions' credentials needlessly.
     private static void CheckSilos(IConfiguration configuration)
     {
         if (configuration[SilosSetting] is { Length: > 0 })
@@ -126,7 +126,7 @@ internal sealed record NodeSettings(
         }
     }
 
-    /// <summary>Whether silos and gateways have to prove to each other who they are.</summary>
+    /// <summary>Whether silos and gateways use mutual TLS.</summary>
     public bool UsesClusterTls => Node.Role is NodeRole.Silo or NodeRole.Gateway && Cluster.Certificate.IsSet;
 
     /// <summary>The certificates that this process needs.</summary>

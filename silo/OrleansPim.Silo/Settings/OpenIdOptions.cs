@@ -4,17 +4,17 @@ using OrleansPim.Gateway.Requests.OpenIdConnect;
 
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>The company's own sign-in for operators, section <c>Pim:Admin:OpenId</c>.</summary>
+/// <summary>SSO (OpenID Connect) for operators, section <c>Pim:Admin:OpenId</c>.</summary>
 internal sealed class OpenIdOptions : IValidatableObject
 {
     /// <summary>The section of the configuration.</summary>
     public const string Section = "Pim:Admin:OpenId";
 
-    /// <summary>The address of the identity provider, below which <c>.well-known/openid-configuration</c> lies; none by default.</summary>
+    /// <summary>The identity provider's base URL, which serves <c>.well-known/openid-configuration</c>; none by default.</summary>
     [IssuerUrl(ErrorMessage = "Pim:Admin:OpenId:Issuer must be an address that begins with https://, such as https://login.example/tenant; http:// only on this machine.")]
     public string? Issuer { get; set; }
 
-    /// <summary>Whom tokens have to be made for: what the provider calls this service. Needed with <see cref="Issuer"/>, or tokens for any other service would do.</summary>
+    /// <summary>The expected token audience. Required with <see cref="Issuer"/>, because tokens for other services would otherwise be accepted.</summary>
     [StringLength(512, ErrorMessage = "Pim:Admin:OpenId:Audience must have at most 512 characters.")]
     public string? Audience { get; set; }
 
@@ -26,7 +26,7 @@ internal sealed class OpenIdOptions : IValidatableObject
     [Required(ErrorMessage = "Pim:Admin:OpenId:NameClaim must name a claim.")]
     public string NameClaim { get; set; } = "preferred_username";
 
-    /// <summary>Whether there is such a sign-in.</summary>
+    /// <summary>Whether SSO is configured.</summary>
     public bool IsOn => !string.IsNullOrEmpty(Issuer);
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ namespace OrleansPim.Silo.Settings;
 /// <summary>Checks the regions as a whole: how many, and that no two share a name, a folder or an account.</summary>
 internal sealed class RegionOptionsValidator : IValidateOptions<NodeOptions>
 {
-    /// <summary>The network file system that a folder lies on; <see langword="null"/> if it lies on none.</summary>
+    /// <summary>Returns the type of a folder's network file system; <see langword="null"/> for a local folder.</summary>
     public Func<string, string?> NetworkOf { get; init; } = NetworkFolder.SystemOf;
 
     /// <inheritdoc/>
@@ -17,7 +17,7 @@ internal sealed class RegionOptionsValidator : IValidateOptions<NodeOptions>
     {
         var failures = new List<string>();
 
-        // A gateway has the usual regions unless it is told where silos are.
+        // A gateway with configured silo addresses has no regions. Any other has at least the default ones.
         if (options.Regions.Count is not (3 or 5) && (options.Role != NodeRole.Gateway || options.Regions.Count > 0))
             failures.Add($"Pim:Regions must name three or five regions, but names {options.Regions.Count}.");
         var regions = options.Regions.Select((region, index) => (Setting: $"Pim:Regions:{index}", Region: region)).ToList();

@@ -23,7 +23,7 @@ internal sealed class ReplicationOptions
     [Duration("00:00:00.050", "00:01:00", ErrorMessage = "Pim:Replication:ReplicaTimeout must be 00:00:00.050 to 00:01:00.")]
     public TimeSpan ReplicaTimeout { get; set; } = Register.ReplicaTimeout;
 
-    /// <summary>The longest wait of a laggard lane between two tries; 100 ms to 60 s, default 5 s.</summary>
+    /// <summary>The maximum delay between retries of writes to a lagging region; 100 ms to 60 s, default 5 s.</summary>
     [Duration("00:00:00.100", "00:01:00", ErrorMessage = "Pim:Replication:LaneMaximumDelay must be 00:00:00.100 to 00:01:00.")]
     public TimeSpan LaneMaximumDelay { get; set; } = Register.LaneMaximumDelay;
 
@@ -31,7 +31,7 @@ internal sealed class ReplicationOptions
     [Duration("00:00:00.100", "00:01:00", ErrorMessage = "Pim:Replication:InspectionInterval must be 00:00:00.100 to 00:01:00.")]
     public TimeSpan InspectionInterval { get; set; } = Supervisor.InspectionInterval;
 
-    /// <summary>The time between two comparisons of all stores, besides those that have a cause; 1 min to 30 d, default 24 h.</summary>
+    /// <summary>The interval of routine scrubs, in addition to those that an event triggers; 1 min to 30 d, default 24 h.</summary>
     [Duration("00:01:00", "30.00:00:00", ErrorMessage = "Pim:Replication:ScrubInterval must be 00:01:00 to 30.00:00:00.")]
     public TimeSpan ScrubInterval { get; set; } = Supervisor.ScrubInterval;
 
@@ -43,7 +43,7 @@ internal sealed class ReplicationOptions
     [Between(1024, 1_073_741_824, ErrorMessage = "Pim:Replication:VerificationBytesPerSecond must be 1024 to 1073741824 (1 GiB).")]
     public int VerificationBytesPerSecond { get; set; } = (int)Supervisor.VerificationBytesPerSecond;
 
-    /// <summary>Whether a quarantined store is remade and rebuilt by itself; default true.</summary>
+    /// <summary>Whether a quarantined store is recreated and rebuilt automatically; default true.</summary>
     public bool RebuildsByItself { get; set; } = Supervisor.RebuildsByItself;
 
     /// <summary>Whether a single node collects garbage once a day; default true. The silos of a cluster never do.</summary>
@@ -56,25 +56,25 @@ internal sealed class ReplicationOptions
     public bool FormsEncrypted { get; set; } = true;
 
     /// <summary>
-    /// The keys that seal what lies in the regions, each of 32 random characters or more. The first is that of new regions and of the next rotation. The same
-    /// for all silos on the same regions. Default none; a node that is alone then keeps one in its data folder.
+    /// The integrity keys, which authenticate the data in the regions, each of at least 32 random characters. New regions and the next rotation use the
+    /// first. All silos on the same regions need the same keys. Default none; a single node then keeps one in its data folder.
     /// </summary>
     [RecordKeys(ErrorMessage = "Pim:Replication:RecordKeys: each key must have at least 32 random characters.")]
     public IList<string> RecordKeys { get; } = [];
 
-    /// <summary>Ids of record keys that are lost for good: what is sealed with them is believed by its checksum. Default none.</summary>
+    /// <summary>The ids of permanently lost integrity keys. Records sealed with them are accepted on their checksum alone. Default none.</summary>
     [RecordKeyIds(ErrorMessage = "Pim:Replication:LostRecordKeys: each must be the id of an integrity key (record key): "
         + "16 hexadecimal digits, as shown in error messages.")]
     public IList<string> LostRecordKeys { get; } = [];
 
-    /// <summary>What the registers make of it.</summary>
+    /// <summary>Copies the relevant settings to the register options.</summary>
     public void Apply(RegisterOptions options)
     {
         options.ReplicaTimeout = ReplicaTimeout;
         options.LaneMaximumDelay = LaneMaximumDelay;
     }
 
-    /// <summary>What the supervision makes of it.</summary>
+    /// <summary>Builds the supervisor's options from these settings.</summary>
     public SupervisorOptions ToSupervisor() => new()
     {
         InspectionInterval = InspectionInterval,

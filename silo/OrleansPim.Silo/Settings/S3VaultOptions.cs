@@ -2,7 +2,7 @@ using OrleansPim.Stores.S3;
 
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>A bucket of S3 that holds a vault, and as whom it is reached, section <c>Pim:Vault:S3</c>.</summary>
+/// <summary>The S3 bucket of a vault and its credentials, section <c>Pim:Vault:S3</c>.</summary>
 internal sealed class S3VaultOptions
 {
     /// <summary>The bucket; no default.</summary>
@@ -17,13 +17,13 @@ internal sealed class S3VaultOptions
     /// <inheritdoc cref="S3RegionStoreOptions.VirtualHosted"/>
     public bool VirtualHosted { get; set; }
 
-    /// <summary>The key's id; by default, the environment or the machine tells who we are.</summary>
+    /// <summary>The access key id. By default, credentials come from the environment or the machine's identity.</summary>
     public string? AccessKey { get; set; }
 
     /// <summary>The key. A secret.</summary>
     public string? SecretKey { get; set; }
 
-    /// <summary>A file with the key as AWS's tools keep it, <c>[default]</c>; it is read again when it changes.</summary>
+    /// <summary>An AWS credentials file with a <c>[default]</c> profile. It is read again when it changes.</summary>
     public string? CredentialFile { get; set; }
 
     /// <inheritdoc cref="S3RegionStoreOptions.RoleArn"/>
@@ -38,7 +38,7 @@ internal sealed class S3VaultOptions
     /// <summary>What to do about files behind delete markers; <see cref="HiddenFiles.Report"/> by default.</summary>
     public HiddenFiles HiddenFiles { get; set; }
 
-    /// <summary>What is wrong; each text begins with the name of a setting.</summary>
+    /// <summary>The validation errors, each beginning with the name of a setting.</summary>
     public IEnumerable<string> Failures() => S3RegionStoreOptionsValidator.CommonFailuresOf(ToStoreOptions())
         .Concat(Enum.IsDefined(HiddenFiles) ? [] : ["HiddenFiles must be Report, Read or Ignore."]);
 

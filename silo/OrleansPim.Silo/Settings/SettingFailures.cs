@@ -13,7 +13,7 @@ internal static class SettingFailures
         OptionsValidationException validation => [.. validation.Failures.Select(failure => NameSetting(failure, validation.OptionsType))],
         AggregateException aggregate => FromAll(aggregate.InnerExceptions),
 
-        // The binder's own message names no role that there is.
+        // The binder's own message does not list the valid roles.
         InvalidOperationException { Message: var message } when message.Contains("'Pim:Role'", StringComparison.Ordinal) =>
             [$"Pim:Role must be one of {string.Join(", ", Enum.GetNames<NodeRole>()).ToLowerInvariant()}."],
 

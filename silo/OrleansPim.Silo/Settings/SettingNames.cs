@@ -84,7 +84,7 @@ internal sealed partial class SettingNames(IReadOnlyList<string> names)
             || (isSection && (typed.StartsWith(meant, StringComparison.Ordinal) || meant.StartsWith(typed, StringComparison.Ordinal)));
     }
 
-    // Levenshtein's: how many characters have to be put in, left out or changed. One row of the table is enough.
+    // The Levenshtein distance, computed with a single row of the table.
     private static int Distance(string one, string other)
     {
         var row = Enumerable.Range(0, other.Length + 1).ToArray();
@@ -108,7 +108,7 @@ internal sealed partial class SettingNames(IReadOnlyList<string> names)
                 .SelectMany(property => NamesOf($"{path}:{property.Name}", property.PropertyType));
     }
 
-    // What Kubernetes tells every container of a service: one named "pim--a" makes PIM__A_PORT, which looks like a setting. No name of ours has an underscore.
+    // Matches Kubernetes service link variables. A service "pim--a" yields PIM__A_PORT, which looks like a setting. No setting has an underscore.
     [GeneratedRegex("_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?|PORT(_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)$")]
     private static partial Regex ServiceLink();
 }

@@ -13,7 +13,7 @@ internal sealed class TracesOptions
     [CollectorUrl(ErrorMessage = "Pim:Traces:Endpoint must look like http://127.0.0.1:4318; leave it empty for no traces.")]
     public string? Endpoint { get; set; }
 
-    /// <summary>How the collector is spoken to: <c>http</c>, the default, with protocol buffers, or <c>grpc</c>.</summary>
+    /// <summary>The OTLP transport: <c>http</c> with protocol buffers, the default, or <c>grpc</c>.</summary>
     [RegularExpression("http|grpc", ErrorMessage = "Pim:Traces:Protocol must be http or grpc.")]
     public string Protocol { get; set; } = "http";
 
@@ -50,7 +50,7 @@ internal sealed class CollectorUrlAttribute : ValidationAttribute
 }
 
 /// <summary>Accepts a share: 0 to 1.</summary>
-/// <remarks>Not <see cref="RangeAttribute"/>: what the options generator makes of it forgets our message, which names the setting.</remarks>
+/// <remarks>Replaces <see cref="RangeAttribute"/>, for which the options generator drops the custom message that names the setting.</remarks>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class ShareAttribute : ValidationAttribute
 {

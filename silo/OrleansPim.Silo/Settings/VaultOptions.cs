@@ -5,7 +5,7 @@ using OrleansPim.Stores.Azure;
 
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>The vault of a node that is alone, section <c>Pim:Vault</c>.</summary>
+/// <summary>The settings of the backup (the vault), section <c>Pim:Vault</c>.</summary>
 internal sealed class VaultOptions
 {
     /// <summary>The section of the configuration.</summary>
@@ -17,17 +17,17 @@ internal sealed class VaultOptions
     /// <summary>The vault's folder, not inside the data folder; default <c>vault</c> beside a data folder named <c>data</c>, and otherwise its name with <c>-vault</c>.</summary>
     public string Path { get; set; } = string.Empty;
 
-    /// <summary>Where the administration of the process that keeps the vault of a cluster answers, for its silos, such as <c>http://vault:8081</c>; default none.</summary>
+    /// <summary>The admin URL at which a cluster's silos reach the vault process, such as <c>http://vault:8081</c>; default none.</summary>
     [ProcessUrl(ErrorMessage = "Pim:Vault:Url must be http://HOST:PORT or https://HOST:PORT, with nothing after the port.")]
     public string? Url { get; set; }
 
-    /// <summary>Its container, <c>Pim:Vault:Azure:...</c>, in place of a folder; as a region's.</summary>
+    /// <summary>An Azure container instead of a folder, <c>Pim:Vault:Azure:...</c>, with the same settings as a region's.</summary>
     public AzureRegionStoreOptions? Azure { get; set; }
 
     /// <summary>Its bucket, <c>Pim:Vault:S3:...</c>, in place of a folder.</summary>
     public S3VaultOptions? S3 { get; set; }
 
-    /// <summary>Whether it lies in a folder.</summary>
+    /// <summary>Whether the vault is a folder.</summary>
     public bool IsFolder => Azure is null && S3 is null;
 
     /// <summary>The time between two runs; 10 s to 1 d, default 5 min.</summary>
@@ -61,22 +61,25 @@ internal sealed class VaultOptions
     [Range(1, 100_000, ErrorMessage = "Pim:Vault:RestoreShards must be 1 to 100000.")]
     public int? RestoreShards { get; set; }
 
-    /// <summary>How far back everybody can go to every moment, before a pruning deletes; 30 d to 10 years, default 366 d.</summary>
+    /// <summary>The point-in-time restore window, beyond which pruning deletes history; 30 d to 10 years, default 366 d.</summary>
     [Duration("30.00:00:00", "3660.00:00:00", ErrorMessage = "Pim:Vault:Retention must be 30.00:00:00 to 3660.00:00:00.")]
     public TimeSpan Retention { get; set; } = TimeSpan.FromDays(366);
 
     /// <summary>
-    /// The recovery keys that lock the keys and secrets in the vault: the first one locks, all of them open. Default none; a node that is alone
-    /// then keeps in its data folder what <c>pim vault key</c> has made.
+    /// The recovery keys for the keys and secrets in the vault: the first one encrypts, and all decrypt. Default none; a single node
+    /// then keeps the key from <c>pim vault key</c> in its data folder.
     /// </summary>
     public IList<string> RecoveryKeys { get; } = [];
 
-    /// <summary>Whether what other recovery keys lock is left out: somebody has forged it, and the storage keeps it. Default false, and whoever lacks the newest key is refused.</summary>
+    /// <summary>
+    /// Whether to ignore files encrypted with other recovery keys, for forged files that the storage does not allow to be deleted.
+    /// Default false: a process that lacks the newest key is refused.
+    /// </summary>
     public bool IgnoreOtherKeys { get; set; }
 
     /// <summary>
-    /// Whether files without a seal count as well: a former release wrote them, after this one had. Default false; a vault's process that was started once with true has listed
-    /// them, and needs it no more.
+    /// Whether to accept unauthenticated files, which an older version wrote after this one had used the vault. Default false. One start of the
+    /// vault process with true records these files, after which the setting is no longer needed.
     /// </summary>
     public bool IncludeUnsealed { get; set; }
 

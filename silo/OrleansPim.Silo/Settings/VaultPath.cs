@@ -2,11 +2,11 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>Where a node's vault lies.</summary>
+/// <summary>Resolves the folder of a node's vault.</summary>
 internal static class VaultPath
 {
     /// <summary>The folder, as an absolute path.</summary>
-    /// <exception cref="StartRefusedException">It lies inside the data folder, and would be lost with it.</exception>
+    /// <exception cref="StartRefusedException">The folder is inside the data folder, and would be lost with it.</exception>
     public static string Of(NodeOptions node, VaultOptions vault)
     {
         var data = Path.TrimEndingDirectorySeparator(Path.GetFullPath(node.DataPath));
@@ -16,11 +16,11 @@ internal static class VaultPath
             $"Pim:Vault:Path: {path} is inside the data folder {data}, and would be lost with it. Choose a folder outside it, preferably on another disk.");
     }
 
-    /// <summary>Whether a path is a folder, or lies in it.</summary>
+    /// <summary>Whether a path equals a folder or is inside it.</summary>
     public static bool IsInside(string path, string folder) =>
         $"{path}{Path.DirectorySeparatorChar}".StartsWith($"{folder}{Path.DirectorySeparatorChar}", StringComparison.Ordinal);
 
-    // A data folder that is a whole disk, as in a container, has nothing beside it but the root.
+    // If the data folder is a top-level mount, as in a container, its sibling is in the root directory.
     private static string Beside(string data) =>
         Path.Combine(Path.GetDirectoryName(data) ?? data, Path.GetFileName(data) is "data" ? "vault" : $"{Path.GetFileName(data)}-vault");
 }

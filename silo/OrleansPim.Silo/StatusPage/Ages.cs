@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>Says times as people do.</summary>
+/// <summary>Formats durations and times for the status page.</summary>
 internal static class Ages
 {
     /// <summary>A duration in its largest unit: "45 s", "12 min", "3 h", "2 d".</summary>
@@ -14,11 +14,11 @@ internal static class Ages
         _ => Of(duration.TotalDays, "d"),
     };
 
-    /// <summary>How long ago something was, with the moment itself for machines.</summary>
+    /// <summary>A relative time, with the exact time in a machine-readable attribute.</summary>
     public static Markup Ago(DateTimeOffset moment, DateTimeOffset now) =>
         Markup.Of($"""<time datetime="{Machine(moment)}">{Duration(now - moment)} ago</time>""");
 
-    /// <summary>A time of day.</summary>
+    /// <summary>A date and time in UTC.</summary>
     public static Markup Clock(DateTimeOffset moment) => Markup.Of(
         $"""<time datetime="{Machine(moment)}">{moment.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC</time>""");
 

@@ -7,7 +7,7 @@ using OrleansPim.Silo.Settings.Certificates;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>What the page of a gateway shows that knows no regions.</summary>
+/// <summary>Supplies the status page of a gateway that has no regions configured.</summary>
 internal sealed class GatewayStatus(
     SiloContact contact, Readiness readiness, CertificateWatch certificates, RecentFailedChecks checks, IOptions<PimGrainsOptions> grains, TimeProvider time)
 {
@@ -15,7 +15,7 @@ internal sealed class GatewayStatus(
 
     private readonly DateTimeOffset _began = time.GetUtcNow();
 
-    /// <summary>How the gateway is now.</summary>
+    /// <summary>Returns the gateway's current state.</summary>
     public StatusView Read() => new(time.GetUtcNow(), _began, readiness.IsStarted, Quorum: 0, Voting: 0, [], Nothing, [], [], HoldsLedgers: false)
     {
         Version = grains.Value.WriterRelease,

@@ -3,7 +3,7 @@ using OrleansPim.Silo.Monitoring.Metrics;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>Draws lines over the node's history as SVG, with the same in words for who does not see it.</summary>
+/// <summary>Draws the node's history as an SVG line chart, with a text alternative for screen readers.</summary>
 /// <remarks>Pure.</remarks>
 internal sealed record LineChart(string Id, string Title, string Unit, params ChartLine[] Lines)
 {
@@ -68,7 +68,7 @@ internal sealed record LineChart(string Id, string Title, string Unit, params Ch
         return Markup.Of($"""<span class="key {line.Style}">{line.Name}: {words}.</span> """);
     }
 
-    // The next of 1, 2, 4, 8, 10, 20 and so on: a quarter of each is short to write.
+    // Rounds up to 1, 2, 4, 8, 10, 20 and so on, so that the four grid lines get short labels.
     private static double NiceTop(double highest)
     {
         if (highest <= 0)

@@ -5,11 +5,11 @@ using System.Text.Encodings.Web;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>A piece of HTML. Whatever is put into one is escaped, unless it is markup itself.</summary>
+/// <summary>An HTML fragment. Interpolated values are escaped unless they are markup themselves.</summary>
 /// <param name="Text">The HTML.</param>
 internal readonly record struct Markup(string Text)
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>The empty fragment.</summary>
     public static Markup None { get; } = new(string.Empty);
 
     /// <summary>Makes markup of an interpolated string: its literal parts are HTML, its holes are escaped.</summary>
@@ -19,8 +19,8 @@ internal readonly record struct Markup(string Text)
     public override string ToString() => Text;
 }
 
-/// <summary>What the compiler turns the interpolated string of <see cref="Markup.Of"/> into.</summary>
-/// <remarks>There is no way to put in an object of any other type than these: each is escaped, or cannot need it.</remarks>
+/// <summary>The interpolated string handler of <see cref="Markup.Of"/>.</summary>
+/// <remarks>It accepts only these types, each of which is escaped or needs no escaping.</remarks>
 [InterpolatedStringHandler]
 internal readonly ref struct MarkupBuilder(int literalLength, int formattedCount)
 {

@@ -4,22 +4,22 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>What every page has around its content: head, style, script, and the policy that lets nothing else in.</summary>
+/// <summary>The layout of the status and runbook pages: head, style, script and content security policy.</summary>
 internal static class PageShell
 {
     private static readonly string Style = Stylesheet.Text + Read("status.css");
     private static readonly string Script = Read("status.js");
 
     /// <summary>
-    /// Only this very style and this very script, by their hashes, and requests to this very node. Whatever else found its way into a
-    /// page would be shown as text at worst.
+    /// Allows only the embedded style and script, by their hashes, and requests to this node. So content that is injected into a
+    /// page cannot run.
     /// </summary>
     public static string ContentSecurityPolicy { get; } = $"default-src 'none'; style-src '{Hash(Style)}'; script-src '{Hash(Script)}'; "
         + "connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     /// <summary>A page.</summary>
     /// <param name="title">For the browser's tab.</param>
-    /// <param name="content">What is between header and footer.</param>
+    /// <param name="content">The page's body.</param>
     public static Markup Of(string title, Markup content) => Markup.Of($"""
         <!DOCTYPE html>
         <html lang="en">

@@ -1,10 +1,10 @@
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>Whether one person can do everything, and who waits for another.</summary>
-/// <param name="NeedsTwo">Whether orders that hurt many need a second owner.</param>
-/// <param name="Waiting">How many orders wait for one.</param>
+/// <summary>The state of two-person approval, for the status page.</summary>
+/// <param name="NeedsTwo">Whether two-person approval is active.</param>
+/// <param name="Waiting">The number of pending approval requests.</param>
 internal sealed record PeopleView(bool NeedsTwo, int Waiting)
 {
-    /// <summary>The spare tokens that were used, and still work.</summary>
+    /// <summary>The break-glass tokens that were used and are still valid.</summary>
     public IReadOnlyList<string> OpenSpares { get; init; } = [];
 }

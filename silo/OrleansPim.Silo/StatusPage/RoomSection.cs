@@ -2,7 +2,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>Writes how many subscribers there are, what they take, and how long the room lasts.</summary>
+/// <summary>Renders the capacity section of the status page: subscriber count, storage use and forecast.</summary>
 internal static class RoomSection
 {
     public static Markup Of(StatusView view) => view.Room is { } room

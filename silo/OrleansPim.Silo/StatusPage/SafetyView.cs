@@ -2,14 +2,14 @@ using OrleansPim.Silo.Monitoring.Metrics;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>What is missing, held and repaired, over all regions.</summary>
+/// <summary>The data safety statistics across all regions: missing replicas, holds and repairs.</summary>
 /// <param name="UnderReplicated">Ledgers known not to be in every region.</param>
 /// <param name="BelowQuorum">Ledgers known to be in fewer regions than a quorum.</param>
 /// <param name="Held">Subscribers of this node whose state cannot be trusted.</param>
-/// <param name="RepairQueue">Replicas that are known to lack something.</param>
-/// <param name="OldestRepair">How long the oldest of them has lacked it.</param>
-/// <param name="Violations">Contradictions in what is stored, since the node began.</param>
-/// <param name="GuardTrips">Answers from a state that forgot that were refused, since the node began.</param>
+/// <param name="RepairQueue">Replicas known to need repair.</param>
+/// <param name="OldestRepair">The age of the oldest pending repair.</param>
+/// <param name="Violations">Integrity violations in stored data since the node started.</param>
+/// <param name="GuardTrips">Responses that the amnesia guard refused since the node started.</param>
 internal sealed record SafetyView(
     long UnderReplicated, long BelowQuorum, long Held, long RepairQueue, TimeSpan OldestRepair, long Violations, long GuardTrips)
 {

@@ -6,7 +6,7 @@ using OrleansPim.Silo.Vault;
 namespace OrleansPim.Silo.StatusPage;
 
 /// <summary>Writes the status page. The script replaces the elements that have <c>data-live</c> by those of a newer page.</summary>
-/// <remarks>Pure. Colours never say anything that words do not say too.</remarks>
+/// <remarks>Pure. No information is conveyed by colour alone.</remarks>
 internal static class StatusDocument
 {
     private static readonly Markup OnePerson = new(
@@ -45,7 +45,7 @@ internal static class StatusDocument
             """));
     }
 
-    // The first finding decides, so that the headline never asks for anything else than the first step does.
+    // The first finding sets the headline, so that it always agrees with the first recommended step.
     private static (string Style, string Text) Headline(IReadOnlyList<HealthFinding> findings) => findings switch
     {
         [] => ("good", "All is well"),
@@ -53,7 +53,7 @@ internal static class StatusDocument
         [var first, ..] => (AdviceSection.StyleOf(first), first.Verdict),
     };
 
-    // Whoever is missing stands among the advice.
+    // Missing processes are reported in the advice section instead.
     private static string Processes(StatusView view) =>
         (view.Cluster is { IsComplete: true } silos ? $" {silos.Describe()}" : "") + (view.Gateways is { IsComplete: true, Serving: > 0 } gateways ? $" {gateways.Describe()}" : "");
 

@@ -5,7 +5,7 @@ using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.StatusPage;
 
-/// <summary>What people see in a browser: how the node is, and what to do about it. Neither needs a token, for neither is about anybody.</summary>
+/// <summary>The routes of the status page and the runbooks. They need no token, because they show no subscriber data.</summary>
 internal static class StatusEndpoints
 {
     private const string Html = MediaTypeNames.Text.Html + "; charset=utf-8";
@@ -13,8 +13,8 @@ internal static class StatusEndpoints
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];
 
     /// <summary>Maps the page, its findings as JSON, and the runbooks that it leads to.</summary>
-    /// <param name="routes">Where to.</param>
-    /// <param name="read">How the node is.</param>
+    /// <param name="routes">The route builder.</param>
+    /// <param name="read">Returns the node's current state.</param>
     /// <param name="hasDesk">Whether the same server has the support desk.</param>
     public static void MapStatusPage(this IEndpointRouteBuilder routes, Func<StatusView> read, bool hasDesk)
     {

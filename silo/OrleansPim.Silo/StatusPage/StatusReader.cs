@@ -58,7 +58,7 @@ internal sealed class StatusReader(
     /// <summary>Replaces facts, so that tests can inject faults that take days or need other machines.</summary>
     internal Func<StatusView, StatusView>? Injection { get; set; }
 
-    /// <summary>How the node is now.</summary>
+    /// <summary>Returns the node's current state.</summary>
     public StatusView Read() => Read(reporter.Report());
 
     /// <summary>The same for <c>pim status</c>.</summary>

@@ -11,13 +11,13 @@ namespace OrleansPim.Silo.StatusPage;
 /// <param name="Now">The moment.</param>
 /// <param name="Began">When the node began.</param>
 /// <param name="IsStarted">Whether the silo and the gateway run.</param>
-/// <param name="Quorum">How many regions decide.</param>
+/// <param name="Quorum">The quorum size.</param>
 /// <param name="Voting">How many regions answer and have a vote.</param>
 /// <param name="Regions">The regions, in the order of the configuration.</param>
-/// <param name="Safety">What is missing, held and repaired.</param>
+/// <param name="Safety">Statistics on missing replicas, holds and repairs.</param>
 /// <param name="History">The last minutes, oldest first.</param>
 /// <param name="Drills">The drills that were run, newest first.</param>
-/// <param name="HoldsLedgers">Whether it is a silo, which commits and compares; a gateway and the process of a vault do neither.</param>
+/// <param name="HoldsLedgers">Whether it is a silo, which commits and scrubs. Gateways and the vault process do neither.</param>
 internal sealed record StatusView(
     DateTimeOffset Now,
     DateTimeOffset Began,
@@ -36,7 +36,7 @@ internal sealed record StatusView(
     /// <summary>The version of each silo and gateway of the cluster; empty in all but silos.</summary>
     public IReadOnlyList<string> ClusterVersions { get; init; } = [];
 
-    /// <summary>Since when the deployment recovers from a loss; <see langword="null"/> if it does not.</summary>
+    /// <summary>When the current recovery began; <see langword="null"/> if there is none.</summary>
     public DateTimeOffset? RecoveringSince { get; init; }
 
     /// <summary>Whether the deployment was started again after a total loss, and still creates accounts on hold.</summary>
@@ -45,13 +45,13 @@ internal sealed record StatusView(
     /// <summary>Whether a rotation of the integrity key has begun and not finished.</summary>
     public bool IsRotating { get; init; }
 
-    /// <summary>How many silos are connected to a gateway; <see langword="null"/> of everybody else.</summary>
+    /// <summary>The number of silos connected to this gateway; <see langword="null"/> in other roles.</summary>
     public int? Silos { get; init; }
 
-    /// <summary>How many silos of the cluster serve, and who is missing; <see langword="null"/> where it is not known.</summary>
+    /// <summary>The cluster's serving and missing silos; <see langword="null"/> if unknown.</summary>
     public SilosReport? Cluster { get; init; }
 
-    /// <summary>How many gateways of the cluster serve, and who is missing; <see langword="null"/> where it is not known.</summary>
+    /// <summary>The cluster's serving and missing gateways; <see langword="null"/> if unknown.</summary>
     public GatewaysReport? Gateways { get; init; }
 
     /// <summary>The process of the cluster that keeps restarting; <see langword="null"/> if there is none, and in all but silos.</summary>
@@ -66,19 +66,19 @@ internal sealed record StatusView(
     /// <summary>Why its settings keep this process from the regions, and what to do; <see langword="null"/> if they do not.</summary>
     public string? SettingsFault { get; init; }
 
-    /// <summary>Subscribers, room and growth; <see langword="null"/> of a gateway.</summary>
+    /// <summary>The subscriber count, storage use and growth; <see langword="null"/> in a gateway.</summary>
     public RoomReport? Room { get; init; }
 
-    /// <summary>What a person should know about this process's own certificates.</summary>
+    /// <summary>Warnings about this process's certificates.</summary>
     public IReadOnlyList<string> Certificates { get; init; } = [];
 
-    /// <summary>How many subscribers are back from the vault; <see langword="null"/> unless everybody is being brought back.</summary>
+    /// <summary>The progress of a full restore; <see langword="null"/> if none is in progress.</summary>
     public RestoreProgress? Restoring { get; init; }
 
     /// <summary>The vault; <see langword="null"/> if the process keeps none.</summary>
     public BackupFacts? Vault { get; init; }
 
-    /// <summary>What a silo knows of the vault that another process keeps; <see langword="null"/> if it was not told where that process is.</summary>
+    /// <summary>The state of the separate vault process, as a silo sees it; <see langword="null"/> if its URL is not configured.</summary>
     public VaultAnswer? VaultElsewhere { get; init; }
 
     /// <summary>Whether the upgrade is finalized, or can be; <see langword="null"/> in all but silos.</summary>
@@ -99,6 +99,6 @@ internal sealed record StatusView(
     /// <summary>How far the webhook receiver is behind; <see langword="null"/> in all but silos that have one.</summary>
     public WebhookStatus? Webhook { get; init; }
 
-    /// <summary>Who may do what; <see langword="null"/> where it is not known.</summary>
+    /// <summary>The state of two-person approval; <see langword="null"/> if unknown.</summary>
     public PeopleView? People { get; init; }
 }

@@ -13,7 +13,7 @@ internal sealed class HeadListing(RegionSet regions, TimeProvider time)
     /// <summary>The regions with a vote that lack the heads of some subscribers.</summary>
     /// <param name="subscribers">Their ids, in ordinal order.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>Only those that are lacking somewhere. A region that does not answer is known to lack nothing: <c>Available</c> tells of it.</returns>
+    /// <returns>Only subscribers with a missing head. An unreachable region is not counted as lacking any; <c>Available</c> reports it.</returns>
     public async Task<IReadOnlyDictionary<string, IReadOnlyList<string>>> FindMissingAsync(
         IReadOnlyList<string> subscribers, CancellationToken cancellationToken)
     {
@@ -41,7 +41,7 @@ internal sealed class HeadListing(RegionSet regions, TimeProvider time)
         var found = new HashSet<string>(StringComparer.Ordinal);
         try
         {
-            // The first of the page is not above itself, so it is asked for by itself.
+            // A listing excludes its start key, so the first head is read separately.
             var first = new BlobKey(LedgerKeys.HeadPrefix + subscribers[0]);
             if (await region.Store.ReadAsync(first, either.Token) is not null)
                 found.Add(subscribers[0]);

@@ -13,23 +13,23 @@ using OrleansPim.Silo.Regions.Start;
 
 namespace OrleansPim.Silo.Subscribers;
 
-/// <summary>Finds which subscribers are affected by what has happened to the regions: all of them are looked at, whoever has them in memory.</summary>
+/// <summary>Builds the impact report: checks every subscriber, on any silo, for the effects of a region failure or loss.</summary>
 /// <remarks>
-/// Thread-safe. Each subscriber is opened as for a phone, by whichever silo answers for it, so the report and the phones cannot disagree; what only that silo
-/// knows, such as the token that proved a loss, comes from it. A region that lacks a head is told from its listing. What is older
-/// than it should be in one region the scrub finds, not this: it is in the figures of the regions.
+/// Thread-safe. Each subscriber's grain is called as for a device request, so the report agrees with the devices' view, and includes facts that only
+/// its silo knows, such as the token that proved a loss. Missing heads are found from the regions' listings. Outdated replicas are found by the
+/// scrub instead, and appear in the regions' statistics.
 /// </remarks>
 internal sealed class ImpactSurvey(
     SubscriberListing subscribers, HeadListing heads, PimClient client, RegionReporter reporter, RegionScrubber scrubber, SubscriberRound round, AheadDevices ahead)
 {
-    // Somebody waits for it in an emergency, and reads that wait together share a transaction of the store.
+    // High concurrency: an operator waits for the report in an emergency, and concurrent reads share a store transaction.
     private static readonly RoundPace Pace = SubscriberRound.Pace with { Parallel = 64 };
 
-    /// <summary>Looks at one page of subscribers.</summary>
+    /// <summary>Checks one page of subscribers.</summary>
     /// <param name="after">Only ids above this one; <see langword="null"/> from the beginning.</param>
     /// <param name="limit">1 to <see cref="ImpactPage.MaximumLimit"/>.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="UnavailableException">Too few regions answered to know who exists.</exception>
+    /// <exception cref="UnavailableException">Too few regions responded to list the subscribers.</exception>
     public async Task<ImpactPage> RunAsync(string? after, int limit, CancellationToken cancellationToken)
     {
         var page = await subscribers.ListAsync(after is null ? null : SubscriberListing.Key(after), limit, cancellationToken);
@@ -55,7 +55,7 @@ internal sealed class ImpactSurvey(
         if (loss is { Needed.Count: > 0 })
             return New(id, AffectedSubscriber.Incomplete, missingIn, LossAdvice.For(loss)) with { Sequence = standing.Sequence };
 
-        // A creation that broke off was promised to nobody, and lacks nothing.
+        // An interrupted creation was never acknowledged, so its missing head is not a loss.
         if (standing is { Exists: true } && missingIn.Count > 0)
             return New(id, AffectedSubscriber.UnderReplicated, missingIn, string.Empty) with { Sequence = standing.Sequence };
         if (ahead.Of(id) is { Count: > 0 } devices)
@@ -77,7 +77,7 @@ internal sealed class ImpactSurvey(
         };
     }
 
-    /// <summary>A held subscriber, as a report tells of it.</summary>
+    /// <summary>Builds the report entry of a subscriber on hold.</summary>
     public static AffectedSubscriber Of(string id, SubscriberHold hold, IReadOnlyList<string> missingIn) =>
         New(id, AffectedSubscriber.Held, missingIn, hold.Detail) with
         {
@@ -89,15 +89,15 @@ internal sealed class ImpactSurvey(
             Devices = [.. hold.Devices.Select(device => device.Value)],
         };
 
-    /// <summary>One of whom nothing else is known.</summary>
+    /// <summary>Builds a report entry without hold details.</summary>
     public static AffectedSubscriber New(string id, string state, IReadOnlyList<string> missingIn, string detail) =>
         new(id, state, null, null, null, null, null, [], missingIn, detail);
 }
 
-/// <summary>Says what is in no region any more, and what to do about it.</summary>
+/// <summary>Describes blobs that are missing from all regions, and recommends an action.</summary>
 internal static class LossAdvice
 {
-    /// <summary>For what one subscriber lacks.</summary>
+    /// <summary>Returns the advice for one subscriber's loss.</summary>
     public static string For(LedgerLoss loss)
     {
         var lost = loss.Needed.Count > 0 ? loss.Needed : loss.Past;

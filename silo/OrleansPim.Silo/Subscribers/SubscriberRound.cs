@@ -2,25 +2,25 @@ using OrleansPim.Contracts.Errors;
 
 namespace OrleansPim.Silo.Subscribers;
 
-/// <summary>Asks one question about each of many subscribers, a few at a time, beside all traffic.</summary>
-/// <param name="time">The clock of the patience.</param>
-/// <remarks>Thread-safe. Whoever cannot be told of is answered for all the same: a report must not be shorter because of a fault.</remarks>
+/// <summary>Runs one call for each of many subscribers, with bounded concurrency and a timeout per call.</summary>
+/// <param name="time">The clock for the timeouts.</param>
+/// <remarks>Thread-safe. A failed call still yields a result, so that a fault cannot drop a subscriber from a report.</remarks>
 internal sealed class SubscriberRound(TimeProvider time)
 {
-    /// <summary>How everybody is looked at beside all traffic.</summary>
+    /// <summary>The default limits, for scans that run alongside normal traffic.</summary>
     public static readonly RoundPace Pace = new(Parallel: 16, Patience: TimeSpan.FromSeconds(10));
 
-    /// <summary>Asks at <see cref="Pace"/>.</summary>
+    /// <summary>Runs the calls with the default <see cref="Pace"/>.</summary>
     /// <inheritdoc cref="AskAsync{T}(IReadOnlyList{string}, RoundPace, Func{string, CancellationToken, Task{T}}, Func{string, string, T}, CancellationToken)"/>
     public Task<T[]> AskAsync<T>(
         IReadOnlyList<string> ids, Func<string, CancellationToken, Task<T>> ask, Func<string, string, T> unknown, CancellationToken cancellationToken) =>
         AskAsync(ids, Pace, ask, unknown, cancellationToken);
 
-    /// <summary>Asks.</summary>
-    /// <param name="ids">About whom.</param>
-    /// <param name="pace">How many at a time, and how long each may take.</param>
-    /// <param name="ask">Gets the answer for one.</param>
-    /// <param name="unknown">Makes an answer of an id and of why there is none.</param>
+    /// <summary>Runs the call for each subscriber.</summary>
+    /// <param name="ids">The subscriber ids.</param>
+    /// <param name="pace">The concurrency and the timeout.</param>
+    /// <param name="ask">The call for one subscriber.</param>
+    /// <param name="unknown">Builds the result of a failed call from the id and the error message.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <returns>One answer for each id, in order.</returns>
     public async Task<T[]> AskAsync<T>(
@@ -52,7 +52,7 @@ internal sealed class SubscriberRound(TimeProvider time)
     }
 }
 
-/// <summary>How a round goes over many subscribers.</summary>
-/// <param name="Parallel">How many are looked at or treated at a time.</param>
-/// <param name="Patience">How long one of them may take.</param>
+/// <summary>The limits for a round of calls over many subscribers.</summary>
+/// <param name="Parallel">The maximum number of concurrent calls.</param>
+/// <param name="Patience">The timeout for one call.</param>
 internal sealed record RoundPace(int Parallel, TimeSpan Patience);

@@ -24,10 +24,10 @@ internal sealed class AuditLogCopy(IVaultStore store)
 
     private AuditCheckpoint? _known;
 
-    /// <summary>Takes the orders that the vault has not, if they go on from those that it has.</summary>
-    /// <param name="settings">What all ledgers share; the regions are only read.</param>
+    /// <summary>Copies new audit entries to the vault, provided that they continue the vault's chain.</summary>
+    /// <param name="settings">The ledger settings. The regions are only read.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>What was cut off or changed in the regions, as a sentence; <see langword="null"/> if nothing was.</returns>
+    /// <returns>A description of entries that were removed or altered in the regions; <see langword="null"/> if there are none.</returns>
     /// <exception cref="ReplicationException">The regions cannot be read now.</exception>
     /// <exception cref="VaultUnavailableException">The vault cannot be read or written.</exception>
     public async Task<string?> RunAsync(LedgerSettings settings, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal sealed class AuditLogCopy(IVaultStore store)
             + (entries.Count == last ? string.Empty : $" The {entries.Count - last} intact later entries were restored with new numbers and hashes."));
     }
 
-    /// <summary>Finds out which files without a seal a former release wrote: all orders in them are in the trail that counts.</summary>
+    /// <summary>Finds the unsealed files that an older version wrote: those whose entries are all in the authenticated chain.</summary>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
     public async Task<IReadOnlyList<string>> FindKnownAsync(IReadOnlyList<string> unsealed, CancellationToken cancellationToken)
     {

@@ -22,14 +22,14 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Brings one subscriber of a running cluster back, by a process that alone can read the vault and write the regions.</summary>
-/// <remarks>The ledger fences the silo's activation, which goes on after it: within seconds, phones receive everything as changes.</remarks>
+/// <summary>Restores one subscriber of a running cluster, from a separate process that can both read the vault and write the regions.</summary>
+/// <remarks>Its writes fence the silo's activation, which then catches up. Devices receive the restored items as changes within seconds.</remarks>
 internal sealed class DirectRestoreRun(
     PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, LedgerSettings settings, GrainInstruments instruments,
     ILedgerWitness witness, MembershipWatch silos, DirectOrder order, DocumentPool documents)
 {
-    /// <summary>Does it, and tells what was done.</summary>
-    /// <exception cref="StartRefusedException">It was not done; the message says why.</exception>
+    /// <summary>Runs the restore and prints the result.</summary>
+    /// <exception cref="StartRefusedException">The restore failed or is incomplete; the message says why.</exception>
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
         await supervisor.InspectAsync(cancellationToken);
@@ -37,7 +37,7 @@ internal sealed class DirectRestoreRun(
             throw new StartRefusedException(NodeExitCode.Failed, "Too few regions vote, so no subscriber can be restored: "
                 + $"{string.Join(' ', supervisor.Statuses.Select(status => status.Reason))}");
 
-        // A ledger is used as a grain uses it: one continuation after the other.
+        // A ledger needs its continuations to run one at a time, as in a grain.
         var scheduler = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
         try
         {
@@ -80,14 +80,14 @@ internal sealed class DirectRestoreRun(
     }
 }
 
-/// <summary>Notes down that somebody brings one subscriber back without asking the administration.</summary>
+/// <summary>Writes the audit entry for a direct restore, which bypasses the admin API.</summary>
 internal sealed class DirectOrder(AuditLog trail, AccountAuditLog accounts, IIdSource ids, TimeProvider time)
 {
-    /// <summary>Notes it down for operators and for the subscriber, before anything is done.</summary>
-    /// <exception cref="ReplicationException">It is not noted down, or it cannot be told: nothing is to be done.</exception>
+    /// <summary>Records the restore in the audit log and in the subscriber's list, before it runs.</summary>
+    /// <exception cref="ReplicationException">The write failed or its outcome is unknown, so the restore must not run.</exception>
     public async Task NoteAsync(PersonOptions options, CancellationToken cancellationToken)
     {
-        // There is no token that names the person: whoever can write to the regions needs none.
+        // Direct access to the regions needs no token, so the operating system user identifies the operator.
         var by = $"{Environment.UserName}@{Environment.MachineName} (direct)";
         var order = new AuditRecord(
             ids.NextId(), time.GetUtcNow(), by, OperatorRole.Owner, OrderedMoment.DescribeVaultRestore(options.To, options.OnlyMissing, options.FromFork),

@@ -3,13 +3,13 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>The secrets of the service that come back with it: a node that is alone has them in its data folder, and the vault's process of a cluster in its settings.</summary>
+/// <summary>Collects the service's secrets for the backup: from a single node's data folder, or from the vault process's settings.</summary>
 internal static class KeptSecrets
 {
-    /// <summary>Reads them.</summary>
-    /// <param name="settings">Where they are.</param>
-    /// <param name="isLocked">Whether a recovery key locks what is written: the secrets of a cluster lie open nowhere.</param>
-    /// <returns>What is in each file, by its name in the data folder.</returns>
+    /// <summary>Reads the secrets.</summary>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="isLocked">Whether a recovery key encrypts the secrets. A cluster's secrets are never backed up in plaintext.</param>
+    /// <returns>The content of each file, by its name in the data folder.</returns>
     public static IReadOnlyDictionary<string, byte[]> Read(NodeSettings settings, bool isLocked)
     {
         var node = settings.Node;

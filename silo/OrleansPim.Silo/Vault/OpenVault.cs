@@ -5,8 +5,8 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>A vault that this process writes; a folder no other one may write meanwhile.</summary>
-/// <remarks>A container or a bucket has no lock: two writers add the same twice, which a reader takes once.</remarks>
+/// <summary>A vault that is open for writing. A folder is locked against other writers.</summary>
+/// <remarks>A container or bucket has no lock. Two writers then add duplicates, which readers ignore.</remarks>
 internal sealed class OpenVault : IAsyncDisposable
 {
     private readonly IDisposable? _lock;
@@ -14,10 +14,10 @@ internal sealed class OpenVault : IAsyncDisposable
 
     private OpenVault(VaultFolder? folder, IDisposable? @lock, VaultWriter writer) => (_folder, _lock, Writer) = (folder, @lock, writer);
 
-    /// <summary>What writes into it.</summary>
+    /// <summary>The vault's writer.</summary>
     public VaultWriter Writer { get; }
 
-    /// <summary>Opens it, or makes one.</summary>
+    /// <summary>Opens or creates the vault.</summary>
     /// <exception cref="VaultRefusedException">Another process writes into its folder, or it belongs to another deployment.</exception>
     /// <exception cref="VaultUnavailableException">It cannot be written.</exception>
     public static async Task<OpenVault> OpenAsync(

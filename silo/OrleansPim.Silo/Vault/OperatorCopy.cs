@@ -9,21 +9,22 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>The list of operators among the secrets in the vault: without it no token opens anything after a restore of everybody, and one person is enough for every order.</summary>
-/// <remarks>Kept as the regions have it, byte for byte: a later release may know more of a person.</remarks>
+/// <summary>Backs up the operator list with the secrets. Without it, a full restore would lose all named tokens and two-person approval.</summary>
+/// <remarks>The list is copied byte for byte, because a later version may have added fields.</remarks>
 internal sealed class OperatorCopy(IVaultStore store)
 {
-    /// <summary>Its name among the secrets, which are files otherwise.</summary>
+    /// <summary>The list's name among the secrets, which are otherwise files of the data folder.</summary>
     public const string FileName = "operators.json";
 
-    // Secrets are read back up to 1 MiB, and this is written in a third more: a list that is longer must not take the keys along. That of 1,000 people is half as long.
+    // Secrets are read back only up to 1 MiB, and Base64 adds a third, so a longer list would make the keys unreadable too.
+    // A list of 1,000 operators needs about half of this limit.
     private const int MaximumLength = 700 * 1024;
 
     /// <summary>Adds the list to the secrets that this process has.</summary>
-    /// <param name="secrets">What is in each file, by its name in the data folder.</param>
-    /// <param name="settings">What all ledgers share; the regions are only read.</param>
+    /// <param name="secrets">The content of each file, by its name in the data folder.</param>
+    /// <param name="settings">The ledger settings. The regions are only read.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>What the vault is to have. What cannot be read now, or is not known here, stays as the vault has it.</returns>
+    /// <returns>The secrets to back up. If the list is unavailable or this process has no secrets, the vault's copy of that part is kept.</returns>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
     public async Task<IReadOnlyDictionary<string, byte[]>> AddToAsync(IReadOnlyDictionary<string, byte[]> secrets, LedgerSettings settings, CancellationToken cancellationToken)
     {

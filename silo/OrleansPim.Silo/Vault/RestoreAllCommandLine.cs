@@ -12,7 +12,7 @@ internal static class RestoreAllCommandLine
     /// <param name="data">The data folder, absolute.</param>
     public static string Of(string? vault, string data) => Of(vault, data, AppContext.BaseDirectory);
 
-    /// <summary>The same for a program that lies elsewhere.</summary>
+    /// <summary>The same for a program in the given folder.</summary>
     internal static string Of(string? vault, string data, string programFolder) => FindPim(programFolder) is { } pim
         ? $"{pim} vault restore --all {OptionsOf(vault, data)}"
         : $"{ProgramIn(programFolder)} --Pim:Role=restore {SettingsOf(vault, data)}";
@@ -42,7 +42,7 @@ internal static class RestoreAllCommandLine
             SettingsOf(region.Name, string.IsNullOrEmpty(region.Path) ? null : node.PathOf(region), $"Pim__Regions__{index}__", index))
         .Select(setting => $"{setting} "));
 
-    /// <summary>A path as a shell takes it.</summary>
+    /// <summary>Quotes a path for a shell if necessary.</summary>
     public static string Quote(string path) =>
         path.All(character => char.IsAsciiLetterOrDigit(character) || "/._-+:@".Contains(character, StringComparison.Ordinal)) ? path : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 

@@ -21,21 +21,21 @@ namespace OrleansPim.Silo.Vault;
 /// <summary>
 /// <c>pim vault restore --all</c>: creates the regions, and restores all subscribers or one shard of them. Silos may serve meanwhile.
 /// </summary>
-/// <param name="settings">Which data folder, which regions.</param>
-/// <param name="vault">From where.</param>
-/// <param name="ids">Names the restore.</param>
+/// <param name="settings">Supplies the data folder and the regions.</param>
+/// <param name="vault">The vault to restore from.</param>
+/// <param name="ids">Generates the restore's id.</param>
 /// <param name="time">The clock.</param>
-/// <param name="node">Whatever reads the node's secrets when it is made is asked for only after they are back.</param>
+/// <param name="node">Resolves services lazily, because those that read the node's secrets must be created after the secrets are restored.</param>
 internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, IIdSource ids, TimeProvider time, IServiceProvider node)
 {
     private readonly RestoreFolder _folder = new(settings.Node);
     private readonly AccessReport _access = new(settings.Node);
     private readonly ConcurrentDictionary<string, bool> _forks = new(StringComparer.Ordinal);
 
-    /// <summary>Does it, or goes on with one that broke off.</summary>
-    /// <param name="console">Where a person reads how far it is.</param>
-    /// <param name="cancellationToken">Stops it; it may be begun again.</param>
-    /// <exception cref="StartRefusedException">It must not or cannot, or somebody lacks something; the message says what to do.</exception>
+    /// <summary>Runs the restore, or resumes an interrupted one.</summary>
+    /// <param name="console">Receives progress messages.</param>
+    /// <param name="cancellationToken">Cancels the restore, which can be resumed.</param>
+    /// <exception cref="StartRefusedException">The restore is unsafe, failed or is incomplete; the message says what to do.</exception>
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
         var names = settings.Node.Regions.Select(region => region.Name).ToList();
@@ -63,7 +63,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         foreach (var gap in damaged)
             Note(gap, report);
 
-        // Silos run beside it: a region may lose its vote, or get one.
+        // Silos run concurrently, so a region may lose or gain its vote during the restore.
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var watching = node.GetRequiredService<RegionSupervisor>().RunAsync(done.Token);
         try
@@ -115,7 +115,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             await RefuseLostAsync();
         return reader;
 
-        // Without a pack, no subscriber would be restored, and a node would start on regions that know nobody.
+        // Without a pack, no subscriber would be restored, and a node would start on empty regions.
         async Task RefuseLostAsync()
         {
             if (await LostPacks.FindAsync(vault, cancellationToken) is { } gone)
@@ -135,7 +135,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         _access.Save();
     }
 
-    // Packs from this clock's future are no backups of the restored regions, so they count as restored.
+    // Packs dated in the future cannot be backups of the restored regions, so they count as part of the restored data.
     private async Task<VaultAudit> AuditAsync(
         VaultReader reader, RestoreShard shard, RestoreAttempt attempt, RestoreAllReport report, CancellationToken cancellationToken)
     {

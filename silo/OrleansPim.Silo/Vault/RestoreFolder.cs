@@ -8,7 +8,7 @@ using OrleansPim.Vault.Secrets;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>The data folder into which everybody is to be restored.</summary>
+/// <summary>The target data folder of a full restore.</summary>
 /// <param name="options">Where it is, and where its regions are.</param>
 internal sealed class RestoreFolder(NodeOptions options)
 {
@@ -16,11 +16,11 @@ internal sealed class RestoreFolder(NodeOptions options)
 
     private readonly LineFile _lacks = new(NodeFiles.Incomplete(options));
 
-    /// <summary>Claims it: from now on, no node starts on it before all subscribers can be served.</summary>
-    /// <param name="vault">From where.</param>
-    /// <param name="release">This release.</param>
+    /// <summary>Claims the folder, so that no node starts on it before all subscribers can be served.</summary>
+    /// <param name="vault">The vault's location.</param>
+    /// <param name="release">This process's version.</param>
     /// <param name="sharesRegions">Whether other shards may have filled the regions' folders already.</param>
-    /// <param name="ids">Names the restore.</param>
+    /// <param name="ids">Generates the restore's id.</param>
     /// <param name="time">The clock.</param>
     /// <returns>The restore that is under way: a new one, or the interrupted one. <see langword="null"/> if the folder holds something else.</returns>
     /// <exception cref="StartRefusedException">A newer version has claimed it.</exception>
@@ -71,7 +71,7 @@ internal sealed class RestoreFolder(NodeOptions options)
         files.WriteRecoveryKeys();
         files.WriteFiles([.. keys.History.Current(KeyKinds.Integrity).Take(1)], needed: []);
 
-        // What was noted down of the regions that are gone would be held against the new ones.
+        // The lost regions' high-water mark would make the new regions look rolled back.
         File.Delete(NodeFiles.RegionNotes(options));
         return files.Report;
     }
@@ -82,7 +82,7 @@ internal sealed class RestoreFolder(NodeOptions options)
     /// <summary>Writes what was recorded so far to the disk.</summary>
     public void SaveLacks() => _lacks.Save();
 
-    /// <summary>Who lacks something, and what, as far as it was saved.</summary>
+    /// <summary>Reads the saved descriptions of missing data.</summary>
     public IReadOnlyList<string> ReadLacks() => [.. _lacks.Read().Distinct(StringComparer.Ordinal)];
 
     /// <summary>The first phase has ended: a node may start on it, while the restore continues.</summary>
@@ -93,14 +93,14 @@ internal sealed class RestoreFolder(NodeOptions options)
         return servable;
     }
 
-    /// <summary>The restore has ended.</summary>
+    /// <summary>Removes the claim.</summary>
     public void Release()
     {
         if (File.Exists(NodeFiles.Restore(options)))
             File.Delete(NodeFiles.Restore(options));
     }
 
-    // What a node keeps beside its regions may be left. Of a region it may be a file that SQLite has left beside the one that is gone.
+    // The node's own files may remain. In a region's folder any file counts, even one that SQLite left next to a deleted database.
     private IEnumerable<string> FindContent(bool sharesRegions)
     {
         var data = Path.GetFullPath(options.DataPath);

@@ -9,19 +9,19 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Brings back who may do what, and what was ordered, into regions that were formed a moment ago: before anybody is served, since from then on silos write there too.</summary>
-/// <remarks>Begun again after it broke off, it leaves what is there.</remarks>
+/// <summary>Restores the operators and the audit log into new regions. It must finish before silos start serving, because they write there too.</summary>
+/// <remarks>It can be repeated after an interruption, and keeps existing data.</remarks>
 internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, TimeProvider time)
 {
     private const string Rule = "High-impact admin actions still require approval by two owners.";
     private const string NoRule = "Fewer than two owners have a valid token, so two-person approval is off.";
 
-    /// <summary>Does it.</summary>
-    /// <param name="secrets">The newest in the vault; <see langword="null"/> if it has none.</param>
+    /// <summary>Restores the audit log, the per-account lists and the operators.</summary>
+    /// <param name="secrets">The newest secrets in the vault; <see langword="null"/> if it has none.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <returns>What came back and what did not, a sentence or two on each line.</returns>
-    /// <exception cref="ReplicationException">It is not all there: begin it again.</exception>
-    /// <exception cref="VaultUnavailableException">The vault cannot be read: begin it again.</exception>
+    /// <returns>Report lines on what was and was not restored.</returns>
+    /// <exception cref="ReplicationException">The restore is incomplete and must be repeated.</exception>
+    /// <exception cref="VaultUnavailableException">The vault cannot be read. The restore must be repeated.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(ServiceSecrets? secrets, CancellationToken cancellationToken)
     {
         var (entries, _) = await new AuditLogCopy(vault).SalvageAsync(cancellationToken);
@@ -68,13 +68,13 @@ internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, 
     }
 }
 
-/// <summary>Who had a token by the record of orders, where the list of operators itself is lost.</summary>
-/// <remarks>Nobody's token can be made from it. It reads the words of releases that kept no copy of the list, and those words stay as they are.</remarks>
+/// <summary>Derives the former operators from the audit log if the operator list is lost.</summary>
+/// <remarks>Tokens cannot be recovered. The patterns match the fixed audit texts of versions that did not back up the list.</remarks>
 internal static partial class FormerOperators
 {
-    /// <summary>Finds them.</summary>
-    /// <param name="orders">Oldest first.</param>
-    /// <returns>Each with the role, by name.</returns>
+    /// <summary>Finds the operators who were added and not revoked.</summary>
+    /// <param name="orders">The audit records, oldest first.</param>
+    /// <returns>Each operator's name and role, sorted by name.</returns>
     public static IReadOnlyList<string> Find(IEnumerable<AuditRecord> orders)
     {
         var roles = new SortedDictionary<string, string>(StringComparer.Ordinal);

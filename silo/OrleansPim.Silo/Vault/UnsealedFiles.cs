@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Tells whoever restores of files in the vault that do not count, since its own process did not write them.</summary>
+/// <summary>The warning about files that a restore skips because the vault process did not authenticate them.</summary>
 internal static class UnsealedFiles
 {
     private const int MaximumNamed = 20;
 
-    /// <summary>Says which, and what to do.</summary>
+    /// <summary>Lists the files and the recommended action.</summary>
     /// <returns><see langword="null"/> if there are none.</returns>
     public static string? Describe(IReadOnlyList<string> files) => files.Count == 0 ? null : string.Create(
         CultureInfo.InvariantCulture,

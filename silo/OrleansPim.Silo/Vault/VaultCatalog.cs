@@ -23,7 +23,7 @@ internal sealed class VaultCatalog(IVaultStore store, TimeProvider time)
     public async Task PrepareAsync(IEnumerable<string> subscribers, CancellationToken cancellationToken) =>
         _prepared = await ReadAsync(subscribers, cancellationToken);
 
-    /// <summary>All pieces of one subscriber.</summary>
+    /// <summary>Reads one subscriber's whole history.</summary>
     /// <inheritdoc cref="PrepareAsync"/>
     public async Task<VaultHistory> FindAsync(string subscriber, CancellationToken cancellationToken)
     {

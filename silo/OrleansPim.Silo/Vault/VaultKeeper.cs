@@ -20,23 +20,23 @@ using OrleansPim.Vault.Verifying;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Keeps the vault, in a node that is alone or in a process of its own: soon after its start, then at every interval, and once more when it stops.</summary>
-/// <remarks>Whatever fails here is told and tried again. Phones wait for none of it.</remarks>
+/// <summary>Runs the backups of a single node or the vault process: shortly after startup, at every interval, and at shutdown.</summary>
+/// <remarks>Failures are reported and retried. Device requests never wait for a backup.</remarks>
 internal sealed partial class VaultKeeper(
     LedgerSettings settings, RegionSupervisor supervisor, NodeSettings node, IVaultStore store, VaultMerging merging, AuditMeter meter,
     TimeProvider time, ILogger<VaultKeeper> logger)
     : IHostedService, IAsyncDisposable
 {
-    /// <summary>The wait before the first run: a start has other things to do.</summary>
+    /// <summary>The delay before the first run, which keeps it from competing with startup.</summary>
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time between two looks whether the vault is still there.</summary>
+    /// <summary>The interval between checks that the vault still exists.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the runs that a stopping node still waits for may take: what is missing then is taken after the next start.</summary>
+    /// <summary>The time limit for backup runs at shutdown. Any remaining changes are backed up after the next start.</summary>
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
 
-    // Ledgers are read as grains read them: one continuation after the other.
+    // Ledgers need their continuations to run one at a time, as in a grain.
     private readonly TaskFactory _scheduler = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
     private readonly AsyncLock _turn = new();
     private readonly AuditLogCopy _orders = new(store);
@@ -54,13 +54,13 @@ internal sealed partial class VaultKeeper(
     /// <summary>The vault's folder, or its address.</summary>
     public string Place => store.Place;
 
-    /// <summary>The id of the recovery key that locks its keys and secrets; <see langword="null"/> while nobody asked for one.</summary>
+    /// <summary>The id of the recovery key that encrypts the vault's keys and secrets; <see langword="null"/> if there is none.</summary>
     public string? RecoveryKey => (store as LockedVault)?.Key?.Id;
 
     /// <inheritdoc cref="LockedVault.HasUnlockedSecrets"/>
     public bool HasUnlockedSecrets => store is LockedVault { HasUnlockedSecrets: true };
 
-    /// <summary>Whether it lies in a folder, and not in a container or a bucket.</summary>
+    /// <summary>Whether the vault is a folder rather than a container or bucket.</summary>
     public bool IsInFolder => node.Vault.IsFolder;
 
     /// <summary>The time between two runs.</summary>
@@ -75,39 +75,39 @@ internal sealed partial class VaultKeeper(
     /// <summary>The vault's settings.</summary>
     public VaultOptions Options => node.Vault;
 
-    /// <summary>What a full restore would run on.</summary>
+    /// <summary>The resources assumed for a full restore.</summary>
     public RestoreCapacity RestoreCapacity => new(
         Options.RestoreShards ?? Options.RestoreCores ?? 1, Options.RestoreCores ?? Environment.ProcessorCount, node.Node.Regions.Any(one => !one.IsFolder));
 
     /// <summary>How long a full restore would take until all phones are served; <see langword="null"/> before the first restore test.</summary>
     public TimeSpan? RestoreEstimate => _state.RestoreWork?.On(RestoreCapacity);
 
-    /// <summary>How it was after the last run.</summary>
+    /// <summary>The vault's state after the last run.</summary>
     public VaultState State => _state;
 
-    /// <summary>How old the oldest change may be that is not in the vault; before the first whole run, how long the node has run.</summary>
+    /// <summary>The maximum age of a change that is not backed up. Before the first complete run, the node's uptime.</summary>
     public TimeSpan Behind => time.GetUtcNow() - (_state.CompleteAt ?? _startedAt);
 
-    /// <summary>How long ago a restore was rehearsed with success; before the first, how long the node has run. 0 while nobody is in the vault.</summary>
+    /// <summary>The time since the last successful restore test, or the uptime before the first. Zero if the vault has no subscribers.</summary>
     public TimeSpan SinceRehearsal => _state.Subscribers == 0 ? TimeSpan.Zero : time.GetUtcNow() - (_state.Rehearsals?.LastAt ?? _startedAt);
 
-    /// <summary>Within how long everybody was rehearsed; in the first round, for how long it has gone on.</summary>
+    /// <summary>The period within which every subscriber had a restore test. During the first round, that round's duration so far.</summary>
     public TimeSpan RehearsedWithin => _state.Rehearsals is { } note ? time.GetUtcNow() - (note.CompleteSince ?? note.RoundBegan) : TimeSpan.Zero;
 
-    /// <summary>Brings the vault up to date; only the end of the node cuts it off.</summary>
-    /// <param name="mayBegin">Whether a person has said that a new vault may begin where the former one is gone.</param>
-    /// <returns>How it is now; a failure is in it.</returns>
+    /// <summary>Runs a backup. Only the node's shutdown cancels it.</summary>
+    /// <param name="mayBegin">Whether an operator allows creating a new vault if the former one is gone.</param>
+    /// <returns>The new state, which includes any failure.</returns>
     public Task<VaultState> RunAsync(bool mayBegin = false) => _scheduler.StartNew(() => TakeTurnAsync(mayBegin, _limit.Token), _limit.Token).Unwrap();
 
-    /// <summary>Finds where the regions and the vault part.</summary>
+    /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork.</returns>
-    /// <exception cref="PimException">It cannot be told now.</exception>
+    /// <exception cref="PimException">The vault or the regions cannot be read now.</exception>
     public Task<ForkFindings?> InspectForkAsync(SubscriberId subscriber, CancellationToken cancellationToken) =>
         AskAsync(writer => writer.InspectAsync(new LedgerId(subscriber.Value), cancellationToken), cancellationToken);
 
-    /// <summary>Makes what the regions have of somebody the history from now on.</summary>
-    /// <param name="subscriber">Whose.</param>
-    /// <param name="reason">Why; it is kept in the vault.</param>
+    /// <summary>Accepts the regions' side of a subscriber's fork as the valid history.</summary>
+    /// <param name="subscriber">The subscriber.</param>
+    /// <param name="reason">The operator's reason, which is stored in the vault.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="PimException">It cannot be done now.</exception>
     public Task AcceptForkAsync(SubscriberId subscriber, string reason, CancellationToken cancellationToken) => AskAsync(
@@ -139,14 +139,14 @@ internal sealed partial class VaultKeeper(
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        // A service that is hosted and asked for as well is disposed for either.
+        // The container disposes this service twice, because it is registered as a singleton and as a hosted service.
         if (Interlocked.Exchange(ref _isDisposed, true))
             return;
         await _limit.CancelAsync();
         await _stopping.CancelAsync();
         await _loop;
 
-        // An operator's run may still be on its way out.
+        // A run that an operator started may still be finishing.
         await _turn.TakeAsync(CancellationToken.None);
         if (_vault is not null)
             await _vault.DisposeAsync();
@@ -161,7 +161,7 @@ internal sealed partial class VaultKeeper(
         {
             await WaitAsync(delay, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-            // A run that was under way when the node was told to stop has missed what came since.
+            // The last run must start after the stop request, because an earlier run misses the latest changes.
             isLast = _stopping.IsCancellationRequested;
             if (isLast && !supervisor.HasQuorum)
                 return;
@@ -172,7 +172,7 @@ internal sealed partial class VaultKeeper(
         }
     }
 
-    // Ends early when the vault is not where it was: the run then says what is wrong, and not only the one after a whole interval.
+    // Returns early if the vault has disappeared, so that the next run reports it without waiting a whole interval.
     private async Task WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
         var startedAt = time.GetTimestamp();
@@ -209,7 +209,7 @@ internal sealed partial class VaultKeeper(
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            // The edge of the vault: whatever this is, phones are served, and the next run tries again.
+            // No backup failure may affect serving. The next run tries again.
             var error = CollectorSettings.Explain(exception);
             LogFailed(error, Behind, exception is VaultRefusedException or VaultUnavailableException or VaultGoneException ? null : exception);
             return _state = _state with { Error = error, Failures = _state.Failures + 1, IsGone = exception is VaultGoneException };
@@ -249,7 +249,7 @@ internal sealed partial class VaultKeeper(
         await _turn.TakeAsync(cancellationToken);
         try
         {
-            // What cannot be brought up to date is no touchstone, and neither are regions into which everybody is being brought back.
+            // A restore test means nothing if the last backup failed, or while a full restore is filling the regions.
             if (_vault is null || _state.Error is not null || settings.Regions.Restore is { Cause: RecoveryCause.Restored })
                 return;
             var note = await _vault.Writer.RehearseAsync(_state.FindDelay(Interval), cancellationToken);
@@ -259,7 +259,7 @@ internal sealed partial class VaultKeeper(
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            // The edge of the vault, as above: how long ago the last success was tells of it.
+            // No restore test failure may affect serving. It also shows in the time since the last success.
             LogNotRehearsed(CollectorSettings.Explain(exception), SinceRehearsal, exception is VaultUnavailableException ? null : exception);
         }
         finally
@@ -306,7 +306,7 @@ internal sealed partial class VaultKeeper(
         return state;
     }
 
-    // A new vault in an empty place would lie on the disk of the data, and everybody would think that all is well.
+    // An empty location may be an unmounted disk. A new vault there would share the data's disk, and hide the loss of the backup.
     private async Task<OpenVault> OpenAsync(Guid deployment, bool mayBegin, CancellationToken cancellationToken)
     {
         if (!mayBegin && _seen.Had(Place) && await VaultIdentity.ReadAsync(store, cancellationToken) is null)
@@ -328,7 +328,7 @@ internal sealed partial class VaultKeeper(
         return vault;
     }
 
-    // Subscribers' changes are in the vault whatever becomes of these.
+    // A failure to read the audit log does not fail the backup of the subscribers' changes.
     private async Task<string?> CopyOrdersAsync(CancellationToken cancellationToken)
     {
         try

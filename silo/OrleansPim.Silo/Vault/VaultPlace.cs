@@ -10,12 +10,12 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Opens the vault where the settings say that it lies: a container, a bucket or a folder.</summary>
+/// <summary>Opens the vault at its configured location: a container, a bucket or a folder.</summary>
 internal static class VaultPlace
 {
-    /// <summary>Makes what reads and writes it; sends nothing.</summary>
+    /// <summary>Creates the vault's client without sending a request.</summary>
     /// <remarks>With <paramref name="isPaced"/>, requests are repeated while the storage is busy: see <see cref="PacedVault"/>.</remarks>
-    /// <exception cref="StartRefusedException">A folder lies inside the data folder, or the file of recovery keys is damaged.</exception>
+    /// <exception cref="StartRefusedException">The vault is inside the data folder, or the file of recovery keys is damaged.</exception>
     public static LockedVault Open(NodeSettings settings, TimeProvider time, ILogger? logger = null, bool isPaced = false, InjectedThrottling? drill = null) =>
         new(Pace(Connect(settings, time, logger, isPaced), isPaced, drill, time), RecoveryKeyFile.Read(settings))
         {

@@ -14,7 +14,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>An activation beside the subscriber's own, which that one goes on after: the ledger fences whoever is behind.</summary>
+/// <summary>Restores a subscriber as a second writer to the ledger. The subscriber's own activation is fenced, and then catches up.</summary>
 internal sealed class VaultRestoreGrain(
     VaultCatalog vault, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos,
     IWebhookOutlet? webhooks = null) : Grain, IVaultRestoreGrain
@@ -40,13 +40,13 @@ internal sealed class VaultRestoreGrain(
         }
         catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException or DamagedPackException)
         {
-            // A pack that was pruned meanwhile is looked for no more.
+            // Drops the cached listing, which may name a pack that has been pruned.
             vault.Forget();
             throw new UnavailableException(exception.Message);
         }
     }
 
-    // The subscriber's own activation would answer from its memory for some seconds more.
+    // Forces a refresh of the subscriber's own activation, which would otherwise serve its old state for a few seconds.
     private async Task TellAsync(CancellationToken cancellationToken)
     {
         try
@@ -55,25 +55,25 @@ internal sealed class VaultRestoreGrain(
         }
         catch (UnavailableException)
         {
-            // It held the subscriber, and looks again by itself.
+            // The activation has the subscriber on hold, and checks again by itself.
         }
     }
 }
 
-/// <summary>Brings one subscriber back from the vault of this node. The grain's key is the subscriber's id.</summary>
+/// <summary>Restores one subscriber from this node's vault. The grain key is the subscriber id.</summary>
 [Alias("pim.IVaultRestoreGrain")]
 internal interface IVaultRestoreGrain : IGrainWithStringKey
 {
-    /// <summary>Makes everything as it was after an entry, or at a time.</summary>
+    /// <summary>Restores the state after an entry or at a time.</summary>
     /// <param name="sequence">The entry; <see langword="null"/> for none.</param>
     /// <param name="time">The time; <see langword="null"/> for none.</param>
-    /// <param name="onlyMissing">Whether only what is missing now comes back.</param>
-    /// <param name="isDryRun">Whether it is only told what would be done.</param>
+    /// <param name="onlyMissing">Whether only missing items are restored.</param>
+    /// <param name="isDryRun">Whether the restore only reports what it would do.</param>
     /// <param name="fromFork">Whether the items of the subscriber's forks are restored instead.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The newest entry that counted, what was done, and which backed-up changes were left out.</returns>
-    /// <exception cref="InvalidException">The vault does not know the subscriber, or not how everything was then.</exception>
-    /// <remarks>A whole history may be read for it, and much be stored: it is waited for longer than for other answers.</remarks>
+    /// <returns>The sequence of the restored state, the result, and a description of any backed-up changes that were left out.</returns>
+    /// <exception cref="InvalidException">The vault does not have the subscriber, or the requested state.</exception>
+    /// <remarks>The response timeout is long, because the call may read a whole history and write much data.</remarks>
     [Alias("Restore"), ResponseTimeout("00:10:00")]
     Task<(long To, RestoreResult Result, string? LeftOut)> RestoreAsync(
         long? sequence, DateTimeOffset? time, bool onlyMissing, bool isDryRun, bool fromFork, CancellationToken cancellationToken);

@@ -15,10 +15,10 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Adds the vault, and what comes back from it.</summary>
+/// <summary>Registers the backup and restore services.</summary>
 internal static class VaultServiceCollectionExtensions
 {
-    /// <summary>Adds where it lies; and its keeper, in a process that keeps it.</summary>
+    /// <summary>Registers the vault's store and, in a process that runs backups, the backup services.</summary>
     public static void AddVault(this IServiceCollection services, NodeSettings settings)
     {
         services.AddSingleton(new SyncTokenKeyFile(settings.Node));
@@ -57,7 +57,7 @@ internal static class VaultServiceCollectionExtensions
     /// <summary>Passes on the services that the admin API needs, in a process that keeps the vault.</summary>
     public static void ShareVault(this SharedServices shared) => shared.Share<VaultKeeper>().Share<VaultCatalog>().Share<VaultLock>();
 
-    /// <summary>Adds what a process needs that reads ledgers and is no silo.</summary>
+    /// <summary>Registers the ledger and restore services for a process that is not a silo.</summary>
     public static void AddVaultRestores(this IServiceCollection services, NodeSettings settings)
     {
         if (settings.Node.Role is NodeRole.Restore)
@@ -77,7 +77,7 @@ internal static class VaultServiceCollectionExtensions
         services.AddSingleton(node => node.GetRequiredService<IOptions<PersonOptions>>().Value);
     }
 
-    /// <summary>Adds what asks the vault's process how it is, in a silo that knows its address.</summary>
+    /// <summary>Registers the job that polls the vault process's status, in a silo that has its URL.</summary>
     public static void AddVaultContact(this IServiceCollection services, NodeSettings settings)
     {
         if (settings.Node.Role != NodeRole.Silo || string.IsNullOrEmpty(settings.Vault.Url))

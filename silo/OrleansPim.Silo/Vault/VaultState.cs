@@ -6,8 +6,8 @@ using OrleansPim.Vault.Rehearsing;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>How the vault was after the last run. Immutable.</summary>
-/// <param name="CompleteAt">Everything that was acknowledged before is in the vault; <see langword="null"/> if no run since the start took all.</param>
+/// <summary>The vault's state after the last backup run. Immutable.</summary>
+/// <param name="CompleteAt">All changes acknowledged before this time are backed up; <see langword="null"/> before the first complete run.</param>
 internal sealed record VaultState(DateTimeOffset? CompleteAt)
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(15);
@@ -30,34 +30,34 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>Why the last run failed; <see langword="null"/> if it did not.</summary>
     public string? Error { get; init; }
 
-    /// <summary>Whether nothing is left where the vault was.</summary>
+    /// <summary>Whether the vault's recorded location is empty or missing.</summary>
     public bool IsGone { get; init; }
 
     /// <summary>Packs that were damaged when the vault was opened, with what is wrong.</summary>
     public IReadOnlyList<string> Damaged { get; init; } = [];
 
-    /// <summary>Files that somebody else than the vault's own process has added, and that do not count.</summary>
+    /// <summary>Files that are ignored because the vault process did not authenticate them.</summary>
     public IReadOnlyList<string> Unsealed { get; init; } = [];
 
-    /// <summary>Whose ledgers do not continue what the vault has.</summary>
+    /// <summary>The subscribers whose ledgers have diverged from the vault's history.</summary>
     public IReadOnlyList<string> Forked { get; init; } = [];
 
     /// <summary>The subscribers whose ledgers continue the vault's history, but who have a fork in the vault that is not settled.</summary>
     public IReadOnlyList<string> AbandonedForks { get; init; } = [];
 
-    /// <summary>Whose ledgers could not be read in the last run, with the reason.</summary>
+    /// <summary>The subscribers whose ledgers could not be read in the last run, with the reasons.</summary>
     public IReadOnlyDictionary<string, string> Postponed { get; init; } = new Dictionary<string, string>();
 
     /// <summary>How many runs in a row have postponed a ledger.</summary>
     public int IncompleteRuns { get; init; }
 
-    /// <summary>What was cut off or changed in the regions' trail of orders; <see langword="null"/> if nothing was.</summary>
+    /// <summary>A description of audit entries that were removed or altered in the regions; <see langword="null"/> if there are none.</summary>
     public string? Orders { get; init; }
 
-    /// <summary>Whose contradicting histories were accepted.</summary>
+    /// <summary>The accepted forks, by subscriber.</summary>
     public IReadOnlyDictionary<string, ForkAcceptance> Accepted { get; init; } = new Dictionary<string, ForkAcceptance>();
 
-    /// <summary>How far the rehearsed restores have come; <see langword="null"/> before the first since the start.</summary>
+    /// <summary>The progress of the restore tests; <see langword="null"/> before the first one since startup.</summary>
     public RehearsalNote? Rehearsals { get; init; }
 
     /// <summary>The work of a full restore; <see langword="null"/> before the first restore test since the start.</summary>
@@ -77,7 +77,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         ? interval
         : TimeSpan.FromSeconds(Math.Min(interval.TotalSeconds, FirstRetry.TotalSeconds * Math.Pow(2, IncompleteRuns - 1)));
 
-    /// <summary>After a run that came to its end.</summary>
+    /// <summary>Returns the state after a finished run.</summary>
     public VaultState After(VaultRun run, VaultWriter writer)
     {
         var index = writer.Index;
@@ -99,7 +99,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         }.WithForks(writer);
     }
 
-    /// <summary>With the forks that there are now.</summary>
+    /// <summary>Returns this state with the current forks.</summary>
     public VaultState WithForks(VaultWriter writer) => this with
     {
         Forked = [.. writer.Forked],

@@ -7,13 +7,13 @@ using OrleansPim.Silo.Desk.Frame;
 
 namespace OrleansPim.Silo.Desk.Customers;
 
-/// <summary>What happened to one account, and who can get into it.</summary>
+/// <summary>The support desk's page for one account: its history and its devices.</summary>
 internal static class CustomerOverview
 {
     /// <summary>How many changes one page has.</summary>
     public const int PageLength = 15;
 
-    // Each is rehearsed for the page.
+    // Limited because the page runs an undo preview for each mass deletion.
     private const int MaximumWipes = 3;
 
     public static async Task<PageResult> ShowAsync(DeskVisit visit, PimClient client, TimeProvider time)
@@ -33,7 +33,7 @@ internal static class CustomerOverview
 }
 
 /// <summary>What a customer's page shows.</summary>
-/// <param name="History">One page of it; <see langword="null"/> of a deleted account.</param>
-/// <param name="Wipes">Newest first.</param>
-/// <param name="Orders">What staff did, oldest first.</param>
+/// <param name="History">One page of the history; <see langword="null"/> for a deleted account.</param>
+/// <param name="Wipes">The mass deletions that can be undone, newest first.</param>
+/// <param name="Orders">The admin actions on the account, oldest first.</param>
 internal sealed record Overview(HistoryPage? History, IReadOnlyList<MassDeletionOffer> Wipes, IReadOnlyList<AccountOrder> Orders);

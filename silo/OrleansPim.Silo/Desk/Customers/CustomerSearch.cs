@@ -9,10 +9,10 @@ using OrleansPim.Silo.Subscribers.Search;
 
 namespace OrleansPim.Silo.Desk.Customers;
 
-/// <summary>Finds who is calling.</summary>
+/// <summary>The support desk's customer search.</summary>
 internal static class CustomerSearch
 {
-    /// <summary>How many are listed.</summary>
+    /// <summary>The maximum number of results.</summary>
     public const int MaximumShown = 25;
 
     public static async Task<IResult> ShowAsync(DeskVisit visit, SubscriberSearch search, AccountLimit limit)
@@ -20,7 +20,7 @@ internal static class CustomerSearch
         var (text, words) = (visit.Query("q"), visit.WordsFor(null));
         var found = text.Length == 0 ? null : await FindAsync(search, text, visit.Stop);
 
-        // While not everybody was searched, the only one may be a namesake.
+        // The only match of an incomplete search may be another customer with the same name.
         if (found is { Subscribers: [var one], IsComplete: true })
             return new SeeOther(Customer.PathOf(one.Id));
         var helped = found is null ? await CountAsync(visit, limit, words.Now) : null;
@@ -35,7 +35,7 @@ internal static class CustomerSearch
         }
         catch (InvalidException)
         {
-            // Nobody is called so: it has no letter and no digit, or is longer than any name.
+            // No customer can match: the text has no letter or digit, or is too long.
             return new SearchResult([], HasMore: false, IsComplete: true, Searched: 0);
         }
     }
@@ -48,15 +48,15 @@ internal static class CustomerSearch
         }
         catch (ReplicationException)
         {
-            // The page does without the figure; each order is counted by itself.
+            // The page omits the count. The limit is still checked for each action.
             return null;
         }
     }
 }
 
 /// <summary>What the search shows.</summary>
-/// <param name="Text">What was typed.</param>
-/// <param name="Found">Who fits; <see langword="null"/> if nothing was typed.</param>
-/// <param name="Helped">How many the reader helped within the hour; <see langword="null"/> if it is not shown.</param>
-/// <param name="Limit">How many that may be.</param>
+/// <param name="Text">The search text.</param>
+/// <param name="Found">The matches; <see langword="null"/> if the text is empty.</param>
+/// <param name="Helped">The number of accounts that the operator acted on in the last hour; <see langword="null"/> if it is not shown.</param>
+/// <param name="Limit">The hourly limit on that number.</param>
 internal sealed record Searched(string Text, SearchResult? Found, int? Helped, int Limit);

@@ -4,31 +4,31 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Silo.Desk.Findings;
 
-/// <summary>By which clock an event's time is written.</summary>
+/// <summary>How an event specifies its time zone.</summary>
 internal enum ZoneForm
 {
-    /// <summary>A zone that everybody knows.</summary>
+    /// <summary>A zone from the time zone database.</summary>
     Named,
 
     Utc,
 
-    /// <summary>None: the same hour on every wall.</summary>
+    /// <summary>No zone: the same local time everywhere.</summary>
     Floating,
 
     /// <summary>A zone that only the event itself describes.</summary>
     Own,
 
-    /// <summary>A zone that nobody knows and nothing describes.</summary>
+    /// <summary>A zone that neither the database nor the event defines.</summary>
     Unknown,
 }
 
 /// <summary>Why an event may be shown at another hour than was meant.</summary>
 internal enum ZoneCause
 {
-    /// <summary>Its zone has another time than the customer's.</summary>
+    /// <summary>The event's zone has a different UTC offset from the customer's.</summary>
     Elsewhere,
 
-    /// <summary>It carries other rules for its zone than the zone has: devices that follow them and devices that know better disagree.</summary>
+    /// <summary>The event's VTIMEZONE rules differ from the database's, so devices disagree depending on which rules they use.</summary>
     OtherRules,
 
     /// <summary>A series in UTC does not follow summer time.</summary>
@@ -37,25 +37,25 @@ internal enum ZoneCause
     /// <summary>Some devices read a time without a zone as UTC.</summary>
     NoZone,
 
-    /// <summary>Each device guesses.</summary>
+    /// <summary>The zone is undefined, so each device guesses.</summary>
     UnknownZone,
 }
 
-/// <summary>The clock of one event, and nothing else of it. Pure.</summary>
-/// <param name="Form">How it is written.</param>
+/// <summary>The time zone data of one event, without any of its content. Pure.</summary>
+/// <param name="Form">How the zone is specified.</param>
 /// <param name="Zone">The zone of the database, never the text that a device wrote; <see langword="null"/> unless it is <see cref="ZoneForm.Named"/>.</param>
-/// <param name="Times">The hours that somebody may call about, by its clock and with that clock's distance from UTC; none if it is long over.</param>
+/// <param name="Times">The local times to check, with their UTC offsets; empty if the event is long past.</param>
 /// <param name="IsSeries">Whether it is repeated.</param>
 /// <param name="HasOtherRules">See <see cref="ZoneCause.OtherRules"/>.</param>
 internal sealed record EventZone(ZoneForm Form, DateTimeZone? Zone, IReadOnlyList<(DateTime Local, TimeSpan Offset)> Times, bool IsSeries, bool HasOtherRules)
 {
-    /// <summary>What lies further back is counted, and explains nothing.</summary>
+    /// <summary>Events older than this are counted, but produce no findings.</summary>
     public static readonly TimeSpan Past = TimeSpan.FromDays(30);
 
     private const int LastYear = 2200;
 
-    /// <summary>Reads one.</summary>
-    /// <returns><see langword="null"/> for whole days, which have no hour.</returns>
+    /// <summary>Parses the time zone data of a calendar object.</summary>
+    /// <returns><see langword="null"/> for an all-day event, or one without a valid start.</returns>
     /// <exception cref="ContentFormatException">The body is no calendar object.</exception>
     public static EventZone? Of(ReadOnlyMemory<byte> body, DateTimeOffset now)
     {
@@ -78,8 +78,8 @@ internal sealed record EventZone(ZoneForm Form, DateTimeZone? Zone, IReadOnlyLis
         return new EventZone(form, form == ZoneForm.Named ? known!.Zone : null, [.. times.Select(time => (time, time - clock.ToUtc(time)))], rule is not null, hasOtherRules);
     }
 
-    /// <summary>What may be wrong with it for somebody who lives in a zone.</summary>
-    /// <returns>The cause, and how much later than it was typed the customer sees it, where that can be told; <see langword="null"/> if nothing is.</returns>
+    /// <summary>Checks whether a customer in the given zone may see the event at the wrong time.</summary>
+    /// <returns>The cause and, if known, how much later than entered the event appears; <see langword="null"/> if there is no problem.</returns>
     public (ZoneCause Cause, TimeSpan Shift)? Judge(DateTimeZone home)
     {
         var clock = new DatabaseClock(home);
@@ -95,7 +95,7 @@ internal sealed record EventZone(ZoneForm Form, DateTimeZone? Zone, IReadOnlyLis
         };
     }
 
-    // A series is looked at in each season.
+    // A recurring event is sampled once per season, to cover daylight saving time.
     private static List<DateTime> TimesOf(DateTime start, RecurrenceRule? rule, DateTime now)
     {
         if (start.Year > LastYear || rule?.Until?.Local < now - Past)

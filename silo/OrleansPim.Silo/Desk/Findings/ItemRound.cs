@@ -7,27 +7,27 @@ using OrleansPim.Silo.Desk.Frame;
 
 namespace OrleansPim.Silo.Desk.Findings;
 
-/// <summary>Reads all items of one kind for a finding, keeps of each only what that needs, and tells who wrote them.</summary>
+/// <summary>Scans a customer's items of one kind for a desk report, keeps only the needed data, and finds each item's last writer.</summary>
 /// <remarks>For one request; not thread-safe.</remarks>
 internal sealed class ItemRound(DeskVisit visit, Customer customer)
 {
-    /// <summary>How much is fetched of bodies that do not come with the list, such as cards with portraits.</summary>
+    /// <summary>The total size limit for bodies that must be fetched separately from the listing, such as cards with portraits.</summary>
     public const long MaximumContentBytes = 64 * 1024 * 1024;
 
-    /// <summary>How many pages of the history are searched for who wrote something.</summary>
+    /// <summary>The maximum number of history pages searched for an item's writer.</summary>
     public const int MaximumHistoryPages = 10;
 
     private const int HistoryPageLength = 100;
 
     private long _contentBytes;
 
-    /// <summary>How many items were too large or could not be understood: a finding says so.</summary>
+    /// <summary>The number of items that were too large or could not be parsed. The report shows it.</summary>
     public int Unread { get; private set; }
 
-    /// <summary>Reads them.</summary>
-    /// <param name="kind">Of which collections.</param>
+    /// <summary>Reads the items and extracts a value from each.</summary>
+    /// <param name="kind">The kind of collections to scan.</param>
     /// <param name="component">Only items of this component.</param>
-    /// <param name="read">What is kept of a body; <see langword="null"/> to leave the item out.</param>
+    /// <param name="read">Extracts the value from a body; returns <see langword="null"/> to skip the item.</param>
     public async Task<List<(ItemInfo Item, T Value)>> ReadAsync<T>(CollectionKind kind, string component, Func<ItemInfo, byte[], T?> read)
         where T : class
     {
@@ -45,7 +45,7 @@ internal sealed class ItemRound(DeskVisit visit, Customer customer)
     }
 
     /// <summary>Finds the changes that wrote items last.</summary>
-    /// <returns>The change of an item; <see langword="null"/> if it lies further back than is searched, or two devices wrote there at once.</returns>
+    /// <returns>A lookup of an item's change. It returns <see langword="null"/> if the change is older than the searched pages or ambiguous.</returns>
     public async Task<Func<ItemInfo, HistoryEvent?>> FindWritersAsync(IEnumerable<ItemInfo> items)
     {
         var (changes, oldest) = (new List<HistoryEvent>(), items.Min(item => (long?)item.Sequence));

@@ -33,15 +33,15 @@ internal static class ZoneSurvey
 
 /// <summary>The zones of one account's events.</summary>
 /// <param name="Home">The profile's zone, or else that of most events; <see langword="null"/> if there is neither.</param>
-/// <param name="Uses">How many events have which; the most first.</param>
-/// <param name="Findings">What may be wrong; the most first.</param>
-/// <param name="Unread">How many were not looked at.</param>
+/// <param name="Uses">The number of events per zone, most frequent first.</param>
+/// <param name="Findings">The possible problems, most frequent first.</param>
+/// <param name="Unread">The number of events that could not be read.</param>
 internal sealed record Zones(DateTimeZone? Home, IReadOnlyList<(ZoneForm Form, DateTimeZone? Zone, int Count)> Uses, IReadOnlyList<ZoneFinding> Findings, int Unread);
 
 /// <summary>Events that may be off for one cause.</summary>
-/// <param name="Cause">Why.</param>
+/// <param name="Cause">The cause.</param>
 /// <param name="Zone">Their zone, if it has a name.</param>
 /// <param name="Shift">How much later than they were typed the customer sees them.</param>
-/// <param name="Count">How many.</param>
-/// <param name="Writers">Who wrote them last, as far as it was found.</param>
+/// <param name="Count">The number of events.</param>
+/// <param name="Writers">The devices that last wrote them, where known.</param>
 internal sealed record ZoneFinding(ZoneCause Cause, DateTimeZone? Zone, TimeSpan Shift, int Count, IReadOnlyList<DeviceId> Writers);

@@ -10,7 +10,7 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
-/// <summary>A subscriber as the desk knows one: figures and devices, no contents.</summary>
+/// <summary>The support desk's view of a subscriber: statistics and devices, but no item contents.</summary>
 internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
 {
     /// <summary>The devices' photo backups. Only the overview reads them.</summary>
@@ -25,10 +25,10 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
     /// <summary>Where the customer lives; <see langword="null"/> if the profile does not say.</summary>
     public DateTimeZone? Zone => Profile.TimeZone is { } id ? ZoneDatabase.Current.Zones.GetZoneOrNull(id) : null;
 
-    // All characters of an id may stand in a path.
+    // No character of an id needs escaping in a path.
     public static string PathOf(string id) => $"{DeskEndpoints.Home}/{id}";
 
-    /// <summary>Stockholm, of Europe/Stockholm.</summary>
+    /// <summary>The city of a zone id, such as Stockholm for Europe/Stockholm.</summary>
     public static string PlaceOf(DateTimeZone zone) => zone.Id[(zone.Id.LastIndexOf('/') + 1)..].Replace('_', ' ');
 
     /// <summary>The first letters of the first and the last word of a name.</summary>
@@ -41,7 +41,7 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
     /// <summary>How many items all collections of a kind have.</summary>
     public int Count(CollectionKind kind) => Info.Collections.Where(one => one.Id.Kind == kind).Sum(one => one.ItemCount);
 
-    /// <summary>What the customer calls a device, also one that was signed out.</summary>
+    /// <summary>The display name of a device, which may be signed out.</summary>
     public string NameOf(DeviceId device, Words words) => Find(device).IsInitial() ? words["desk.device.initial"] : Find(device)?.Name ?? device.Value;
 
     /// <summary>An author as the subject of a sentence. A password deletes nothing, but a device does.</summary>
@@ -63,7 +63,7 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
 
     public string NamesOf(IEnumerable<CollectionId> ids, Words words) => words.List([.. ids.Select(id => NameOf(id, words))]);
 
-    /// <summary>Who made a change.</summary>
+    /// <summary>The display name of a change's author.</summary>
     public string AuthorOf(DeviceId? author, Words words) => author is not { } device || device == DeviceId.Administration ? words["desk.by.staff"]
         : device == DeviceId.Scheduling ? words["desk.by.scheduling"]
         : device.SignedInWith() is { } password ? words["desk.by.browser", NameOf(password, words)]

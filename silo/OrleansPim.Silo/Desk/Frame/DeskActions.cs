@@ -11,7 +11,7 @@ internal sealed class DeskActions(AdminActions actions, LastPresses presses, Tim
 {
     public const string ReasonField = "reason";
 
-    /// <summary>The longest reason, in characters: all that a customer is told has to fit into one register.</summary>
+    /// <summary>The maximum length of a reason, in characters. All admin actions shown to one customer must fit into one register.</summary>
     public const int MaximumReasonLength = 200;
 
     private static readonly TimeSpan ActionTimeout = TimeSpan.FromMinutes(10);

@@ -4,21 +4,21 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
-/// <summary>Keeps an operator's token in the browser, encrypted: the cookie opens the desk alone, and no longer than the token does.</summary>
+/// <summary>Stores an operator's token in an encrypted cookie, which is valid only for the desk and only while the token is.</summary>
 /// <remarks>Thread-safe. The key comes from the node's own token, which the processes of a cluster share.</remarks>
 internal sealed class DeskCookie(BearerToken node, TimeProvider time)
 {
     public const string Name = "pim-desk";
 
-    /// <summary>How long it works at most: one shift.</summary>
+    /// <summary>The maximum lifetime of the cookie: one work shift.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);
 
-    // Whoever has a cookie could try guesses at a token that somebody made up.
+    // Key stretching: an attacker with a cookie could guess a weak, hand-picked node token offline.
     private const int Rounds = 100_000;
 
     private volatile Key? _key;
 
-    /// <summary>Closes this and whatever else the desk sends through a browser.</summary>
+    /// <summary>Encrypts the cookie and all other state that the desk passes through the browser.</summary>
     public Envelope Envelope
     {
         get
@@ -30,7 +30,7 @@ internal sealed class DeskCookie(BearerToken node, TimeProvider time)
         }
     }
 
-    /// <summary>The token in a request's cookie; <see langword="null"/> if there is none, or its time is over.</summary>
+    /// <summary>Returns the token in a request's cookie; <see langword="null"/> if the cookie is missing, invalid or expired.</summary>
     public string? Read(HttpRequest request) =>
         request.Cookies[Name] is { } text && Envelope.Open<Content>(Name, text) is { } content && time.GetUtcNow() < content.Until ? content.Token : null;
 
@@ -45,7 +45,7 @@ internal sealed class DeskCookie(BearerToken node, TimeProvider time)
         HttpOnly = true,
         SameSite = SameSiteMode.Strict,
 
-        // Behind a proxy only the browser knows that it speaks TLS.
+        // Behind a proxy that terminates TLS, only the Origin header shows that the browser uses HTTPS.
         Secure = request.IsHttps || request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal),
     };
 

@@ -6,13 +6,13 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
-/// <summary>Makes of a browser's request one with a bearer token, and leaves it to the administration's gate.</summary>
-/// <remarks>Any form may carry a token, so an order that came too late is given again by signing in.</remarks>
+/// <summary>The desk's authentication middleware: turns a cookie or form field into a bearer token, and calls the admin API's gate.</summary>
+/// <remarks>Any form may carry a token, so signing in resubmits an action that failed because the session had expired.</remarks>
 internal sealed class DeskDoor(OperatorGate gate, DeskCookie cookie)
 {
     public const string TokenField = "token";
 
-    /// <summary>Marks the first page after signing in: whoever comes there without a cookie has a browser that keeps none.</summary>
+    /// <summary>The query parameter of the first page after sign-in. If that request has no cookie, the browser rejects cookies.</summary>
     public const string Entered = "entered";
 
     private const int MaximumFormBytes = 32 * 1024;
@@ -43,7 +43,7 @@ internal sealed class DeskDoor(OperatorGate gate, DeskCookie cookie)
         });
     }
 
-    /// <summary>Leads on whom the gate has let in.</summary>
+    /// <summary>Redirects an authenticated operator to the requested page.</summary>
     public static SeeOther SignIn(DeskVisit visit)
     {
         var next = SeeOther.Local(visit.Field("next"), DeskEndpoints.Home);
@@ -56,7 +56,7 @@ internal sealed class DeskDoor(OperatorGate gate, DeskCookie cookie)
         return new SeeOther(DeskEndpoints.Home);
     }
 
-    // The form of another site is not even read: no page offers to send it again.
+    // A cross-site form is not read, so that the error page cannot offer to resubmit it.
     private static async Task<Trouble?> ReadFormAsync(HttpRequest request)
     {
         if (FormOrigin.IsForeign(request))

@@ -9,7 +9,7 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
-/// <summary>One request to the desk: what was typed, whom it is about, and how it is answered.</summary>
+/// <summary>One request to the support desk: its input, the customer that it concerns, and methods that build the response.</summary>
 internal sealed class DeskVisit(HttpContext http)
 {
     public HttpContext Http => http;
@@ -20,19 +20,19 @@ internal sealed class DeskVisit(HttpContext http)
     /// <summary>Its path and query.</summary>
     public string Here => $"{http.Request.Path}{http.Request.QueryString}";
 
-    /// <summary>What was sent; empty if nothing was, or it was not read.</summary>
+    /// <summary>The submitted form; empty if there is none or it was not read.</summary>
     public IFormCollection Form => http.Features.Get<IFormFeature>()?.Form ?? FormCollection.Empty;
 
     public bool IsOrder => http.GetEndpoint()?.Metadata.GetMetadata<DeskOrder>() is not null;
 
-    /// <summary>Whom the address names; <see langword="null"/> if nobody.</summary>
+    /// <summary>The subscriber id in the route; <see langword="null"/> if it is missing or invalid.</summary>
     public SubscriberId? Id => SubscriberId.TryParse(http.Request.RouteValues["id"] as string, out var id) ? id : null;
 
-    /// <exception cref="InvalidException">The address names nobody.</exception>
+    /// <exception cref="InvalidException">The route has no valid subscriber id.</exception>
     public SubscriberClient Subscriber => Get<PimClient>().Operator.Subscriber(Id ?? throw new InvalidException(InvalidReason.UnknownSubscriber,
         "The subscriber id is not valid."));
 
-    /// <summary>How a handler gets one.</summary>
+    /// <summary>Binds this type as a parameter of a route handler.</summary>
     public static ValueTask<DeskVisit?> BindAsync(HttpContext http) => new(new DeskVisit(http));
 
     public string Field(string name) => Form[name].ToString().Trim();
@@ -44,14 +44,14 @@ internal sealed class DeskVisit(HttpContext http)
     public T Get<T>()
         where T : notnull => http.RequestServices.GetRequiredService<T>();
 
-    /// <summary>The browser's language; times are told as the customer's clock shows them, since that is what a caller says.</summary>
+    /// <summary>Texts in the browser's language. Times are in the customer's zone, because customers quote their local time.</summary>
     public Words WordsFor(Customer? customer) => Get<Vocabulary>().For(Language.Of(http.Request), customer?.Zone ?? DateTimeZone.Utc, Get<TimeProvider>().GetUtcNow());
 
-    /// <exception cref="PimException">There is no such customer, or it cannot be told now.</exception>
+    /// <exception cref="PimException">The customer does not exist or cannot be read now.</exception>
     public async Task<Customer> ReadCustomerAsync() =>
         new(await Subscriber.GetInfoAsync(ReadConsistency.Linearizable, Stop), await Subscriber.Access.GetAsync(Stop));
 
-    /// <summary>A page about one customer, with what the order before it did.</summary>
+    /// <summary>Renders a customer's page, including the result of the preceding action.</summary>
     public PageResult Show<TPage>(Customer customer, object model, int status = StatusCodes.Status200OK)
     {
         object[] done = Get<DeskCookie>().Envelope.Open<Done>(Purpose, Query("done")) is { } found ? [found] : [];
@@ -60,24 +60,24 @@ internal sealed class DeskVisit(HttpContext http)
 
     public PageResult Show(Trouble trouble) => new(trouble.AsksForToken ? typeof(SignInPage) : typeof(TroublePage), WordsFor(null), this, trouble) { Status = trouble.Status };
 
-    /// <summary>Leads to the customer's page, which says what was done also after a reload.</summary>
+    /// <summary>Redirects to the customer's page. The result is in the URL, so it survives a reload.</summary>
     public SeeOther Tell(Done done) => new($"{Customer.PathOf(Subscriber.Id.Value)}?done={Get<DeskCookie>().Envelope.Close(Purpose, done)}");
 
-    // Nobody else is shown a link that was made here.
+    // Binds the encrypted result to this operator and customer, because it may contain a one-time link.
     private string Purpose => $"done {Caller.Of(http).Name} {Id}";
 }
 
-/// <summary>What an order did, in the words of whoever gave it.</summary>
+/// <summary>The result of an admin action, in the operator's language.</summary>
 /// <param name="Title">One sentence.</param>
-/// <param name="Text">More of it.</param>
+/// <param name="Text">Further details.</param>
 internal sealed record Done(string Title, string? Text = null)
 {
     /// <summary>A link to pass on to the customer.</summary>
     public string? Link { get; init; }
 
-    /// <summary>The address of the order that takes it back; <see langword="null"/> if nothing was changed.</summary>
+    /// <summary>The URL of the action that undoes it; <see langword="null"/> if nothing was changed.</summary>
     public string? Undo { get; init; }
 
-    /// <summary>The fields of that order.</summary>
+    /// <summary>The form fields of that action.</summary>
     public IReadOnlyDictionary<string, string> UndoFields { get; init; } = new Dictionary<string, string>();
 }

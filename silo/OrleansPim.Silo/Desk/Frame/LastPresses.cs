@@ -3,20 +3,20 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
-/// <summary>Remembers the last order of each person for each customer, so that a double click is one order with one answer.</summary>
-/// <remarks>Thread-safe. Only the last one: after another order, the same form means it anew. Known to this process alone.</remarks>
+/// <summary>Remembers each operator's last action per customer, so that a double click runs the action once and gets the same response.</summary>
+/// <remarks>Thread-safe, and local to this process. Only the last action is kept: after a different one, the same form runs again.</remarks>
 internal sealed class LastPresses(TimeProvider time)
 {
-    /// <summary>How long an answer is given again.</summary>
+    /// <summary>How long a response is reused.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<string, Last> _last = [];
     private readonly Lock _gate = new();
 
-    /// <summary>Gives an order, unless the same is under way or was just done; one that was not done is tried again.</summary>
-    /// <param name="whose">Names the person and the customer.</param>
-    /// <param name="id">Names the form.</param>
-    /// <param name="order">Gives it; answers with <see cref="SeeOther"/> once it is done.</param>
+    /// <summary>Runs an action unless the same one is running or has just succeeded. A failed action runs again.</summary>
+    /// <param name="whose">Identifies the operator and the customer.</param>
+    /// <param name="id">Identifies the form.</param>
+    /// <param name="order">Runs the action, and returns <see cref="SeeOther"/> on success.</param>
     public Task<IResult> RunOnceAsync(string whose, RequestId id, Func<Task<IResult>> order)
     {
         Last last;

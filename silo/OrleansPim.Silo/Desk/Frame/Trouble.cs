@@ -2,7 +2,7 @@ using OrleansPim.Silo.Security.Actions;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
-/// <summary>Why a request is not answered as it wished.</summary>
+/// <summary>An error that the support desk shows as a page.</summary>
 /// <param name="Name">Names its heading <c>desk.trouble.NAME</c>, and the text below it.</param>
 /// <param name="Status">The HTTP status.</param>
 internal sealed record Trouble(string Name, int Status)
@@ -17,23 +17,23 @@ internal sealed record Trouble(string Name, int Status)
 
     public static Trouble Held { get; } = new("held", StatusCodes.Status503ServiceUnavailable) { MayPass = true };
 
-    /// <summary>Whether the same may be tried again.</summary>
+    /// <summary>Whether the request may be retried.</summary>
     public bool MayPass { get; init; }
 
-    /// <summary>Whether another token is the way out.</summary>
+    /// <summary>Whether signing in with another token can resolve the error.</summary>
     public bool AsksForToken { get; init; }
 
-    /// <summary>What stands in the place of its text.</summary>
+    /// <summary>The value for the placeholder in the text.</summary>
     public object? Value { get; init; }
 
-    /// <summary>What the administration says of it, in English.</summary>
+    /// <summary>The admin API's error detail, in English.</summary>
     public string? Detail { get; init; }
 
-    /// <summary>An order that does not fit the account as it is now.</summary>
+    /// <summary>The error for an action that conflicts with the account's current state.</summary>
     public static Trouble Conflict(string name) => new(name, StatusCodes.Status409Conflict);
 }
 
-/// <summary>Shows as a page whatever the administration would answer as JSON: the refusals of its gate and its filters, and faults.</summary>
+/// <summary>Renders the admin API's problem responses (refusals and server errors) as HTML pages for desk requests.</summary>
 internal sealed class TroubleWriter : IProblemDetailsWriter
 {
     /// <inheritdoc/>

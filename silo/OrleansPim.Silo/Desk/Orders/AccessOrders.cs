@@ -10,10 +10,10 @@ using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.Desk.Orders;
 
-/// <summary>Who gets into an account: signs devices out and lets them in again, and makes links that give a password.</summary>
+/// <summary>Desk actions on account access: revoking and reinstating devices, and creating one-time links that yield a password.</summary>
 internal static class AccessOrders
 {
-    /// <summary>How long a link for a phone works: somebody is on the line.</summary>
+    /// <summary>The lifetime of a link for a new phone. It is short because the customer is on the call.</summary>
     public static readonly TimeSpan PhoneLifetime = TimeSpan.FromHours(1);
 
     /// <summary>How long a link for a forgotten password works.</summary>
@@ -27,7 +27,7 @@ internal static class AccessOrders
         MapLink(LinkPurpose.Phone, "a further phone");
         MapLink(LinkPurpose.Account, "a forgotten password");
 
-        // A link is a password that nobody has fetched yet, and has its limits.
+        // A link is equivalent to a password, so the same limits apply.
         void MapLink(LinkPurpose purpose, string what)
         {
             var path = $"/{{id}}/links/{Counts.NameOf(purpose)}";
@@ -53,7 +53,7 @@ internal static class AccessOrders
             return press.Refuse(Trouble.Conflict("not-in"));
         return new Plan(async () =>
         {
-            // Under an id of its own: a form that is sent again after the device was let in again has to sign it out again.
+            // Uses a new request id: if the form is resubmitted after the device was reinstated, it must revoke the device again.
             if (await visit.Subscriber.RevokeDeviceAsync(device.Id, visit.Stop) && device.LastUsedAt is { } at)
                 await visit.Get<LastUseNote>().AddAsync(visit.Http, customer.Info.Id, device.Id, at);
             var done = new Done(press.Words["desk.device.out", customer.NameOf(device.Id, press.Words)], press.Words["desk.device.out.text"]);

@@ -13,7 +13,7 @@ using OrleansPim.Silo.Desk.Frame;
 
 namespace OrleansPim.Silo.Desk.Orders;
 
-/// <summary>Previews, and then takes back, one change, one day, or everything since.</summary>
+/// <summary>Desk pages that preview and undo one change, one day's changes, or all changes since either.</summary>
 internal static class GoingBack
 {
     public static void MapGoingBack(this IEndpointRouteBuilder desk)
@@ -37,11 +37,11 @@ internal static class GoingBack
             press => PrepareAsync(press, Reversal.Read(press.Visit.Http.Request, onlyRemovals)));
     }
 
-    /// <summary>The address of the order that undoes a mass deletion.</summary>
+    /// <summary>The URL of the action that undoes a mass deletion.</summary>
     public static string OrderOf(string customer, MassDeletionOffer offer) =>
         $"{customer}/undelete?deletions={string.Join(',', offer.Deletions.Select(deletion => deletion.Before).Distinct())}";
 
-    /// <summary>Tells what would be done, and does nothing.</summary>
+    /// <summary>Returns the effect of an undo without running it.</summary>
     public static Task<UndoResult> PreviewAsync(this DeskVisit visit, Reversal reversal) =>
         visit.Subscriber.History.PreviewUndoAsync(reversal.ToRequest(new RequestId(visit.Get<IIdSource>().NextId())), visit.Stop);
 
@@ -129,8 +129,8 @@ internal static class GoingBack
     }
 }
 
-/// <summary>What going back would do.</summary>
-/// <param name="IsSince">Whether all that came later is meant too.</param>
+/// <summary>The model of the undo preview page.</summary>
+/// <param name="IsSince">Whether all later changes are included.</param>
 internal sealed record Preview(bool IsSince)
 {
     /// <summary>The day as it was typed; <see langword="null"/> where a change was chosen.</summary>
@@ -138,10 +138,10 @@ internal sealed record Preview(bool IsSince)
 
     public HistoryEvent? Change { get; init; }
 
-    /// <summary>What is wrong with the day.</summary>
+    /// <summary>The validation error for the day.</summary>
     public string? Error { get; init; }
 
-    /// <summary>What would be ordered; <see langword="null"/> if the day is wrong.</summary>
+    /// <summary>The undo that the page offers; <see langword="null"/> if the day is invalid.</summary>
     public Reversal? Reversal { get; init; }
 
     public IReadOnlyList<ChangeCount> Counts { get; init; } = [];

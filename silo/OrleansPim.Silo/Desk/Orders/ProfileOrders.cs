@@ -6,10 +6,10 @@ using OrleansPim.Silo.Desk.Frame;
 namespace OrleansPim.Silo.Desk.Orders;
 
 /// <summary>Corrects a customer's name, phone number and e-mail address.</summary>
-/// <remarks>The form says what each field had, and only what was typed over is changed: what the customer changed meanwhile stays.</remarks>
+/// <remarks>The form carries each field's original value, and only edited fields are changed. This preserves the customer's concurrent edits.</remarks>
 internal static class ProfileOrders
 {
-    /// <summary>Before the name of a field: what it had when the form was made.</summary>
+    /// <summary>The name prefix of the fields that hold the original values.</summary>
     public const string Was = "was-";
 
     public static void MapProfileOrders(this IEndpointRouteBuilder desk)

@@ -8,16 +8,16 @@ using OrleansPim.Silo.AdminApi;
 
 namespace OrleansPim.Silo.Desk.Orders;
 
-/// <summary>Which changes are taken back. Its address names them exactly, so that what is ordered is what was previewed.</summary>
+/// <summary>Selects the changes to undo. The URL identifies them exactly, so the action undoes the changes that were previewed.</summary>
 /// <param name="Span">The entries.</param>
-/// <param name="Collection">Only in this one; <see langword="null"/> for all.</param>
-/// <param name="OnlyRemovals">Whether only what was deleted comes back, and all else stays.</param>
+/// <param name="Collection">Limits the undo to this collection; <see langword="null"/> for all.</param>
+/// <param name="OnlyRemovals">Whether only deletions are undone.</param>
 internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool OnlyRemovals)
 {
     /// <summary>Only up to this time, to the millisecond; <see langword="null"/> for all.</summary>
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>Reads the query of an order.</summary>
+    /// <summary>Parses the query string of an undo action.</summary>
     /// <exception cref="InvalidException">It names no changes.</exception>
     public static Reversal Read(HttpRequest request, bool onlyRemovals) => new(ReadSpan(request.Query["first"], request), ReadCollection(request), onlyRemovals)
     {
@@ -38,17 +38,17 @@ internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool 
         static bool TryRead(string? text, out long entry) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out entry) && entry > 0;
     }
 
-    /// <exception cref="InvalidException">The query has something that is no collection.</exception>
+    /// <exception cref="InvalidException">The query names an invalid collection.</exception>
     public static CollectionId? ReadCollection(HttpRequest request) => request.Query["collection"].ToString() is { Length: > 0 } text ? RestoreQuery.ReadCollection(text) : null;
 
-    /// <summary>As <c>pim</c> names a collection.</summary>
+    /// <summary>Formats a collection id as <c>pim</c> does.</summary>
     public static string NameOf(CollectionId collection) => $"{JsonNamingPolicy.CamelCase.ConvertName(collection.Kind.ToString())}/{collection.Name}";
 
     /// <summary>The address of the preview for one change.</summary>
     public static string PreviewOf(string customer, ChangeSpan span, bool onlyRemovals) =>
         $"{customer}/before/{span.First}?last={span.Last}&by={span.Author}&what={(onlyRemovals ? "deleted" : "all")}#preview";
 
-    /// <summary>The address of its order.</summary>
+    /// <summary>The URL of the action that runs this undo.</summary>
     public string OrderOf(string customer) =>
         $"{customer}/{(OnlyRemovals ? "bring-back" : "undo")}?first={Span.First}&last={Span.Last}&by={Span.Author}"
         + $"&collection={Uri.EscapeDataString(Collection is { } one ? NameOf(one) : "")}&until={Until?.UtcDateTime:O}";
@@ -57,7 +57,7 @@ internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool 
     public UndoRequest ToRequest(RequestId order) =>
         new() { Order = order, Spans = [Span], Collection = Collection, OnlyRemovals = OnlyRemovals, SkipsMerges = OnlyRemovals, Until = Until };
 
-    /// <summary>What is ordered, as the trail says it.</summary>
+    /// <summary>Describes the action for the audit log.</summary>
     public string Describe()
     {
         var changes = $"the changes {Span.First} to {Span.Last}{(Span.Author is { } by ? $" of {by}" : "")}{(Collection is { } one ? $" in {NameOf(one)}" : "")}";

@@ -4,8 +4,8 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Faults.Drills;
 
-/// <summary>Tells that a drill is under way, what it breaks outside this process included, and lets no second one begin.</summary>
-/// <remarks>Thread-safe. Ends by itself after its time: whoever runs the drill may be gone.</remarks>
+/// <summary>Announces a running drill, including one whose faults are outside this process, and prevents a second one.</summary>
+/// <remarks>Thread-safe. The notice expires by itself, because the process that runs the drill may crash.</remarks>
 internal sealed partial class DrillNotice
 {
     /// <summary>The longest that one drill may take.</summary>
@@ -28,7 +28,7 @@ internal sealed partial class DrillNotice
         {
             lock (_gate)
             {
-                // By measured time: the wall clock is one of the things that a drill breaks.
+                // Uses the monotonic clock, because a drill may shift the wall clock.
                 if (_drill is { } drill && TimeProvider.System.GetElapsedTime(drill.Begin) > drill.Limit)
                     _drill = null;
                 return _drill?.Name;
@@ -36,9 +36,9 @@ internal sealed partial class DrillNotice
         }
     }
 
-    /// <summary>A drill begins.</summary>
+    /// <summary>Records the start of a drill.</summary>
     /// <exception cref="ConflictException">Another is under way.</exception>
-    /// <exception cref="InvalidException">It has no proper name, or would take too long.</exception>
+    /// <exception cref="InvalidException">The name is invalid, or the duration is out of range.</exception>
     public void Begin(string name, TimeSpan limit)
     {
         if (!DrillResult.IsName(name))
@@ -55,7 +55,7 @@ internal sealed partial class DrillNotice
         LogBegun(name, limit);
     }
 
-    /// <summary>A drill has ended; another one that runs goes on.</summary>
+    /// <summary>Records the end of a drill. Does nothing if a different drill is running.</summary>
     public void End(string name)
     {
         lock (_gate)

@@ -1,10 +1,10 @@
 namespace OrleansPim.Silo.Faults.Drills;
 
-/// <summary>The drills that were run against this node since it began, for people who look at its page.</summary>
-/// <remarks>Thread-safe. Reports on disk are what lasts; this is a reminder.</remarks>
+/// <summary>The results of the drills run against this node since its start, for the status page.</summary>
+/// <remarks>Thread-safe, and in memory only. The reports on disk are the durable record.</remarks>
 internal sealed class DrillRecord
 {
-    /// <summary>So many are remembered, the newest ones.</summary>
+    /// <summary>The number of most recent results that are kept.</summary>
     public const int MaximumCount = 50;
 
     private readonly Lock _gate = new();
@@ -20,7 +20,7 @@ internal sealed class DrillRecord
         }
     }
 
-    /// <summary>A drill has ended.</summary>
+    /// <summary>Records the result of a drill.</summary>
     public void Add(DrillResult result)
     {
         lock (_gate)

@@ -3,12 +3,12 @@ using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Hosting.Demo;
 
-/// <summary>What a person reads on the console once the node serves.</summary>
+/// <summary>The console message that is printed once the node is serving.</summary>
 /// <param name="Gateway">Where phones reach it.</param>
 /// <param name="Administration">Where operators reach it.</param>
 /// <param name="DataPath">The data folder.</param>
-/// <param name="Vault">Where the vault lies; <see langword="null"/> if the node keeps none.</param>
-/// <param name="TokenFile">Where the administration's token lies; <see langword="null"/> if the configuration has it.</param>
+/// <param name="Vault">The vault's location; <see langword="null"/> if the node has none.</param>
+/// <param name="TokenFile">The path of the admin token; <see langword="null"/> if the token is set in the configuration.</param>
 /// <param name="DemoSubscriber">The demo subscriber; empty for none.</param>
 /// <param name="Credential">Its password, on the start that made it.</param>
 internal sealed record Welcome(
@@ -16,7 +16,7 @@ internal sealed record Welcome(
 {
     private const string Rule = "------------------------------------------------------------------------";
 
-    // Nobody can connect to the address that stands for all addresses of a machine.
+    // Clients cannot connect to a wildcard address, so the machine name is shown instead.
     private string PhoneAddress => IPAddress.TryParse(Gateway.Host, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))
         ? $"{Gateway}".Replace(Gateway.Host, Environment.MachineName, StringComparison.Ordinal)
         : $"{Gateway}";

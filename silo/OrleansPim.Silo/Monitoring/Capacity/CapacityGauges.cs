@@ -4,7 +4,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>Shows how many subscribers there are, what they take, and how long the room lasts. What is not known has no series, and is never 0.</summary>
+/// <summary>Publishes the subscriber count, storage use and time until full. An unknown value has no series, rather than 0.</summary>
 internal sealed class CapacityGauges
 {
     private readonly CapacityWatch _watch;

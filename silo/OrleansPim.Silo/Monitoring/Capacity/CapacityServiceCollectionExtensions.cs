@@ -3,10 +3,10 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>Adds what tells of room and growth.</summary>
+/// <summary>Registers capacity monitoring.</summary>
 internal static class CapacityServiceCollectionExtensions
 {
-    /// <summary>Silos tell of the regions, and whoever keeps the vault of that.</summary>
+    /// <summary>Silos monitor the regions, and the process with the vault monitors the vault.</summary>
     public static void AddCapacity(this IServiceCollection services, NodeSettings settings)
     {
         if (settings.Node.Role.HoldsLedgers())

@@ -7,11 +7,11 @@ using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>Tells how much lies in each region and in the vault, what is free, and when it is full.</summary>
-/// <remarks>Readers may be many, looks are one at a time. A look touches no store.</remarks>
+/// <summary>Reports the used and free space of each region and the vault, and forecasts when each will be full.</summary>
+/// <remarks>Concurrent reads are safe; runs must not overlap. A run accesses no store.</remarks>
 internal sealed partial class CapacityWatch : IPeriodicJob
 {
-    /// <summary>What the vault is called among the places.</summary>
+    /// <summary>The vault's name in the list of storage locations.</summary>
     public const string VaultName = "vault";
 
     private readonly List<Place> _places = [];
@@ -41,10 +41,10 @@ internal sealed partial class CapacityWatch : IPeriodicJob
 
     public bool RunsAtStart => true;
 
-    /// <summary>As it was found last.</summary>
+    /// <summary>The latest report.</summary>
     public RoomReport Report => _report;
 
-    /// <summary>What a region is called among the places.</summary>
+    /// <summary>A region's name in the list of storage locations.</summary>
     public static string NameOf(string region) => $"region {region}";
 
     /// <inheritdoc/>

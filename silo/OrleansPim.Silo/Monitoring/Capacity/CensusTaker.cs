@@ -10,19 +10,19 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>Counts each region again and again, the more rarely the more it holds, so that whoever looks only reads the last count.</summary>
-/// <remarks>Readers may be many, counts are one at a time.</remarks>
+/// <summary>Periodically counts each region's contents and caches the result. The interval grows with the number of blobs.</summary>
+/// <remarks>Concurrent reads are safe; runs must not overlap.</remarks>
 internal sealed partial class CensusTaker(
     RegionSet regions, SharedCensus shared, NodeSettings settings, IOptions<GatewayOptions> gateway, TimeProvider time, ILogger<CensusTaker> logger)
     : IPeriodicJob
 {
-    /// <summary>So many blobs of a region are listed a second on average, however many there are.</summary>
+    /// <summary>The target for the average listing rate per region.</summary>
     private const double BlobsPerSecond = 100;
 
-    /// <summary>The shortest wait between two counts of folders, and the wait after one that could not be made.</summary>
+    /// <summary>The minimum interval between counts of folders, and the delay after a failed count.</summary>
     private static readonly TimeSpan FolderGap = TimeSpan.FromSeconds(5);
 
-    /// <summary>The same where each listing is paid for.</summary>
+    /// <summary>The minimum interval for cloud stores, which charge for listings.</summary>
     private static readonly TimeSpan ContainerGap = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LongestGap = TimeSpan.FromDays(1);
 
@@ -35,7 +35,7 @@ internal sealed partial class CensusTaker(
 
     public TimeSpan Period => FolderGap;
 
-    /// <summary>Who is in the regions; <see langword="null"/> before the first count.</summary>
+    /// <summary>The subscriber statistics; <see langword="null"/> before the first count.</summary>
     public CensusReport? Report => _report;
 
     /// <summary>The number of blobs in a region; 0 before the first count.</summary>
@@ -43,7 +43,7 @@ internal sealed partial class CensusTaker(
 
     private bool ArePaidFor => settings.Node.Regions.Any(region => !region.IsFolder);
 
-    /// <summary>What a region held at its last whole count; <see langword="null"/> before the first.</summary>
+    /// <summary>A region's bytes at its last complete count; <see langword="null"/> before the first.</summary>
     public long? BytesOf(RegionName region) => _bytes.TryGetValue(region.Value, out var bytes) ? bytes : null;
 
     /// <summary>The wait after a count of so many blobs.</summary>
@@ -74,7 +74,7 @@ internal sealed partial class CensusTaker(
         var bytes = new Dictionary<string, long>();
         var (quota, startedAt, counts) = (gateway.Value.SubscriberQuota, time.GetTimestamp(), new List<RegionCensus>());
 
-        // One without a vote may hold anything, or nothing.
+        // The contents of a region without a vote are unreliable.
         foreach (var region in regions.Regions.Where(region => region.Standing.HasVote))
         {
             try
@@ -86,7 +86,7 @@ internal sealed partial class CensusTaker(
             }
             catch (Exception exception) when (exception is RegionUnavailableException or TimeoutException)
             {
-                // Its last count stands; what ails it is told by its diagnosis.
+                // The region keeps its previous count. Its diagnosis reports the failure.
                 LogUncounted(region.Name, exception.Message);
             }
         }

@@ -3,32 +3,32 @@ using OrleansPim.Silo.Diagnoses;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>How full a place was at one moment.</summary>
-/// <param name="At">When.</param>
-/// <param name="Bytes">What lay there.</param>
-/// <param name="DiskBytes">What was used of its disk, by whomever; <see langword="null"/> if it has none. Unlike what is free, it does not jump when the disk is enlarged.</param>
+/// <summary>The usage of a storage location at one time.</summary>
+/// <param name="At">The time of the sample.</param>
+/// <param name="Bytes">The stored bytes.</param>
+/// <param name="DiskBytes">The disk's total usage; <see langword="null"/> without a disk. Unlike free space, it does not jump on a resize.</param>
 internal sealed record RoomSample(DateTimeOffset At, long Bytes, long? DiskBytes)
 {
-    /// <summary>Of a place with this disk.</summary>
+    /// <summary>Creates a sample from a disk measurement.</summary>
     public static RoomSample Of(DateTimeOffset at, long bytes, DiskSpace? disk) => new(at, bytes, disk is null ? null : disk.TotalBytes - disk.FreeBytes);
 }
 
-/// <summary>Says when a place is full, if it goes on as it did: a straight line from the oldest sample through now.</summary>
+/// <summary>Forecasts when a storage location will be full, by linear extrapolation from the oldest sample through the current one.</summary>
 /// <remarks>Pure.</remarks>
 internal static class Forecast
 {
-    /// <summary>How long a place has to be watched before anything is said of its growth.</summary>
+    /// <summary>The minimum observation time for a forecast.</summary>
     public static readonly TimeSpan ShortestSpan = TimeSpan.FromHours(1);
 
-    /// <summary>So many days before it is full a person is told.</summary>
+    /// <summary>How many days before a location is full the warning starts.</summary>
     private const double WarningDays = 30;
 
-    /// <summary>Judges one.</summary>
-    /// <param name="name">Which place.</param>
-    /// <param name="now">How it is; <see langword="null"/> before it was counted.</param>
+    /// <summary>Computes the report for one storage location.</summary>
+    /// <param name="name">The location's name.</param>
+    /// <param name="now">The current sample; <see langword="null"/> before the first count.</param>
     /// <param name="oldest">The oldest sample that is kept of it.</param>
     /// <param name="disk">Its disk, if it has one.</param>
-    /// <param name="capacity">How many bytes it is meant to hold, if somebody said so.</param>
+    /// <param name="capacity">The configured capacity in bytes, if any.</param>
     public static PlaceReport Of(string name, RoomSample? now, RoomSample? oldest, DiskSpace? disk, long? capacity)
     {
         var allowed = capacity - now?.Bytes is { } rest ? Math.Max(0, rest) : (long?)null;
@@ -43,7 +43,7 @@ internal static class Forecast
         var growth = (now.Bytes - oldest.Bytes) / days;
         var left = new[] { DaysLeft(allowed, growth), DaysLeft(disk?.FreeBytes, (now.DiskBytes - oldest.DiskBytes) / days) }.Min();
 
-        // One import in the first hour says little of a month: what was watched for less than a day warns of so much less.
+        // One early import would distort the forecast, so the warning period is scaled down while the samples cover less than a day.
         return report with { BytesPerDay = growth, DaysLeft = left, IsShort = report.IsShort || left < WarningDays * Math.Min(1, days) };
     }
 

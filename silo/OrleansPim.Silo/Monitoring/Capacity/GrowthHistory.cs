@@ -3,11 +3,11 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>One sample an hour of each place, for a week; also in a file of the data folder, so that a restart does not forget how things grow.</summary>
-/// <remarks>Not thread-safe. Without the file only the forecast begins anew.</remarks>
+/// <summary>Keeps a week of hourly samples per storage location. A file in the data folder preserves them across restarts.</summary>
+/// <remarks>Not thread-safe. Losing the file only resets the forecast.</remarks>
 internal sealed partial class GrowthHistory
 {
-    /// <summary>How far back it reaches: a week has every kind of day.</summary>
+    /// <summary>The retention period. A week covers both workdays and the weekend.</summary>
     public static readonly TimeSpan Length = TimeSpan.FromDays(7);
 
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
@@ -16,9 +16,9 @@ internal sealed partial class GrowthHistory
     private readonly ILogger _logger;
     private readonly Dictionary<string, List<RoomSample>> _places;
 
-    /// <summary>Reads what was kept.</summary>
+    /// <summary>Loads the saved samples.</summary>
     /// <param name="path">The file; <see langword="null"/> for a process without a folder.</param>
-    /// <param name="logger">Hears if the file cannot be used.</param>
+    /// <param name="logger">Logs failures to read or write the file.</param>
     public GrowthHistory(string? path, ILogger logger)
     {
         (_path, _logger) = (path, logger);
@@ -26,12 +26,12 @@ internal sealed partial class GrowthHistory
     }
 
     /// <summary>Takes a sample, if it is time for one.</summary>
-    /// <returns>The oldest one that is kept of the place.</returns>
+    /// <returns>The location's oldest retained sample.</returns>
     public RoomSample Add(string place, RoomSample sample)
     {
         var samples = _places.GetValueOrDefault(place) ?? (_places[place] = []);
 
-        // What lies in the future is of a clock that was wrong.
+        // Samples in the future come from a wrong clock.
         samples.RemoveAll(one => one is null || one.At > sample.At || sample.At - one.At > Length);
         if (samples.Count > 0 && sample.At - samples[^1].At < Interval)
             return samples[0];

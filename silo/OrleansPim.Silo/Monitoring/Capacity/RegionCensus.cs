@@ -5,16 +5,16 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>One count of what a region store holds, from its listing: no blob is read, no subscriber opened, and no more than a page is in memory.</summary>
-/// <param name="quota">What a subscriber may store, in bytes.</param>
-/// <param name="pageLength">The lines of one page.</param>
+/// <summary>Counts a region store's contents from its listing. It reads no blob, activates no subscriber, and holds one page in memory.</summary>
+/// <param name="quota">The quota per subscriber, in bytes.</param>
+/// <param name="pageLength">The number of blobs per listing page.</param>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class RegionCensus(long quota, int pageLength = RegionCensus.PageLength)
 {
-    /// <summary>Lines of one page.</summary>
+    /// <summary>The default number of blobs per listing page.</summary>
     public const int PageLength = 1_000;
 
-    /// <summary>The same where each page is paid for.</summary>
+    /// <summary>The page length for stores that charge per page.</summary>
     public const int PaidPageLength = IRegionStore.MaximumPageSize;
 
     private const int MaximumNamed = 10;
@@ -23,7 +23,7 @@ internal sealed class RegionCensus(long quota, int pageLength = RegionCensus.Pag
     /// <summary>How long one page may take.</summary>
     private static readonly TimeSpan PageLimit = TimeSpan.FromSeconds(30);
 
-    /// <summary>The rest after each page, in which phones have the store and the processor.</summary>
+    /// <summary>The pause after each page, which leaves the store and the CPU to device requests.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(20);
 
     private readonly List<string> _nearest = [];
@@ -48,9 +48,9 @@ internal sealed class RegionCensus(long quota, int pageLength = RegionCensus.Pag
     /// <summary>The most bytes of contents that one subscriber has.</summary>
     public long LargestBytes { get; private set; }
 
-    /// <summary>Counts.</summary>
-    /// <exception cref="RegionUnavailableException">The store could not be listed to the end: what was counted is a part, and means nothing.</exception>
-    /// <exception cref="TimeoutException">The same, because it hangs.</exception>
+    /// <summary>Lists the store and accumulates the counts.</summary>
+    /// <exception cref="RegionUnavailableException">The listing failed. The partial counts must not be used.</exception>
+    /// <exception cref="TimeoutException">A page timed out. The partial counts must not be used.</exception>
     public async Task TakeAsync(IRegionStore store, TimeProvider time, CancellationToken cancellationToken)
     {
         await foreach (var page in Paging.ReadAsync(

@@ -1,12 +1,12 @@
 namespace OrleansPim.Silo.Monitoring.Health;
 
-/// <summary>What an orchestrator asks: is the process alive, and may requests be sent to it.</summary>
+/// <summary>The liveness and readiness probes.</summary>
 internal static class HealthEndpoints
 {
-    /// <summary>Whether the process is alive: asks nobody.</summary>
+    /// <summary>The liveness probe, which checks no dependency.</summary>
     public const string LivePath = "/health/live";
 
-    /// <summary>Whether requests may be sent to it.</summary>
+    /// <summary>The readiness probe.</summary>
     public const string ReadyPath = "/health/ready";
 
     /// <summary>Load balancers of many kinds ask with HEAD.</summary>
@@ -27,5 +27,5 @@ internal static class HealthEndpoints
 
 /// <summary>The answer to a health check.</summary>
 /// <param name="Status"><c>live</c>, <c>ready</c> or <c>not ready</c>.</param>
-/// <param name="Obstacles">What is in the way, for people.</param>
+/// <param name="Obstacles">Human-readable reasons why the node is not ready.</param>
 internal sealed record HealthAnswer(string Status, IReadOnlyList<string> Obstacles);

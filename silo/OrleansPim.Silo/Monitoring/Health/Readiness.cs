@@ -7,7 +7,7 @@ namespace OrleansPim.Silo.Monitoring.Health;
 
 /// <summary>Whether requests should be sent to this node.</summary>
 /// <remarks>
-/// Thread-safe; touches no store, but asks what the last inspection of them found. A gateway serves as long as silos answer it,
+/// Thread-safe. It uses the last inspection's results and accesses no store. A gateway serves as long as silos respond,
 /// whether it reaches the regions or not.
 /// </remarks>
 internal sealed class Readiness(
@@ -17,7 +17,7 @@ internal sealed class Readiness(
     /// <summary>Whether the silo and the gateway run: all of the host has started, and none of it has begun to stop.</summary>
     public bool IsStarted => lifetime.ApplicationStarted.IsCancellationRequested && !lifetime.ApplicationStopping.IsCancellationRequested;
 
-    /// <summary>What is in the way; empty when the node is ready.</summary>
+    /// <summary>The reasons why the node is not ready; empty if it is.</summary>
     public IReadOnlyList<string> Obstacles()
     {
         var obstacles = new List<string>();

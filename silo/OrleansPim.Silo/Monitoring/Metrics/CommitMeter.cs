@@ -2,8 +2,8 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
-/// <summary>Listens to the node's own instruments, for people who look at a page and have no Prometheus at hand.</summary>
-/// <remarks>Thread-safe. What it does with a measurement allocates nothing: it runs inside every commit.</remarks>
+/// <summary>Aggregates the node's own metrics for the status page, which must work without Prometheus.</summary>
+/// <remarks>Thread-safe. The measurement callbacks do not allocate, because they run inside every commit.</remarks>
 internal sealed class CommitMeter : IDisposable
 {
     private readonly MeterListener _listener = new();
@@ -13,8 +13,8 @@ internal sealed class CommitMeter : IDisposable
     private long _guardTrips;
     private long _massDeletions;
 
-    /// <summary>Begins to listen; what was measured before is not known.</summary>
-    /// <param name="meters">Made the meters of this node; those of another node in the process are not listened to.</param>
+    /// <summary>Starts listening. Earlier measurements are not counted.</summary>
+    /// <param name="meters">This node's meter factory. Meters of other nodes in the process are ignored.</param>
     public CommitMeter(IMeterFactory meters)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
@@ -31,13 +31,13 @@ internal sealed class CommitMeter : IDisposable
     /// <summary>Changes that were acknowledged.</summary>
     public long Committed => Interlocked.Read(ref _committed);
 
-    /// <summary>Changes that were not; a lost race, which is the caller's own doing, is none of them.</summary>
+    /// <summary>Changes that were not acknowledged, excluding conflicts.</summary>
     public long Failed => Interlocked.Read(ref _failed);
 
-    /// <summary>Subscribers that are held now.</summary>
+    /// <summary>Subscribers currently on hold.</summary>
     public long Held => Interlocked.Read(ref _held);
 
-    /// <summary>Answers from a state that forgot that were refused.</summary>
+    /// <summary>Responses that the amnesia guard refused because the state had lost data.</summary>
     public long GuardTrips => Interlocked.Read(ref _guardTrips);
 
     /// <summary>Times that one device deleted much of a collection.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
-/// <summary>Counts durations in buckets that grow by a quarter, so that a quantile is right to about a tenth.</summary>
+/// <summary>A latency histogram whose buckets grow by 25 %, so quantiles are accurate to about 10 %.</summary>
 /// <remarks>Thread-safe. Adding allocates nothing.</remarks>
 internal sealed class LatencyCounts
 {
@@ -17,7 +17,7 @@ internal sealed class LatencyCounts
         Interlocked.Increment(ref _counts[index < 0 ? ~index : index]);
     }
 
-    /// <summary>Takes out everything counted so far.</summary>
+    /// <summary>Returns the bucket counts and resets them.</summary>
     public long[] Drain()
     {
         var drained = new long[_counts.Length];
@@ -26,7 +26,7 @@ internal sealed class LatencyCounts
         return drained;
     }
 
-    /// <summary>The duration that a share of those drained did not exceed, in seconds; <see langword="null"/> if there were none.</summary>
+    /// <summary>Computes a quantile in seconds; <see langword="null"/> if there are no samples.</summary>
     /// <param name="drained">What <see cref="Drain"/> returned.</param>
     /// <param name="share">Above 0, at most 1.</param>
     public static double? Quantile(long[] drained, double share)
@@ -39,7 +39,7 @@ internal sealed class LatencyCounts
         while (before + drained[index] < rank)
             before += drained[index++];
 
-        // In between as if they were spread evenly; what is above the last bound is not known any better.
+        // Interpolates linearly within the bucket. The overflow bucket yields the last bound.
         if (index == BoundsSeconds.Length)
             return BoundsSeconds[^1];
         var low = index == 0 ? 0 : BoundsSeconds[index - 1];

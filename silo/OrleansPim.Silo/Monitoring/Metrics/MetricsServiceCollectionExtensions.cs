@@ -6,10 +6,10 @@ namespace OrleansPim.Silo.Monitoring.Metrics;
 /// <summary>Registers what <c>/metrics</c> shows.</summary>
 internal static class MetricsServiceCollectionExtensions
 {
-    /// <summary>The most label combinations of one instrument, so that no instrument can fill a Prometheus: the operations on six stores by outcome need 168.</summary>
+    /// <summary>The cardinality limit per instrument, which protects Prometheus. The operations on six stores by outcome need 168 series.</summary>
     private const int MaximumSeriesOfInstrument = 200;
 
-    /// <summary>Upper bounds in seconds for every duration of ours: fine around an embedded store's commit, coarse up to a store that hangs.</summary>
+    /// <summary>Bucket bounds for all durations, in seconds: fine around an embedded store's commit time, coarse up to a hung store.</summary>
     private static readonly double[] DurationBuckets = [.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10];
 
     public static IServiceCollection AddNodeMetrics(this IServiceCollection services)

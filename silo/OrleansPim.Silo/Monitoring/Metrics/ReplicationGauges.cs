@@ -6,7 +6,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
-/// <summary>Shows what is missing where, what was repaired, and what was found that cannot be true.</summary>
+/// <summary>Publishes metrics on missing replicas, repairs and integrity violations.</summary>
 internal sealed class ReplicationGauges
 {
     private readonly RegionSet _regions;
@@ -23,10 +23,10 @@ internal sealed class ReplicationGauges
         AddRepairs(meter);
     }
 
-    /// <summary>Replicas that are known to lack something, those of a rebuild too.</summary>
+    /// <summary>The number of replicas known to need repair, including those of a rebuild.</summary>
     public long QueueLength => _regions.Figures.RepairQueueLength + Rebuilds().Sum(rebuild => rebuild.Total - rebuild.Done);
 
-    /// <summary>How long the oldest of them has lacked it; zero if none does.</summary>
+    /// <summary>The age of the oldest pending repair; zero if there is none.</summary>
     public TimeSpan OldestAge
     {
         get
@@ -36,7 +36,7 @@ internal sealed class ReplicationGauges
         }
     }
 
-    /// <summary>Times that something stored contradicted itself, of all kinds.</summary>
+    /// <summary>The total number of integrity violations in stored data.</summary>
     public long ViolationCount => Enum.GetValues<IntegrityViolation>().Where(kind => kind != IntegrityViolation.Response).Sum(CountOf);
 
     private void AddLacks(Meter meter)

@@ -4,10 +4,10 @@ using OpenTelemetry;
 
 namespace OrleansPim.Silo.Monitoring.Traces;
 
-/// <summary>Lets no trace name a subscriber: of what Orleans notes about a call, the grain's id and the messages of exceptions are removed.</summary>
+/// <summary>Keeps subscriber ids out of traces by removing grain ids and exception messages from Orleans' spans.</summary>
 internal sealed class NamelessProcessor : BaseProcessor<Activity>
 {
-    /// <summary>What may stay: names of code, and nothing that depends on who is served.</summary>
+    /// <summary>The allowed tags. They identify code, and never depend on the subscriber.</summary>
     private static readonly FrozenSet<string> Kept = FrozenSet.Create(
         StringComparer.Ordinal, "rpc.system.name", "rpc.method", "orleans.rpc.service", "exception.type", "exception.escaped");
 

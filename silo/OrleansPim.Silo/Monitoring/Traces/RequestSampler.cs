@@ -3,11 +3,11 @@ using OpenTelemetry.Trace;
 
 namespace OrleansPim.Silo.Monitoring.Traces;
 
-/// <summary>Traces a share of the requests, each whole or not at all, and nothing that no request began.</summary>
-/// <remarks>Regions are looked at, and silos call each other, every second without anybody asking: each time would be a trace.</remarks>
+/// <summary>Samples a fraction of the requests, each with all its spans, and drops background activity.</summary>
+/// <remarks>Region inspections and calls between silos occur every second, and each would otherwise start a trace.</remarks>
 internal sealed class RequestSampler(double share) : Sampler
 {
-    /// <summary>With it a request's span begins, at the gateway, and no other span does.</summary>
+    /// <summary>Only the gateway's request span starts with this tag.</summary>
     private const string MethodTag = "http.request.method";
 
     private readonly TraceIdRatioBasedSampler _requests = new(share);

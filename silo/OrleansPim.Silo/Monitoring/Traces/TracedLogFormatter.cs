@@ -9,8 +9,8 @@ namespace OrleansPim.Silo.Monitoring.Traces;
 
 /// <summary>Writes each message as one line of JSON, with the ids of the trace that it belongs to.</summary>
 /// <remarks>
-/// Thread-safe. Scopes are left out on purpose: those of the web server hold the address that was asked for, and addresses name
-/// subscribers. What our own messages hold is safe to write, see LogAlias.
+/// Thread-safe. Scopes are omitted on purpose: the web server's scopes contain request URLs, which name
+/// subscribers. The fields of our own messages are safe to log; see LogAlias.
 /// </remarks>
 internal sealed class TracedLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterName)
 {
@@ -45,7 +45,7 @@ internal sealed class TracedLogFormatter(TimeProvider time) : ConsoleFormatter(F
         textWriter.WriteLine(Encoding.UTF8.GetString(line.WrittenSpan));
     }
 
-    /// <summary>What was put into the message, each under its name, so that nobody has to take messages apart.</summary>
+    /// <summary>Writes the message's parameters as named fields, so that log consumers need not parse the text.</summary>
     private static void WriteFields<TState>(Utf8JsonWriter json, TState state)
     {
         if (state is not IReadOnlyList<KeyValuePair<string, object?>> fields)

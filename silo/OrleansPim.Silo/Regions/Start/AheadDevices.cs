@@ -5,14 +5,14 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>The devices that had seen more than was brought back: each tells it once, and an operator asks later.</summary>
-/// <remarks>Kept in the data folder, a line for each. Thread-safe; never fails: who cannot be written down is remembered until the node stops.</remarks>
+/// <summary>Records devices that have seen a newer state than was restored. A device reveals this only once, and operators query it later.</summary>
+/// <remarks>Stored in the data folder, one line per device. Thread-safe. File errors are only logged, and the entry stays in memory.</remarks>
 internal sealed partial class AheadDevices(NodeOptions options, TimeProvider time, ILogger<AheadDevices> logger) : IAsyncDisposable
 {
-    /// <summary>No more are remembered: a report of more than these is read by nobody.</summary>
+    /// <summary>The maximum number of recorded subscribers. A longer report would be of no use.</summary>
     private const int MaximumCount = 100_000;
 
-    /// <summary>What is older was seen to, or never will be.</summary>
+    /// <summary>Older entries are ignored on loading, as no longer relevant.</summary>
     private static readonly TimeSpan MaximumAge = TimeSpan.FromDays(90);
 
     private readonly Lock _turn = new();
@@ -29,7 +29,7 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
             return Load().TryGetValue(subscriber, out var devices) ? devices : [];
     }
 
-    /// <summary>Remembers one; a device comes once for each of its collections, and the furthest counts.</summary>
+    /// <summary>Records a device. It is reported once per collection, and the highest sequence is kept.</summary>
     public void Note(SubscriberId subscriber, DeviceId? device, long seen, long common)
     {
         var one = new AheadDevice(subscriber.Value, device?.Value ?? string.Empty, seen, common, time.GetUtcNow());
@@ -127,10 +127,10 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
     private partial void LogNotRead(string path, Exception exception);
 }
 
-/// <summary>A device that had seen more than was brought back.</summary>
-/// <param name="Subscriber">Whose.</param>
+/// <summary>A device that has seen a newer state than was restored.</summary>
+/// <param name="Subscriber">The subscriber's id.</param>
 /// <param name="Device">Its id; empty if that is not known.</param>
 /// <param name="Seen">The newest change that it had seen.</param>
-/// <param name="Common">The newest of those changes that is there.</param>
-/// <param name="At">When it came.</param>
+/// <param name="Common">The newest of those changes that the ledger still has.</param>
+/// <param name="At">When it was detected.</param>
 internal sealed record AheadDevice(string Subscriber, string Device, long Seen, long Common, DateTimeOffset At);

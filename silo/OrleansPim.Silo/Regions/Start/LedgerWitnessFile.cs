@@ -8,15 +8,15 @@ using OrleansPim.Grains.Subscribers;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>Keeps how far ledgers were seen in a file of fixed length in the data folder, beside the regions and not in them.</summary>
+/// <summary>Stores each ledger's high-water mark for rollback detection, in a fixed-size file in the data folder, outside the regions.</summary>
 /// <remarks>
-/// A hash table mapped into memory: a note costs no system call and survives the process at once, the machine a little later. Each slot
-/// carries a checksum, so that half a slot is none. A slot that is lost or overwritten proves nothing and holds nobody. As long as it is open
-/// no other node can open it, and so none can run on the same data folder. Thread-safe.
+/// A memory-mapped hash table: an update needs no system call, and survives a process crash at once and a power loss after write-back. Each slot
+/// has a checksum, so a torn slot counts as empty. A lost or overwritten slot puts no subscriber on hold. The file is opened exclusively,
+/// so two nodes cannot run on the same data folder. Thread-safe.
 /// </remarks>
 internal sealed class LedgerWitnessFile : ILedgerWitness, IDisposable
 {
-    /// <summary>How many subscribers are remembered; beyond that the ones that were noted later take their places.</summary>
+    /// <summary>The capacity in subscribers. Beyond it, new entries replace older ones.</summary>
     public const int Slots = 131_072;
 
     private const int SlotLength = 48;
@@ -34,7 +34,7 @@ internal sealed class LedgerWitnessFile : ILedgerWitness, IDisposable
 
     /// <summary>Opens the file, or makes it.</summary>
     /// <param name="path">The file; its folder must exist.</param>
-    /// <param name="ahead">Remembers devices that had seen more than there is.</param>
+    /// <param name="ahead">Records devices that are ahead of their ledger.</param>
     /// <exception cref="IOException">It cannot be opened, or another node has it open.</exception>
     public LedgerWitnessFile(string path, AheadDevices? ahead = null)
     {
@@ -76,7 +76,7 @@ internal sealed class LedgerWitnessFile : ILedgerWitness, IDisposable
             var slot = _slot;
             var (place, isOwn) = FindPlace(key, slot);
 
-            // Two activations may note in another order than they committed.
+            // Two activations may report their commits out of order.
             if (isOwn && Read(slot) is var known && known.Epoch == sighting.Epoch && known.Sequence >= sighting.Sequence)
                 return;
 
@@ -92,7 +92,7 @@ internal sealed class LedgerWitnessFile : ILedgerWitness, IDisposable
         _file.Dispose();
     }
 
-    // A hole in a mapped file is filled when it is touched, and on a full disk that ends the process: so nothing is left to be filled later.
+    // Allocates the whole file now: touching a hole in a mapped file on a full disk would crash the process.
     private static void Fill(SafeFileHandle file)
     {
         var length = RandomAccess.GetLength(file);
@@ -100,7 +100,7 @@ internal sealed class LedgerWitnessFile : ILedgerWitness, IDisposable
             RandomAccess.Write(file, new byte[((long)Slots * SlotLength) - length], length);
     }
 
-    // The subscriber's own slot, which is then in memory, else a free one, else the first.
+    // Returns the subscriber's own slot, which is left in the buffer; otherwise a free slot; otherwise the first one probed.
     private (long Place, bool IsOwn) FindPlace(ReadOnlySpan<byte> key, byte[] slot)
     {
         long? free = null;

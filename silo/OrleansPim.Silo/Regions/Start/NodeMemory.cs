@@ -4,7 +4,7 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>What a node remembers of its first start, so that missing data is never taken for a fresh machine.</summary>
+/// <summary>The record of a node's first start, which keeps lost data from being mistaken for a new installation.</summary>
 /// <param name="Format">The version of this file's format: <see cref="CurrentFormat"/>.</param>
 /// <param name="Regions">The names of the regions that were formed, in order.</param>
 /// <param name="FormedAt">When the first start had formed them all.</param>
@@ -27,9 +27,9 @@ internal sealed class NodeMemoryFile(string dataPath)
     /// <summary>The file's full path.</summary>
     public string Path { get; } = System.IO.Path.GetFullPath(System.IO.Path.Combine(dataPath, "node.json"));
 
-    /// <summary>Reads the memory.</summary>
-    /// <returns>The memory; <see langword="null"/> if there is no file.</returns>
-    /// <exception cref="StartRefusedException">The file is there but cannot be understood: unreadable is not absent.</exception>
+    /// <summary>Reads the record.</summary>
+    /// <returns>The record; <see langword="null"/> if there is no file.</returns>
+    /// <exception cref="StartRefusedException">The file exists but is invalid, which must not be treated as absent.</exception>
     public NodeMemory? Read()
     {
         if (!File.Exists(Path))
@@ -45,7 +45,7 @@ internal sealed class NodeMemoryFile(string dataPath)
         }
     }
 
-    /// <summary>Replaces the memory, atomically and durably: a crash leaves the old file or the new one.</summary>
+    /// <summary>Replaces the record atomically and durably: a crash leaves the old file or the new one.</summary>
     public void Write(NodeMemory memory)
     {
         Directory.CreateDirectory(dataPath);

@@ -8,15 +8,15 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>Notes down in the data folder how far the regions had come, and finds out at a start when all of them went back in time together.</summary>
+/// <summary>Saves the regions' high-water mark in the data folder, and uses it at startup to detect a rollback of all regions.</summary>
 /// <remarks>
-/// The regions find each other out, but not when older copies of all of them are put back: something apart from them has to. Then a recovery begins
-/// before anybody is answered. A process without a folder of its own notes nothing, and leaves it to others.
+/// The regions detect each other's rollbacks, unless all are replaced by older copies, so this needs a record outside them. A recovery then begins
+/// before any subscriber is served. A process without a data folder saves nothing, and relies on the other processes.
 /// </remarks>
 internal sealed partial class RegionNotes(
     RegionRecoverer recoverer, RegionSet regions, NodeOptions options, TimeProvider time, ILogger<RegionNotes> logger) : IPeriodicJob
 {
-    /// <summary>How often they are noted down: what was put back from a copy that is younger than this may go unseen.</summary>
+    /// <summary>How often the mark is saved. A rollback by less than this interval may go undetected.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
@@ -56,7 +56,7 @@ internal sealed partial class RegionNotes(
         }
     }
 
-    /// <summary>Compares, where a quorum votes; nobody may be answered before.</summary>
+    /// <summary>Compares the regions with the saved mark if a quorum votes. It must run before any subscriber is served.</summary>
     public async Task CompareAsync(CancellationToken cancellationToken)
     {
         while (!_isCompared && options.Role.HoldsLedgers() && recoverer.See() is { } now)

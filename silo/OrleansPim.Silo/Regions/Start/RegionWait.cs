@@ -3,13 +3,13 @@ using OrleansPim.Replication.Repair;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>The first thing that a process of a cluster does: wait until a quorum of regions votes. It never makes a region.</summary>
+/// <summary>A cluster member's first startup step: waits until a quorum of regions votes. It never creates a region.</summary>
 internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor supervisor, RegionNotes notes, TimeProvider time, ILogger<RegionWait> logger)
 {
-    /// <summary>The wait between two looks.</summary>
+    /// <summary>The delay between inspections.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
-    /// <summary>Waits; says what is in the way whenever that changes.</summary>
+    /// <summary>Waits for the quorum, and logs the obstacle whenever it changes.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var said = "";

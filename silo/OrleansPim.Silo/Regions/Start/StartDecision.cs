@@ -1,15 +1,15 @@
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>Decides, from what was remembered and what was found, whether a node may start, and as what.</summary>
+/// <summary>Decides from the node's first-start record and the state of the stores whether to initialize, resume or refuse to start.</summary>
 /// <param name="Action">What to do.</param>
-/// <param name="Reason">Why. What to do about a refusal is the verdict of <c>pim doctor</c>.</param>
-/// <remarks>Pure. The one mistake that must be impossible is to take lost data for a fresh machine.</remarks>
+/// <param name="Reason">The reason. For a refusal, <c>pim doctor</c> supplies the next step.</param>
+/// <remarks>Pure. It must never mistake lost data for a new installation.</remarks>
 internal sealed record StartDecision(StartAction Action, string Reason)
 {
-    /// <summary>Decides.</summary>
-    /// <param name="memory">What an earlier start left behind; <see langword="null"/> if there is no such file.</param>
+    /// <summary>Chooses the start action.</summary>
+    /// <param name="memory">The record of the first start; <see langword="null"/> if there is none.</param>
     /// <param name="regions">The configured regions, in order.</param>
-    /// <param name="findings">What was found in the place of each.</param>
+    /// <param name="findings">The state of each region's store.</param>
     public static StartDecision Decide(NodeMemory? memory, IReadOnlyList<string> regions, IReadOnlyList<StoreFinding> findings)
     {
         if (memory is not null)
@@ -53,12 +53,12 @@ internal sealed record StartDecision(StartAction Action, string Reason)
 /// <summary>What a start does with the region stores.</summary>
 internal enum StartAction
 {
-    /// <summary>Create the stores and their configuration: nothing was ever acknowledged here. Also finishes a first start that broke off.</summary>
+    /// <summary>Create the stores and their configuration: no write was ever acknowledged. This also completes an interrupted first start.</summary>
     Form,
 
-    /// <summary>Serve what is there; a store that is missing is remade and refilled from the others.</summary>
+    /// <summary>Serve the existing data. A missing store is recreated and rebuilt from the others.</summary>
     Resume,
 
-    /// <summary>Stop, and tell a person.</summary>
+    /// <summary>Exit with a message for the operator.</summary>
     Refuse,
 }

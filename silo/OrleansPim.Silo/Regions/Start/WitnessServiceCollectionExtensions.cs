@@ -3,7 +3,7 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>Adds what remembers apart from the regions how far subscribers were.</summary>
+/// <summary>Registers the rollback detection for ledgers, whose records are stored outside the regions.</summary>
 internal static class WitnessServiceCollectionExtensions
 {
     public static void AddWitness(this IServiceCollection services, NodeOptions options)

@@ -3,30 +3,30 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Security.Approvals;
 
-/// <summary>The orders that wait for a second person, or have one.</summary>
+/// <summary>The pending and approved requests for two-person approval.</summary>
 /// <param name="Requests">Oldest first.</param>
 internal sealed record ApprovalList(IReadOnlyList<ApprovalRequest> Requests)
 {
-    /// <summary>The most that may wait at a time.</summary>
+    /// <summary>The maximum number of unexpired requests.</summary>
     public const int MaximumCount = 200;
 
-    /// <summary>The most of one person: nobody keeps the others from asking.</summary>
+    /// <summary>The maximum per operator, so that one operator cannot fill the list.</summary>
     public const int MaximumCountOfOne = 20;
 
-    /// <summary>How long an order waits for a second person.</summary>
+    /// <summary>How long a request waits for approval.</summary>
     public static readonly TimeSpan Wait = TimeSpan.FromHours(12);
 
-    /// <summary>How long an approved order may be given again.</summary>
+    /// <summary>How long an approved action may be run.</summary>
     public static readonly TimeSpan Validity = TimeSpan.FromHours(1);
 
-    /// <summary>Nothing waits.</summary>
+    /// <summary>The empty list.</summary>
     public static ApprovalList Empty { get; } = new([]);
 
-    /// <summary>What is not over.</summary>
+    /// <summary>The requests that have not expired.</summary>
     public IReadOnlyList<ApprovalRequest> At(DateTimeOffset now) => [.. Requests.Where(one => now < one.EndsAt)];
 
-    /// <summary>Asks for a second person, unless the same was asked already.</summary>
-    /// <exception cref="InvalidException">Too many wait.</exception>
+    /// <summary>Adds a request, unless an identical one exists.</summary>
+    /// <exception cref="InvalidException">There are too many requests.</exception>
     public ApprovalList Ask(ApprovalRequest request)
     {
         var current = At(request.At);
@@ -41,8 +41,8 @@ internal sealed record ApprovalList(IReadOnlyList<ApprovalRequest> Requests)
         return new ApprovalList([.. current, request with { Other = other?.Id }]);
     }
 
-    /// <summary>Approves one.</summary>
-    /// <returns>The list; this one if this person can add nothing to it; <see langword="null"/> if there is none that this person may approve.</returns>
+    /// <summary>Approves a request.</summary>
+    /// <returns>The new list; this list if the approval changes nothing; <see langword="null"/> if the request is unknown or the approver's own.</returns>
     public ApprovalList? Approve(string id, string by, DateTimeOffset now)
     {
         if (At(now).FirstOrDefault(one => one.Id == id) is not { } request || OperatorName.IsSamePerson(request.By, by))

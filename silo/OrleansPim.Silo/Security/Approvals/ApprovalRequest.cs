@@ -4,42 +4,42 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Security.Approvals;
 
-/// <summary>An order that waits for a second person, or has one.</summary>
-/// <param name="Id">What people call it.</param>
-/// <param name="By">Who gave the order.</param>
-/// <param name="What">What will happen, in words.</param>
+/// <summary>A pending or approved request for two-person approval of an admin action.</summary>
+/// <param name="Id">The short id by which operators refer to it.</param>
+/// <param name="By">The operator who requested the action.</param>
+/// <param name="What">The description of the action.</param>
 /// <param name="Whom">The only subscriber for whom it may be done; <see langword="null"/> if it concerns none, or a list of them.</param>
 /// <param name="Why">The reason that was given.</param>
 /// <param name="At">When it was asked for.</param>
-/// <param name="EndsAt">From when on it is worthless.</param>
+/// <param name="EndsAt">When it expires.</param>
 internal sealed record ApprovalRequest(
     string Id, string By, string What, string? Whom, string? Why, DateTimeOffset At, DateTimeOffset EndsAt)
 {
     /// <summary>The owner who approved it; <see langword="null"/> as long as it waits.</summary>
     public string? ApprovedBy { get; init; }
 
-    /// <summary>The first of two owners who have to approve it, where nobody knows who gave the order.</summary>
+    /// <summary>The first of the two approvers that an action with the anonymous node token needs.</summary>
     public string? FirstApprovedBy { get; init; }
 
-    /// <summary>The list of subscribers for whom alone it may be done; <see langword="null"/> if it is for no list.</summary>
+    /// <summary>The only subscribers that the approval covers; <see langword="null"/> if the action has no list.</summary>
     public ApprovedList? List { get; init; }
 
-    /// <summary>The same order of the same person that was approved, but for others; <see langword="null"/> if there is none.</summary>
+    /// <summary>The id of this operator's approved request for the same action on other subscribers; <see langword="null"/> if there is none.</summary>
     public string? Other { get; init; }
 
-    /// <summary>Whether it was given with the node's own token: whoever approves it may have that too, so two have to.</summary>
+    /// <summary>Whether the action used the node's own token. It then needs two approvers, because one of them could be the requester.</summary>
     [JsonIgnore]
     public bool NeedsTwoOthers => By == OperatorName.OfNodeToken;
 
-    /// <summary>Whether it is for this order of this person.</summary>
+    /// <summary>Whether it matches this operator, action and subscribers.</summary>
     public bool IsFor(string by, string what, string? whom, ListDigest? list) => By == by && What == what && Whom == whom && List?.Digest == list;
 }
 
-/// <summary>The list of subscribers for whom, and for nobody else, an order may be done once it is approved.</summary>
-/// <param name="Digest">How many they are, and what tells this list from every other.</param>
-/// <param name="Some">The first few of the request that asked.</param>
+/// <summary>Identifies the exact list of subscribers that an approval covers.</summary>
+/// <param name="Digest">The list's length and hash.</param>
+/// <param name="Some">The first few subscribers of the HTTP request that asked for approval.</param>
 internal sealed record ApprovedList(ListDigest Digest, IReadOnlyList<string> Some)
 {
-    /// <summary>How many are kept here by name. All of them are in the trail, with the requests that asked.</summary>
+    /// <summary>The number of ids stored here. The audit log has all of them, in the entries that asked for approval.</summary>
     public const int ShownCount = 3;
 }

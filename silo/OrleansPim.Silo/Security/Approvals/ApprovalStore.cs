@@ -6,41 +6,41 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Security.Approvals;
 
-/// <summary>Asks for a second person where an order hurts many or cannot be undone, as soon as there are two owners.</summary>
+/// <summary>Enforces two-person approval for actions that affect many subscribers or cannot be undone, once there are two owners.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class ApprovalStore(DocumentPool documents, OperatorStore operators, IIdSource ids, TimeProvider time)
 {
     private readonly SharedDocument<ApprovalList> _document = new(documents, "trust/approvals", ApprovalList.Empty);
 
-    /// <summary>Lets an order pass, or asks for a second person.</summary>
-    /// <param name="order">The order.</param>
+    /// <summary>Allows an action, or requests its approval.</summary>
+    /// <param name="order">The admin action.</param>
     /// <param name="whom">The only subscriber for whom it may be done; <see langword="null"/> if it concerns none, or a list of them.</param>
     /// <param name="list">The list; <see langword="null"/> if it is for no list.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns><see langword="null"/> if it may be done now; otherwise what waits for a second person.</returns>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <returns><see langword="null"/> if the action may run now; otherwise the pending request.</returns>
+    /// <exception cref="ReplicationException">The approvals cannot be read or written now.</exception>
     public async Task<ApprovalRequest?> AskAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
         (await operators.GetAsync(cancellationToken)).AsksForTwo(time.GetUtcNow()) ? await FindAsync(order, whom, list, cancellationToken) : null;
 
-    /// <summary>The same for who has helped as many as one person may: a single owner is enough to approve that, unless it is this one.</summary>
+    /// <summary>The same for an operator who has reached the hourly account limit. It applies as soon as one other person is an owner.</summary>
     /// <inheritdoc cref="AskAsync"/>
     public async Task<ApprovalRequest?> AskForMoreAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
         (await operators.GetAsync(cancellationToken)).HasApprover(order.By, time.GetUtcNow()) ? await FindAsync(order, whom, list, cancellationToken) : null;
 
-    /// <summary>Whether an order may be done now, for whoever only reads and so cannot ask.</summary>
+    /// <summary>Whether an action may run now. For read-only processes, which cannot store a request.</summary>
     /// <inheritdoc cref="AskAsync"/>
     public async Task<bool> IsApprovedAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
         !(await operators.GetAsync(cancellationToken)).AsksForTwo(time.GetUtcNow())
         || (await ListAsync(cancellationToken)).Any(one => one.ApprovedBy is not null && one.IsFor(order.By, order.What, whom, list?.Digest));
 
-    /// <summary>What waits, and what was approved and is not over.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Lists the unexpired requests, pending and approved.</summary>
+    /// <exception cref="ReplicationException">The approvals cannot be read now.</exception>
     public async Task<IReadOnlyList<ApprovalRequest>> ListAsync(CancellationToken cancellationToken) =>
         (await _document.ReadAsync(cancellationToken)).At(time.GetUtcNow());
 
-    /// <summary>Approves an order of somebody else.</summary>
-    /// <returns>What was approved; <see langword="null"/> if nothing of this id waits for this person.</returns>
-    /// <exception cref="ReplicationException">It was not approved, or it cannot be told.</exception>
+    /// <summary>Approves another operator's action.</summary>
+    /// <returns>The request; <see langword="null"/> if it is unknown, expired or the approver's own.</returns>
+    /// <exception cref="ReplicationException">The write failed, or its outcome is unknown.</exception>
     public async Task<ApprovalRequest?> ApproveAsync(string id, string by, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();

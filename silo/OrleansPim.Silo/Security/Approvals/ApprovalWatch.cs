@@ -4,7 +4,7 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Security.Approvals;
 
-/// <summary>Tells the other owners that an order waits for one of them: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
+/// <summary>Reports pending approvals and used break-glass tokens on the status page, in <c>pim status</c>, in the log and as metrics.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed partial class ApprovalWatch : IPeriodicJob
 {
@@ -24,7 +24,7 @@ internal sealed partial class ApprovalWatch : IPeriodicJob
                 description: "Break-glass (spare) tokens that have been used and are still valid.");
     }
 
-    /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
+    /// <summary>The latest state; <see langword="null"/> before the first successful read.</summary>
     public ApprovalNotice? Notice => _notice;
 
     public TimeSpan Period => TimeSpan.FromSeconds(15);
@@ -54,11 +54,11 @@ internal sealed partial class ApprovalWatch : IPeriodicJob
     private partial void LogWaits(string id, string by, DateTimeOffset endsAt);
 }
 
-/// <summary>What people should know without asking.</summary>
-/// <param name="NeedsTwo">Whether orders that hurt many need a second owner; otherwise one person can do everything.</param>
-/// <param name="Waiting">The orders that wait for one.</param>
+/// <summary>The state of two-person approval, for status reports.</summary>
+/// <param name="NeedsTwo">Whether two-person approval is active.</param>
+/// <param name="Waiting">The pending requests.</param>
 internal sealed record ApprovalNotice(bool NeedsTwo, IReadOnlyList<ApprovalRequest> Waiting)
 {
-    /// <summary>The spare tokens that were used, and still work.</summary>
+    /// <summary>The break-glass tokens that were used and are still valid.</summary>
     public IReadOnlyList<string> OpenSpares { get; init; } = [];
 }

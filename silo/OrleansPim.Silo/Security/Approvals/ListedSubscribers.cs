@@ -4,15 +4,15 @@ using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.Security.Approvals;
 
-/// <summary>Tells whoever approves an order for whom it will be done.</summary>
-/// <remarks>Thread-safe. Each request that asks for an approval is in the trail, with the subscribers whom it names.</remarks>
+/// <summary>Finds the subscribers that an approval request covers, so that the approver can review them.</summary>
+/// <remarks>Thread-safe. The audit log has every request that asked for approval, with its subscribers.</remarks>
 internal sealed class ListedSubscribers(AuditLog trail)
 {
     // Requests come through several silos, and their clocks differ.
     private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(10);
 
-    /// <summary>Reads them.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads the subscribers of a request.</summary>
+    /// <exception cref="ReplicationException">The audit log cannot be read now.</exception>
     public async Task<ApprovalSubscribers> ReadAsync(ApprovalRequest request, CancellationToken cancellationToken)
     {
         if (request.List is not { } list)

@@ -4,20 +4,20 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>What was done to each subscriber's account, for the subscriber.</summary>
-/// <remarks>Thread-safe. An excerpt of the trail: who gave the order is told by role only.</remarks>
+/// <summary>The per-account list of admin actions, which the subscriber can read.</summary>
+/// <remarks>Thread-safe. It is an excerpt of the audit log. Subscribers see the operator's role, but not the name.</remarks>
 internal sealed class AccountAuditLog(DocumentPool documents)
 {
-    /// <summary>So many orders are kept for each subscriber: the first ones for ever, so that nobody pushes them out, and the newest.</summary>
+    /// <summary>The actions kept per subscriber: half are the newest, and half the earliest, which later actions therefore cannot push out.</summary>
     public const int MaximumCount = 200;
 
     private const int FirstCount = MaximumCount / 2;
 
-    /// <summary>For how many subscribers of one order it is written at a time.</summary>
+    /// <summary>The number of accounts that are written concurrently.</summary>
     public const int MaximumParallel = 32;
 
-    /// <summary>Notes an order down for everybody whom it concerns; one that is there already is not added again.</summary>
-    /// <exception cref="ReplicationException">For somebody it is not noted down: the same may be tried again.</exception>
+    /// <summary>Records an action for each subscriber that it affects. Idempotent.</summary>
+    /// <exception cref="ReplicationException">The write failed for some subscriber. The call may be retried.</exception>
     public async Task AddAsync(AuditRecord order, CancellationToken cancellationToken) => await Parallel.ForEachAsync(
         order.For,
         new ParallelOptions { MaxDegreeOfParallelism = MaximumParallel, CancellationToken = cancellationToken },
@@ -25,11 +25,11 @@ internal sealed class AccountAuditLog(DocumentPool documents)
             orders => orders.Any(one => one.Id == order.Id) ? orders : Add(orders, order),
             stop));
 
-    /// <summary>Makes the lists anew from the trail, where all are lost; whoever has one keeps it.</summary>
-    /// <param name="orders">All that were ever given, oldest first.</param>
-    /// <param name="cancellationToken">Stops it; it may be begun again.</param>
-    /// <returns>How many subscribers have one.</returns>
-    /// <exception cref="ReplicationException">They are not all there.</exception>
+    /// <summary>Rebuilds the lists from the audit log in a full restore. An existing list is kept.</summary>
+    /// <param name="orders">All admin actions, oldest first.</param>
+    /// <param name="cancellationToken">Cancels the rebuild, which can be repeated.</param>
+    /// <returns>The number of subscribers with a list.</returns>
+    /// <exception cref="ReplicationException">Not all lists were written.</exception>
     public async Task<int> BringBackAsync(IReadOnlyCollection<AuditRecord> orders, CancellationToken cancellationToken)
     {
         var undone = orders.Select(order => order.Undone).OfType<Guid>().ToHashSet();
@@ -47,8 +47,8 @@ internal sealed class AccountAuditLog(DocumentPool documents)
         return lists.Count;
     }
 
-    /// <summary>What was done to one account, oldest first.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads the admin actions on one account, oldest first.</summary>
+    /// <exception cref="ReplicationException">The list cannot be read now.</exception>
     public Task<IReadOnlyList<AuditRecord>> ReadAsync(string id, CancellationToken cancellationToken) => PageOf(id).ReadAsync(cancellationToken);
 
     private static IReadOnlyList<AuditRecord> Add(IReadOnlyList<AuditRecord> orders, AuditRecord order)

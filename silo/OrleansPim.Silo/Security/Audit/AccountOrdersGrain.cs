@@ -5,7 +5,7 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>Tells subscribers what operators did to their accounts, through whichever silo.</summary>
+/// <summary>Returns the admin actions on a subscriber's account. The grain key is the subscriber id.</summary>
 internal sealed class AccountOrdersGrain(AccountAuditLog accounts) : Grain, IAccountOrdersGrain
 {
     /// <inheritdoc/>

@@ -4,15 +4,15 @@ using System.Text.Json;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>One order as the trail keeps it.</summary>
+/// <summary>One entry of the hash-chained audit log.</summary>
 /// <param name="Number">Counts from 1, without gaps.</param>
-/// <param name="Text">The order as JSON, kept as it was written: a later release may know more of an order, and must find the same hash.</param>
-/// <param name="Hash">SHA-256 of the hash before, the number and the text, in hexadecimal digits.</param>
+/// <param name="Text">The action's original JSON. It is never reserialized, because a later version with more fields must compute the same hash.</param>
+/// <param name="Hash">The hexadecimal SHA-256 of the previous hash, the number and the text.</param>
 internal sealed record AuditEntry(long Number, string Text, string Hash)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
-    /// <summary>The entry of an order after another entry.</summary>
+    /// <summary>Creates the entry for an action, chained to the previous hash.</summary>
     public static AuditEntry After(string before, long number, AuditRecord order)
     {
         var text = JsonSerializer.Serialize(order, Json);
@@ -22,10 +22,10 @@ internal sealed record AuditEntry(long Number, string Text, string Hash)
     /// <summary>The same action at another place in the log.</summary>
     public AuditEntry MoveAfter(string before, long number) => new(number, Text, HashOf(before, number, Text));
 
-    /// <summary>Whether nobody changed it, or what comes before it.</summary>
+    /// <summary>Whether the entry's hash matches its content and the given previous hash.</summary>
     public bool Follows(string before) => Hash == HashOf(before, Number, Text);
 
-    /// <summary>The order; <see langword="null"/> if it was changed so that nobody can read it.</summary>
+    /// <summary>Parses the action; <see langword="null"/> if the JSON is invalid.</summary>
     public AuditRecord? Read()
     {
         try

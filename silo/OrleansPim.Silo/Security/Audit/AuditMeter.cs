@@ -3,8 +3,8 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>Counts what operators do to accounts, so that somebody is called when it becomes many.</summary>
-/// <remarks>Thread-safe. All counts are shown from the start on: one that begins with its first event hides it from a rate.</remarks>
+/// <summary>Publishes counters of admin actions, so that alerts can detect unusual activity.</summary>
+/// <remarks>Thread-safe. All counters start at zero, because a series that appears with its first event hides that event from a rate query.</remarks>
 internal sealed class AuditMeter
 {
     private long _accounts;
@@ -21,12 +21,12 @@ internal sealed class AuditMeter
             description: "Times the audit log was found to be shorter than previously seen.");
     }
 
-    /// <summary>An order does something to so many accounts.</summary>
+    /// <summary>Counts the accounts that an action affects.</summary>
     public void AddAccounts(int count) => Interlocked.Add(ref _accounts, count);
 
-    /// <summary>Somebody went beyond the limit.</summary>
+    /// <summary>Counts an action beyond an operator's hourly limit.</summary>
     public void AddBeyondLimit() => Interlocked.Increment(ref _beyondLimit);
 
-    /// <summary>The trail is shorter than it was.</summary>
+    /// <summary>Counts a detected truncation of the audit log.</summary>
     public void AddCut() => Interlocked.Increment(ref _cuts);
 }

@@ -1,10 +1,10 @@
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>Orders that follow one another: the newest ones, or a full page, which never changes again.</summary>
+/// <summary>A page of consecutive audit entries: either the current page or a full one, which is immutable.</summary>
 /// <param name="Pages">How many full pages come before.</param>
 /// <param name="First">The number of its first entry.</param>
 /// <param name="Before">The hash of the entry before that.</param>
-/// <param name="Entries">The orders.</param>
+/// <param name="Entries">The entries.</param>
 internal sealed record AuditPage(long Pages, long First, string Before, IReadOnlyList<AuditEntry> Entries)
 {
     /// <summary>The most entries of a page.</summary>
@@ -13,7 +13,7 @@ internal sealed record AuditPage(long Pages, long First, string Before, IReadOnl
     /// <summary>A page with more characters than these takes no further entry.</summary>
     public const int FullLength = 128 * 1024;
 
-    /// <summary>No order was ever given.</summary>
+    /// <summary>The page of an empty log.</summary>
     public static AuditPage Empty { get; } = new(0, 1, string.Empty, []);
 
     /// <summary>The number of the newest entry; 0 if there is none.</summary>
@@ -22,20 +22,20 @@ internal sealed record AuditPage(long Pages, long First, string Before, IReadOnl
     /// <summary>The hash of the newest entry.</summary>
     public string LastHash => Entries.Count > 0 ? Entries[^1].Hash : Before;
 
-    /// <summary>The hash of one of its entries, or of the one before; <see langword="null"/> of any other.</summary>
+    /// <summary>The hash of an entry on this page or of the entry just before it; otherwise <see langword="null"/>.</summary>
     public string? HashOf(long number) => number == First - 1 ? Before : Entries.FirstOrDefault(entry => entry.Number == number)?.Hash;
 
     /// <summary>Whether a new page has to be begun.</summary>
     public bool IsFull => Entries.Count >= MaximumCount || Entries.Sum(entry => (long)entry.Text.Length) >= FullLength;
 
-    /// <summary>Adds orders until the page is full; those that are there already are not added again.</summary>
-    /// <returns>The page, and how many of the orders are in it now.</returns>
+    /// <summary>Appends actions until the page is full, skipping those that it already has.</summary>
+    /// <returns>The new page, and how many of the actions it now contains.</returns>
     public (AuditPage Page, int Count) Add(IReadOnlyList<AuditRecord> orders)
     {
         var (page, known) = (this, Entries.Select(entry => entry.Read()?.Id).ToHashSet());
         for (var count = 0; count < orders.Count; count++)
         {
-            // What is on a full page already, because its first attempt succeeded unheard, needs no room.
+            // An earlier attempt may have succeeded without a response. Its entry counts as added even if the page is now full.
             if (!known.Add(orders[count].Id))
                 continue;
             if (page.IsFull)
@@ -49,7 +49,7 @@ internal sealed record AuditPage(long Pages, long First, string Before, IReadOnl
     /// <summary>The new page after this full one.</summary>
     public AuditPage Next() => new(Pages + 1, Last + 1, LastHash, []);
 
-    /// <summary>What is wrong with it, given what it should go on from.</summary>
+    /// <summary>Verifies the hash chain from the expected first number and previous hash, and describes each violation.</summary>
     public IEnumerable<string> Check(long first, string before)
     {
         if (First != first || Before != before)

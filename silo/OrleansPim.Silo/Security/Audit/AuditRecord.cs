@@ -5,30 +5,30 @@ using OrleansPim.Silo.Security.Roles;
 namespace OrleansPim.Silo.Security.Audit;
 
 /// <summary>An admin action as the audit log stores it. The property names are the stored format.</summary>
-/// <param name="Id">Unique, so that an order is not noted down twice.</param>
-/// <param name="At">When it was given, by the clock of the process that took it.</param>
-/// <param name="By">The person's name.</param>
-/// <param name="Role">The person's role.</param>
-/// <param name="What">What was ordered, in words.</param>
+/// <param name="Id">A unique id, which prevents duplicate entries.</param>
+/// <param name="At">The time of the request, by the clock of the process that received it.</param>
+/// <param name="By">The operator's name.</param>
+/// <param name="Role">The operator's role.</param>
+/// <param name="What">The description of the action.</param>
 /// <param name="Request">The request's method, path and query.</param>
 /// <param name="Why">The reason that was given.</param>
 /// <param name="For">The subscribers whom it concerns, as far as the request names them.</param>
 internal sealed record AuditRecord(
     Guid Id, DateTimeOffset At, string By, OperatorRole Role, string What, string Request, string? Why, IReadOnlyList<string> For)
 {
-    /// <summary>The longest reason, and the longest request that is noted down whole, in characters.</summary>
+    /// <summary>The maximum length of a reason and of a logged request line, in characters.</summary>
     public const int MaximumLength = 500;
 
-    /// <summary>A request's method, path and query, as far as they are noted down.</summary>
+    /// <summary>A request's method, path and query, truncated for the log.</summary>
     public static string LineOf(HttpRequest request) => Shorten($"{request.Method} {request.Path}{request.QueryString}");
 
-    /// <summary>The beginning of a text that may be much too long.</summary>
+    /// <summary>Truncates a text to the maximum length.</summary>
     public static string Shorten(string text) => text[..Math.Min(text.Length, MaximumLength)];
 
-    /// <summary>Whether those subscribers are told.</summary>
+    /// <summary>Whether the action is shown to the affected subscribers.</summary>
     public bool IsTold { get; init; }
 
-    /// <summary>Whether they read the reason as well: whoever gave it knew that.</summary>
+    /// <summary>Whether they also see the reason. Set only if the operator knew that when entering it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReasonTold { get; init; }
 
@@ -48,16 +48,16 @@ internal sealed record AuditRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AccountSnapshot? Before { get; init; }
 
-    /// <summary>Whether it hurts if it is done to many.</summary>
+    /// <summary>Whether the action would be harmful if applied to many accounts.</summary>
     public bool HurtsMany { get; init; }
 
-    /// <summary>The approval that was asked for instead of doing it; <see langword="null"/> if it was done.</summary>
+    /// <summary>The id of the approval that was requested instead of running the action; <see langword="null"/> if none was.</summary>
     public string? Approval { get; init; }
 
-    /// <summary>The order that was noted down before and not done, because this was asked for instead; <see langword="null"/> if this asks for nothing.</summary>
+    /// <summary>The id of a logged action that did not run, because it needed approval or was refused; otherwise <see langword="null"/>.</summary>
     public Guid? Undone { get; init; }
 
-    /// <summary>Whether it was noted down on the quorum only after it was done, because no quorum answered.</summary>
+    /// <summary>Whether the entry reached the quorum only after the action ran, because no quorum was available.</summary>
     public bool IsLate { get; init; }
 }
 

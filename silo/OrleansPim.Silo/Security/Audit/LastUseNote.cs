@@ -6,11 +6,11 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>Notes down when a revoked device was used last: nothing else tells of it any more, and somebody may have made it to copy an account.</summary>
+/// <summary>Logs when a revoked device was last used. No other record of that remains, and the device may have been added to copy the account.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class LastUseNote(AuditWriter notes, IIdSource ids, TimeProvider time)
 {
-    /// <summary>Notes it down for the subscriber and for operators, also if whoever revoked the device does not wait for it.</summary>
+    /// <summary>Writes the audit entry, which the subscriber also sees. Aborting the request does not cancel the write.</summary>
     public Task AddAsync(HttpContext http, SubscriberId subscriber, DeviceId device, DateTimeOffset at)
     {
         var caller = Caller.Of(http);

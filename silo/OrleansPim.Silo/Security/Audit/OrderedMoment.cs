@@ -5,11 +5,11 @@ using OrleansPim.Vault.Reading;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>The moment to which an operator orders somebody back, as it was typed.</summary>
+/// <summary>Parses the point in time that an operator specifies for a restore.</summary>
 internal static class OrderedMoment
 {
     /// <summary>Reads a time that an operator typed.</summary>
-    /// <exception cref="InvalidException">It is none, or has not come yet.</exception>
+    /// <exception cref="InvalidException">The text is not a time, or the time is in the future.</exception>
     public static DateTimeOffset ReadTime(string text, TimeProvider clock)
     {
         var time = RestoreTime.Read(text)
@@ -18,7 +18,7 @@ internal static class OrderedMoment
         return RestoreTime.Refuse(time, clock.GetUtcNow()) is { } refusal ? throw new InvalidException(InvalidReason.Limit, refusal) : time;
     }
 
-    /// <summary>What an operator means by a sequence, a time or nothing.</summary>
+    /// <summary>Parses a sequence or a time. An empty text means the latest state.</summary>
     public static HistoryMoment Read(string? to, TimeProvider clock)
     {
         if (string.IsNullOrEmpty(to))
@@ -28,7 +28,7 @@ internal static class OrderedMoment
             : new HistoryMoment(null, ReadTime(to, clock));
     }
 
-    /// <summary>A restore from the vault to that moment, in words.</summary>
+    /// <summary>Describes a restore from the vault for the audit log.</summary>
     public static string DescribeVaultRestore(string? to, bool onlyMissing, bool fromFork)
     {
         var when = string.IsNullOrEmpty(to) ? "last" : $"at {to}";

@@ -3,7 +3,7 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>Orders that could not be noted down on the quorum, in a file of this process until they can.</summary>
+/// <summary>A local file that queues audit records while no quorum is available.</summary>
 /// <param name="path">The file; <see langword="null"/> if the process has no folder of its own.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class WaitingOrders(string? path)
@@ -13,9 +13,9 @@ internal sealed class WaitingOrders(string? path)
     private readonly Lock _gate = new();
     private readonly LineFile? _file = path is null ? null : new LineFile(path);
 
-    /// <summary>Adds one; it is on the disk when this returns.</summary>
-    /// <exception cref="IOException">It is not.</exception>
-    /// <exception cref="UnauthorizedAccessException">It is not.</exception>
+    /// <summary>Appends a record durably.</summary>
+    /// <exception cref="IOException">The record could not be saved.</exception>
+    /// <exception cref="UnauthorizedAccessException">The file is not writable.</exception>
     public void Add(AuditRecord order)
     {
         if (_file is null)
@@ -24,10 +24,10 @@ internal sealed class WaitingOrders(string? path)
             _file.Append([JsonSerializer.Serialize(order, Json)]);
     }
 
-    /// <summary>All of them, oldest first. Half a line is what was cut off with the process: its order was never done.</summary>
+    /// <summary>Reads all records, oldest first. A line cut off by a crash is skipped, because its action never ran.</summary>
     public IReadOnlyList<AuditRecord> Read() => [.. (_file?.Read() ?? []).Select(Find).OfType<AuditRecord>()];
 
-    /// <summary>Removes the file if everything in it is noted down on the quorum now; otherwise the next time does.</summary>
+    /// <summary>Deletes the file if all its records have reached the quorum. Otherwise a later call deletes it.</summary>
     public void Remove(IReadOnlyList<AuditRecord> noted)
     {
         lock (_gate)

@@ -8,7 +8,7 @@ namespace OrleansPim.Silo.Security.Roles;
 
 /// <summary>The node's own token.</summary>
 /// <param name="token">The token, in clear text.</param>
-/// <remarks>Hashes are compared, so that the time it takes tells nothing about the token, not even its length.</remarks>
+/// <remarks>Hashes are compared, so that timing reveals nothing about the token, not even its length.</remarks>
 internal sealed class BearerToken(string token)
 {
     private const string Scheme = "Bearer ";
@@ -19,7 +19,7 @@ internal sealed class BearerToken(string token)
     private string? Path { get; init; }
 
     /// <summary>The token's hash, which is as secret as the token.</summary>
-    /// <remarks>The file is read each time, since another process may share the folder and have renewed it. Without the file the last token holds: it is for emergencies.</remarks>
+    /// <remarks>Rereads the file, as another process may have renewed the token. If that fails, the last token stays valid for emergencies.</remarks>
     public byte[] Present
     {
         get
@@ -35,7 +35,7 @@ internal sealed class BearerToken(string token)
         }
     }
 
-    /// <summary>The token in a file, whatever that holds from now on; makes the file if there is none.</summary>
+    /// <summary>Returns a token that follows the contents of a file. Creates the file if it is missing.</summary>
     public static BearerToken InFile(string path) => new(SecretFile.ReadOrCreate(path)) { Path = path };
 
     /// <summary>The bearer token that a request carries; <see langword="null"/> if it carries none.</summary>
@@ -49,7 +49,7 @@ internal sealed class BearerToken(string token)
     public bool Is(string other) => CryptographicOperations.FixedTimeEquals(Hash(other), Present);
 
     /// <summary>Puts a new token into its file.</summary>
-    /// <returns><see langword="false"/> if it is in the settings, and stays.</returns>
+    /// <returns><see langword="false"/> if the token comes from the settings, and so cannot be renewed.</returns>
     public bool TryRenew()
     {
         if (Path is null)

@@ -6,12 +6,12 @@ using OrleansPim.Silo.Security.SignIn;
 
 namespace OrleansPim.Silo.Security.Roles;
 
-/// <summary>Lets a request to the administration pass if its token has the role that the route asks for.</summary>
+/// <summary>The admin API's authentication and authorization middleware: admits a request whose token has the route's required role.</summary>
 /// <param name="node">The node's own token, which is an owner's and works without the regions.</param>
-/// <param name="operators">Everybody else who has a token from here.</param>
-/// <param name="company">Whoever has one from the company's identity provider.</param>
-/// <param name="attempts">Keeps who wants more than they may.</param>
-/// <param name="logger">Hears of them as well.</param>
+/// <param name="operators">Verifies named operator tokens.</param>
+/// <param name="company">Verifies SSO tokens.</param>
+/// <param name="attempts">Records denied requests in the audit log.</param>
+/// <param name="logger">Logs denied requests and verification failures.</param>
 internal sealed partial class OperatorGate(
     BearerToken node, OperatorStore operators, SingleSignOn company, RefusedAttempts attempts, ILogger<OperatorGate> logger)
 {
@@ -79,7 +79,7 @@ internal sealed partial class OperatorGate(
         await next(context);
     }
 
-    // A route that declares nothing is nobody's but an owner's. Without a route, the answer is only 404, 405 or 415.
+    // A route that declares no role requires an owner. Without a route, the response can only be 404, 405 or 415.
     private static NeededRole FindNeed(Endpoint? endpoint) => endpoint is RouteEndpoint
         ? endpoint.Metadata.GetMetadata<NeededRole>() ?? new NeededRole(OperatorRole.Owner)
         : new NeededRole(OperatorRole.Viewer) { AdmitsPrograms = true };
@@ -125,7 +125,7 @@ internal sealed partial class OperatorGate(
             }
             catch (ReplicationException exception)
             {
-                // Repairs are needed just when the regions do not answer; the next request tries again.
+                // The caller is admitted anyway, because repairs are needed exactly when the regions are down. The next request tries again.
                 LogNotRemembered(name, exception.Message);
             }
         }

@@ -2,16 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace OrleansPim.Silo.Security.Roles;
 
-/// <summary>What a person may be called in the administration.</summary>
+/// <summary>The rules for operator names.</summary>
 internal static partial class OperatorName
 {
     /// <summary>The longest name, in characters.</summary>
     public const int MaximumLength = 64;
 
-    /// <summary>Who carries the node's own token: an owner, whoever it is.</summary>
+    /// <summary>The reserved name of any caller with the node's own token, which has the owner role.</summary>
     public const string OfNodeToken = "admin.token";
 
-    /// <summary>Whether somebody may be called this.</summary>
+    /// <summary>Whether an operator may have this name.</summary>
     public static bool IsValid(string name) => name != OfNodeToken && Pattern().IsMatch(name);
 
     /// <summary>Whether two names are taken for one person: the same name, or one without the other's domain, as in <c>ann</c> and <c>ann@company.example</c>.</summary>

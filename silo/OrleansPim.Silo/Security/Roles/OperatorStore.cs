@@ -7,51 +7,51 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Silo.Security.Roles;
 
-/// <summary>Who may use the administration: read from the quorum, so that every silo and gateway sees a revocation within seconds.</summary>
-/// <remarks>Thread-safe. The list is read only when somebody comes with a token: an idle deployment asks for nothing.</remarks>
+/// <summary>Stores the operators and their token hashes on the quorum, so that every silo and gateway sees a revocation within seconds.</summary>
+/// <remarks>Thread-safe. The list is read on demand and cached briefly.</remarks>
 internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
 {
-    /// <summary>How long the list that was read last is taken for the present one.</summary>
+    /// <summary>How long the cached list is used without reading it again.</summary>
     public static readonly TimeSpan Freshness = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long the list that was read last still opens doors while no quorum answers: repairs are needed just then.</summary>
+    /// <summary>How long the cached list still grants access without a quorum, which is exactly when repairs are needed.</summary>
     public static readonly TimeSpan Emergency = TimeSpan.FromHours(1);
 
-    /// <summary>How long a reading may take before the list that was read last has to do.</summary>
+    /// <summary>The read timeout, after which the cached list is used.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>How every token begins; anything else is refused without asking the regions.</summary>
+    /// <summary>The prefix of every token. Other tokens are rejected without reading the regions.</summary>
     public const string TokenPrefix = "pim-";
 
     private readonly SharedDocument<OperatorList> _document = ListIn(documents);
     private readonly AsyncLock _turn = new();
     private volatile Reading? _last;
 
-    /// <summary>The list itself, for those who keep it elsewhere and bring it back.</summary>
+    /// <summary>The underlying document, for backup and restore.</summary>
     public static SharedDocument<OperatorList> ListIn(DocumentPool documents) => new(documents, "trust/operators", OperatorList.Empty);
 
-    /// <summary>Finds out whose token this is.</summary>
-    /// <returns>The person; <see langword="null"/> if the token opens nothing.</returns>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Authenticates a token.</summary>
+    /// <returns>The caller; <see langword="null"/> if the token is unknown, expired or revoked.</returns>
+    /// <exception cref="ReplicationException">The list cannot be read now.</exception>
     public async Task<Caller?> FindAsync(string token, CancellationToken cancellationToken)
     {
         if (await FindEntryAsync(token, cancellationToken) is not { } entry || !entry.IsValid(time.GetUtcNow()))
             return null;
 
-        // Everybody is told before it does anything.
+        // The first use of a break-glass token is recorded before the token takes effect, so that it is always reported.
         if (entry is { IsSpare: true, OpenedAt: null })
             await ChangeAsync(list => list.Open(entry.Name, time.GetUtcNow()), cancellationToken);
         return new Caller(entry.Name, entry.MayActAs) { IsSpare = entry.IsSpare, Share = entry.Share };
     }
 
-    /// <summary>Finds out whose token this was, if it opens nothing any more.</summary>
-    /// <returns>The person; <see langword="null"/> if it was nobody's, or still opens something.</returns>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Finds the operator of an expired or revoked token.</summary>
+    /// <returns>The entry; <see langword="null"/> if the token is unknown or still valid.</returns>
+    /// <exception cref="ReplicationException">The list cannot be read now.</exception>
     public async Task<OperatorEntry?> FindFormerAsync(string token, CancellationToken cancellationToken) =>
         await FindEntryAsync(token, cancellationToken) is { } entry && !entry.IsValid(time.GetUtcNow()) ? entry : null;
 
-    /// <summary>All of them, as they are at most <see cref="Freshness"/> ago; older while no quorum answers.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Returns the list, which is at most <see cref="Freshness"/> old unless no quorum is available.</summary>
+    /// <exception cref="ReplicationException">The list cannot be read now.</exception>
     public async Task<OperatorList> GetAsync(CancellationToken cancellationToken)
     {
         if (_last is { } last && time.GetElapsedTime(last.At) < Freshness)
@@ -67,19 +67,19 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
         }
     }
 
-    /// <summary>Names somebody.</summary>
-    /// <returns>The token, which nobody can read again; <see langword="null"/> if the name is taken.</returns>
-    /// <exception cref="ReplicationException">Nothing was done, or it cannot be told.</exception>
+    /// <summary>Adds an operator.</summary>
+    /// <returns>The token, of which only the hash is stored; <see langword="null"/> if the name is taken.</returns>
+    /// <exception cref="ReplicationException">The write failed, or its outcome is unknown.</exception>
     public Task<string?> AddAsync(string name, OperatorRole role, string by, TimeSpan validity, CancellationToken cancellationToken) =>
         AddAsync(now => new OperatorEntry(name, role, string.Empty, now, by, now + validity), isApproved: true, cancellationToken);
 
-    /// <summary>Names somebody, unless that <see cref="OperatorList.NeedsApproval"/> by now. So simultaneous requests cannot all pass.</summary>
+    /// <summary>Adds an operator, and rechecks <see cref="OperatorList.NeedsApproval"/> atomically, so concurrent requests cannot bypass it.</summary>
     /// <inheritdoc cref="AddAsync(string, OperatorRole, string, TimeSpan, CancellationToken)"/>
     /// <exception cref="InvalidException">It needs approval.</exception>
     public Task<string?> AddUnapprovedAsync(string name, OperatorRole role, string by, TimeSpan validity, CancellationToken cancellationToken) =>
         AddAsync(now => new OperatorEntry(name, role, string.Empty, now, by, now + validity), isApproved: false, cancellationToken);
 
-    /// <summary>Makes a spare token, which belongs to nobody and works until it is revoked: an envelope is opened years later, and just when nobody can make another.</summary>
+    /// <summary>Creates a break-glass token. It never expires, because it may be needed years later, when no owner can create another.</summary>
     /// <inheritdoc cref="AddAsync(string, OperatorRole, string, TimeSpan, CancellationToken)"/>
     public Task<string?> AddSpareAsync(string name, string by, CancellationToken cancellationToken) =>
         AddAsync(
@@ -87,8 +87,8 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
             isApproved: true,
             cancellationToken);
 
-    /// <summary>Remembers an owner who came by the company's sign-in, so that grave orders need two people once there are two.</summary>
-    /// <exception cref="ReplicationException">It cannot be remembered now.</exception>
+    /// <summary>Records an owner who signed in through SSO, so that this owner counts toward enabling two-person approval.</summary>
+    /// <exception cref="ReplicationException">The list cannot be read or written now.</exception>
     public async Task RememberAsync(string owner, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
@@ -97,17 +97,17 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
             await ChangeAsync(list => list.Remember(owner, now), cancellationToken);
     }
 
-    /// <summary>Sets the share of a program.</summary>
+    /// <summary>Sets a program's share: the number of accounts that it may lock out in 24 hours.</summary>
     /// <returns><see langword="false"/> if no program of that name has a valid token.</returns>
-    /// <exception cref="ReplicationException">Nothing was done, or it cannot be told.</exception>
+    /// <exception cref="ReplicationException">The write failed, or its outcome is unknown.</exception>
     /// <exception cref="InvalidException">It would raise the share without approval, because the token or its share has just changed.</exception>
     public async Task<bool> GrantAsync(string name, int share, bool isApproved, CancellationToken cancellationToken) => await ChangeAsync(
         list => isApproved || share <= list.ShareOf(name, time.GetUtcNow()) ? list.Grant(name, share, time.GetUtcNow()) : throw Unapproved(),
         cancellationToken) is not null;
 
-    /// <summary>Makes somebody's token worthless, and keeps an owner out who comes by the company's sign-in.</summary>
-    /// <returns><see langword="false"/> if there is nobody of that name.</returns>
-    /// <exception cref="ReplicationException">Nothing was done, or it cannot be told.</exception>
+    /// <summary>Revokes an operator's token, and blocks an owner who signs in through SSO.</summary>
+    /// <returns><see langword="false"/> if there is no operator of that name.</returns>
+    /// <exception cref="ReplicationException">The write failed, or its outcome is unknown.</exception>
     public async Task<bool> RevokeAsync(string name, CancellationToken cancellationToken) =>
         await ChangeAsync(list => list.Revoke(name, time.GetUtcNow()), cancellationToken) is not null;
 
@@ -139,7 +139,7 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     {
         var list = await _document.ChangeAsync(change, cancellationToken);
 
-        // The next request reads it anew, whichever change was last.
+        // The cache is cleared rather than updated, because concurrent changes may finish out of order.
         _last = null;
         return list;
     }

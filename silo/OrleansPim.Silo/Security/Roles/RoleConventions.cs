@@ -3,7 +3,7 @@ namespace OrleansPim.Silo.Security.Roles;
 /// <summary>Declares who may use a route.</summary>
 internal static class RoleConventions
 {
-    /// <summary>Lets only people with this role or a higher one use the route.</summary>
+    /// <summary>Restricts the route to operators with this role or a higher one.</summary>
     public static TBuilder Needs<TBuilder>(this TBuilder route, OperatorRole role)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new NeededRole(role));
 

@@ -6,20 +6,20 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Security.SignIn;
 
-/// <summary>Reads the tokens that the company's identity provider gives to people (OpenID Connect).</summary>
-/// <remarks>Thread-safe. The provider is asked for its keys only, and not again while they are known: a provider that is down keeps nobody out whom it has signed in.</remarks>
+/// <summary>Validates operators' SSO tokens (OpenID Connect).</summary>
+/// <remarks>Thread-safe. Only the provider's signing keys are fetched, and they are cached, so issued tokens keep working while it is down.</remarks>
 internal sealed class SingleSignOn(IOptions<OpenIdOptions> options, TimeProvider time)
 {
     private readonly OpenIdOptions _options = options.Value;
     private readonly BearerTokens? _tokens = options.Value is { IsOn: true } set ? new BearerTokens(set.Issuer!, set.Audience, "Your SSO token", time) : null;
 
-    /// <summary>Whether there is one.</summary>
+    /// <summary>Whether SSO is configured.</summary>
     public bool IsOn => _options.IsOn;
 
-    /// <summary>Whether a text has the form of such a token, three parts that begin with a JSON object; named tokens never have it.</summary>
+    /// <summary>Whether a token looks like a JWT. Named operator tokens never do.</summary>
     public static bool HasForm(string token) => token.StartsWith("eyJ", StringComparison.Ordinal) && token.AsSpan().Count('.') == 2;
 
-    /// <summary>Finds out who sent a request.</summary>
+    /// <summary>Authenticates a request.</summary>
     /// <exception cref="SignInUnavailableException">The provider's keys are not known, and it does not answer.</exception>
     public async Task<SignInFinding> FindAsync(HttpContext http)
     {
@@ -37,7 +37,7 @@ internal sealed class SingleSignOn(IOptions<OpenIdOptions> options, TimeProvider
                 $"The claim {_options.NameClaim} of your SSO token is not a valid operator name: "
                 + $"1 to {OperatorName.MaximumLength} characters from a-z 0-9 . _ @ -.");
 
-        // Whole values only: a "project owner" of something else is no owner here.
+        // Only exact values match: a role such as "project owner" does not grant the owner role.
         var roles = person.FindAll(_options.RoleClaim).Select(claim => NeededRole.Find(claim.Value)).OfType<OperatorRole>()
             .Intersect(NeededRole.OfPeople).ToList();
         return roles.Count > 0
@@ -48,21 +48,21 @@ internal sealed class SingleSignOn(IOptions<OpenIdOptions> options, TimeProvider
     }
 }
 
-/// <summary>What a token of the company's sign-in says.</summary>
-/// <param name="Name">Who it is; <see langword="null"/> if the token proves nothing.</param>
-/// <param name="Role">What the person may do; <see langword="null"/> if nothing.</param>
-/// <param name="Trouble">What is wrong, for the person.</param>
+/// <summary>The result of authenticating an admin token.</summary>
+/// <param name="Name">The operator's name; <see langword="null"/> if the token is invalid.</param>
+/// <param name="Role">The operator's role; <see langword="null"/> if there is none.</param>
+/// <param name="Trouble">The error message for the caller.</param>
 internal sealed record SignInFinding(string? Name, OperatorRole? Role, string Trouble = "")
 {
     /// <inheritdoc cref="Caller.Share"/>
     public int Share { get; init; }
 
-    /// <summary>Whose token it was, if it is one that opens nothing any more.</summary>
+    /// <summary>The token's entry, if it is expired or revoked.</summary>
     public OperatorEntry? Former { get; init; }
 
-    /// <summary>Whether it is the spare token.</summary>
+    /// <summary>Whether it is a break-glass token.</summary>
     public bool IsSpare { get; init; }
 
-    /// <summary>The token proves nothing.</summary>
+    /// <summary>The result for an invalid token.</summary>
     public static SignInFinding Unknown(string trouble) => new(null, null, trouble);
 }

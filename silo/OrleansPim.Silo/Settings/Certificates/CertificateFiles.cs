@@ -25,7 +25,7 @@ internal sealed class CertificateFiles
         Fingerprint = Convert.ToHexStringLower(SHA256.HashData([.. _certificate, .. _key ?? [], .. _authorities ?? []]));
     }
 
-    /// <summary>Tells whether anything in them has changed.</summary>
+    /// <summary>A hash of all the files, for detecting changes.</summary>
     public string Fingerprint { get; }
 
     private bool IsPem => _certificate.AsSpan().IndexOf("-----BEGIN "u8) >= 0;
@@ -34,8 +34,8 @@ internal sealed class CertificateFiles
     /// <exception cref="CertificateException">One cannot be read.</exception>
     public static CertificateFiles Read(CertificateOptions options) => new(options);
 
-    /// <summary>Makes a certificate of them.</summary>
-    /// <exception cref="CertificateException">They hold none that could be used.</exception>
+    /// <summary>Parses the certificate.</summary>
+    /// <exception cref="CertificateException">The files contain no usable certificate.</exception>
     public LoadedCertificate Load()
     {
         try
@@ -45,7 +45,7 @@ internal sealed class CertificateFiles
         }
         catch (Exception exception) when (exception is not CertificateException)
         {
-            // Whatever a file holds, a node that has a certificate goes on with it.
+            // Every parse error is wrapped, so that a running node keeps its current certificate.
             var names = string.IsNullOrEmpty(_options.KeyPath) ? _options.Path : $"{_options.Path} with the key {_options.KeyPath}";
             throw new CertificateException($"{names} cannot be used: {exception.Message}", exception);
         }
@@ -97,21 +97,21 @@ internal sealed class CertificateFiles
     }
 }
 
-/// <summary>What was read from the files of a certificate.</summary>
+/// <summary>A parsed certificate with its chain and trusted CAs.</summary>
 /// <param name="Leaf">The certificate, with its key.</param>
-/// <param name="Context">The same with those between it and its authority, which are sent with it.</param>
-/// <param name="Authorities">Whom others' certificates have to come from; none where others need none.</param>
+/// <param name="Context">The certificate with the intermediate certificates that are sent with it.</param>
+/// <param name="Authorities">The CAs that must have issued the peers' certificates; empty if peers need none.</param>
 internal sealed record LoadedCertificate(X509Certificate2 Leaf, SslStreamCertificateContext Context, X509Certificate2Collection Authorities)
 {
-    /// <summary>How long before its end a certificate is warned of; one that is short-lived, shorter.</summary>
+    /// <summary>How long before expiry the warning starts, capped at a quarter of the certificate's lifetime.</summary>
     public static readonly TimeSpan Notice = TimeSpan.FromDays(21);
 
     private const int NoticeShare = 4;
 
-    /// <summary>From when on nobody accepts it.</summary>
+    /// <summary>The expiry time.</summary>
     public DateTimeOffset EndsAt => Leaf.NotAfter.ToUniversalTime();
 
-    /// <summary>Whether it should have been renewed by now: whatever renews certificates does it earlier.</summary>
+    /// <summary>Whether the warning period has begun. Automatic renewal normally happens before it.</summary>
     public bool EndsSoon(DateTimeOffset now)
     {
         var share = (Leaf.NotAfter - Leaf.NotBefore) / NoticeShare;

@@ -3,16 +3,16 @@ namespace OrleansPim.Silo.Settings.Certificates;
 /// <summary>The files of one certificate, sections <c>Pim:Gateway:Certificate</c>, <c>Pim:Admin:Certificate</c> and <c>Pim:Cluster:Certificate</c>.</summary>
 internal sealed class CertificateOptions
 {
-    /// <summary>The certificate and those between it and its authority: PEM, or PFX, which has the key as well. None by default.</summary>
+    /// <summary>The certificate and its intermediates, as PEM or as PFX, which includes the key. None by default.</summary>
     public string? Path { get; set; }
 
-    /// <summary>The key, as PEM, if it does not lie in the same file.</summary>
+    /// <summary>The PEM key file, if the key is not in the certificate's file.</summary>
     public string? KeyPath { get; set; }
 
-    /// <summary>What the key or the PFX is encrypted with.</summary>
+    /// <summary>The password of the key or the PFX file.</summary>
     public string? Password { get; set; }
 
-    /// <summary>The certificates of the authorities that others' certificates have to come from, as PEM; only between silos and gateways.</summary>
+    /// <summary>A PEM file with the CAs that must have issued the peers' certificates; only for TLS between silos and gateways.</summary>
     public string? AuthorityPath { get; set; }
 
     /// <summary>Whether there is a certificate.</summary>

@@ -3,7 +3,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 
-/// <summary>Adds the certificates that the settings name, and what uses them.</summary>
+/// <summary>Registers the configured certificates, and connects them to Kestrel.</summary>
 internal static class CertificateServiceCollectionExtensions
 {
     public static void AddCertificates(this IServiceCollection services, NodeSettings settings)
@@ -18,7 +18,7 @@ internal static class CertificateServiceCollectionExtensions
 
     /// <summary>Lets a listener whose address begins with <c>https://</c> use the newest certificate for each connection.</summary>
     /// <param name="kestrel">The listener's server.</param>
-    /// <param name="find">The certificate; asked once the server is built.</param>
+    /// <param name="find">Returns the certificate. It is called only after the server is built.</param>
     public static void UseCertificate(this KestrelServerOptions kestrel, Func<LiveCertificate> find)
     {
         var certificate = new Lazy<LiveCertificate>(find);
@@ -26,7 +26,7 @@ internal static class CertificateServiceCollectionExtensions
         {
             https.ServerCertificateSelector = (_, _) => certificate.Value.Current.Leaf;
 
-            // The selector names the certificate alone, and phones need those between it and its authority as well.
+            // The selector supplies only the leaf certificate, but phones also need the intermediates.
             https.OnAuthenticate = (_, tls) =>
             {
                 tls.ServerCertificateSelectionCallback = null;

@@ -3,7 +3,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 
-/// <summary>Looks at the files of all certificates of this process again and again.</summary>
+/// <summary>Periodically reloads this process's certificates, and reports their problems.</summary>
 internal sealed class CertificateWatch : IPeriodicJob
 {
     private readonly IReadOnlyList<LiveCertificate> _certificates;
@@ -20,7 +20,7 @@ internal sealed class CertificateWatch : IPeriodicJob
     /// <summary>The certificate for one purpose.</summary>
     public LiveCertificate Find(string purpose) => _certificates.Single(one => one.Purpose == purpose);
 
-    /// <summary>What a person should know about them.</summary>
+    /// <summary>The current warnings about the certificates.</summary>
     public IReadOnlyList<string> Troubles => [.. _certificates.Select(one => one.Trouble).OfType<string>()];
 
     public TimeSpan Period => TimeSpan.FromSeconds(10);

@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 
-/// <summary>One certificate of this process, which follows its files: whatever renews them needs no restart.</summary>
-/// <remarks>Readers may be many, looks are one at a time.</remarks>
+/// <summary>A certificate that is reloaded when its files change, so that a renewal needs no restart.</summary>
+/// <remarks>Concurrent reads are safe; reloads must not overlap.</remarks>
 internal sealed partial class LiveCertificate
 {
     private readonly CertificateUse _use;
@@ -17,8 +17,8 @@ internal sealed partial class LiveCertificate
 
     /// <summary>Reads the certificate for the first time.</summary>
     /// <param name="use">What it is for, and its files.</param>
-    /// <param name="time">Tells whether it ends.</param>
-    /// <param name="logger">Hears of changes.</param>
+    /// <param name="time">The clock for expiry checks.</param>
+    /// <param name="logger">Logs renewals and problems.</param>
     /// <exception cref="CertificateException">It cannot be used.</exception>
     public LiveCertificate(CertificateUse use, TimeProvider time, ILogger<LiveCertificate> logger)
     {
@@ -31,10 +31,10 @@ internal sealed partial class LiveCertificate
     /// <summary>What it is for.</summary>
     public string Purpose => _use.Purpose;
 
-    /// <summary>The newest that could be used.</summary>
+    /// <summary>The newest usable certificate.</summary>
     public LoadedCertificate Current => _current;
 
-    /// <summary>What a person should know about it; <see langword="null"/> if nothing.</summary>
+    /// <summary>A warning about expiry or a failed reload; <see langword="null"/> if there is none.</summary>
     public string? Trouble
     {
         get
@@ -81,7 +81,7 @@ internal sealed partial class LiveCertificate
         LogRenewed(_use.Setting, next.EndsAt);
     }
 
-    // Certificate and key are two files, and may be caught in the middle of a change: only what is still so at the next look is wrong.
+    // Certificate and key are separate files, and may be read in the middle of an update. So a failure is reported only if the next check repeats it.
     private void Refuse(string seen, string reason)
     {
         if (_refused == seen && _failure != reason)

@@ -3,20 +3,20 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Settings.Secrets;
 
-/// <summary>Finds the keys that seal what a process writes into its regions.</summary>
+/// <summary>Loads the integrity keys, with which a process authenticates (seals) the records in the regions.</summary>
 internal static class NodeSeals
 {
-    /// <summary>Reads the keys from the settings, or else from the data folder, where a node that is alone makes one at its first start.</summary>
-    /// <param name="node">Which role, which data folder.</param>
+    /// <summary>Reads the keys from the settings, or else from the data folder, where a single node creates one at its first start.</summary>
+    /// <param name="node">Supplies the role and the regions.</param>
     /// <param name="replication">The keys of the settings.</param>
     /// <param name="file">The key of the data folder.</param>
-    /// <returns>Without any key where a process of a cluster was given none.</returns>
+    /// <returns>The keys; none for a cluster member that has none configured.</returns>
     /// <exception cref="StartRefusedException">The file is there but holds no key.</exception>
     public static RecordSeals Read(NodeOptions node, ReplicationOptions replication, RecordKeyFile file)
     {
         var keys = replication.RecordKeys.Select(text => new RecordKey(text)).ToList();
 
-        // A restore finds those that the vault had. One of its own would seal a cluster's regions, and be gone with its folder.
+        // A restore uses the keys from the vault. A generated key would seal a cluster's regions, and then be lost with the job's folder.
         var isInFolder = keys.Count == 0
             && (node.Role == NodeRole.All || (node.Role == NodeRole.StartAgain && node.Regions.All(region => region.IsFolder)) || File.Exists(file.Path));
         if (isInFolder)
@@ -26,7 +26,7 @@ internal static class NodeSeals
         if (node.Role != NodeRole.All)
             file.RequireIntact();
 
-        // Who says that the one before is lost for good wants a new one, and seals with it at once.
+        // Once a key is declared lost, the new key is used immediately, so it must be saved now.
         if (replication.LostRecordKeys.Count > 0)
             file.Keep();
         return new RecordSeals(keys, [.. replication.LostRecordKeys.Select(RecordKeyId.Parse)])

@@ -7,7 +7,7 @@ namespace OrleansPim.Silo.Settings.Secrets;
 
 /// <summary>The integrity keys in the data folder of a single node. Each is on the disk before anything is sealed with it.</summary>
 /// <remarks>
-/// The first key is made at the first start. A new one beside regions that another has sealed would open nothing, and hide that the right one is missing.
+/// The first start creates the first key. A new key saved next to regions that another key sealed would verify nothing, and hide the loss of that key.
 /// A rotation moves the former keys into a second file, because version 0.5.0 reads all of <c>record.key</c> as one key.
 /// </remarks>
 internal sealed class RecordKeyFile(NodeOptions options)
@@ -15,16 +15,16 @@ internal sealed class RecordKeyFile(NodeOptions options)
     private readonly string _formerPath = NodeFiles.FormerKeys(options);
     private string? _unwritten;
 
-    /// <summary>Where the first key is.</summary>
+    /// <summary>The path of the first key's file.</summary>
     public string Path { get; } = NodeFiles.RecordKey(options);
 
-    /// <summary>Whether there was no key: the key is a new one, and nowhere until <see cref="Keep"/>.</summary>
+    /// <summary>Whether no stored key was found. The generated key exists only in memory until <see cref="Keep"/>.</summary>
     public bool IsMissing => _unwritten is not null;
 
     /// <summary>Whether <see cref="Read"/> found a file that is too short for a key.</summary>
     public bool IsDamaged { get; private set; }
 
-    /// <summary>Reads the first key, or makes one up.</summary>
+    /// <summary>Reads the first key, or generates one in memory.</summary>
     public RecordKey Read()
     {
         IsDamaged = File.Exists(Path) && !IsKey(File.ReadAllText(Path).Trim());
@@ -35,7 +35,7 @@ internal sealed class RecordKeyFile(NodeOptions options)
     }
 
     /// <summary>Refuses a file that <see cref="IsDamaged"/>.</summary>
-    /// <exception cref="StartRefusedException">It is.</exception>
+    /// <exception cref="StartRefusedException">The file is damaged.</exception>
     public void RequireIntact()
     {
         if (IsDamaged)
@@ -90,7 +90,7 @@ internal sealed class RecordKeyFile(NodeOptions options)
         }
     }
 
-    /// <summary>Writes a new key down: nothing lies in the regions that needs another one.</summary>
+    /// <summary>Saves the generated key. Call it only once it is certain that the regions need no other key.</summary>
     /// <exception cref="StartRefusedException">The file is damaged, or another process has made one meanwhile.</exception>
     public void Keep()
     {

@@ -5,11 +5,11 @@ using OrleansPim.Vault.Recovery;
 
 namespace OrleansPim.Silo.Settings.Secrets;
 
-/// <summary>The recovery keys of a vault, as its keeper needs them at hand: in the settings, or in a file of the data folder that only the node's user can read.</summary>
+/// <summary>Loads the vault's recovery keys from the settings, and from a file in the data folder that only the node's user can read.</summary>
 internal static class RecoveryKeyFile
 {
-    /// <summary>Reads them; the first one locks.</summary>
-    /// <returns>None while nobody has asked for one.</returns>
+    /// <summary>Reads the keys. The first one is used for encryption.</summary>
+    /// <returns>An empty list if no recovery key has been created.</returns>
     /// <exception cref="StartRefusedException">The file is damaged.</exception>
     public static IReadOnlyList<RecoveryKey> Read(NodeSettings settings)
     {

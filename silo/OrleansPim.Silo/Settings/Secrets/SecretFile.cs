@@ -33,6 +33,6 @@ internal static class SecretFile
     public static string[] ReadLines(string path) =>
         File.Exists(path) ? File.ReadAllText(path).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) : [];
 
-    /// <summary>A secret that nobody has.</summary>
+    /// <summary>Generates a random secret.</summary>
     public static string NewSecret() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(SecretLength));
 }

@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace OrleansPim.Silo.Settings.Validation;
 
-/// <summary>Accepts a duration between two others, both included.</summary>
+/// <summary>Accepts a duration within an inclusive range.</summary>
 /// <param name="minimum">The shortest, as <c>hh:mm:ss.fff</c>.</param>
 /// <param name="maximum">The longest, as <c>d.hh:mm:ss</c>.</param>
-/// <remarks>Not <see cref="RangeAttribute"/>: what the options generator makes of it forgets our message, which names the setting.</remarks>
+/// <remarks>Replaces <see cref="RangeAttribute"/>, for which the options generator drops the custom message that names the setting.</remarks>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class DurationAttribute(string minimum, string maximum) : ValidationAttribute
 {

@@ -4,7 +4,7 @@ using System.Net;
 namespace OrleansPim.Silo.Settings.Validation;
 
 /// <summary>Accepts a TCP port, or 0 for any free one.</summary>
-/// <remarks>Not <see cref="RangeAttribute"/>: what the options generator makes of it forgets our message, which names the setting.</remarks>
+/// <remarks>Replaces <see cref="RangeAttribute"/>, for which the options generator drops the custom message that names the setting.</remarks>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class PortAttribute : ValidationAttribute
 {

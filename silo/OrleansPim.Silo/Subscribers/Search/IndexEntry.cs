@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Subscribers.Search;
 
-/// <summary>What a search knows of one subscriber. Immutable.</summary>
+/// <summary>One subscriber's entry in the search index. Immutable.</summary>
 /// <remarks>
 /// One array, since there may be millions: the number of stamps with a flag, the stamps, the email address's key, and as lines of UTF-8 the id, the folded
 /// words and the phone number's digits.
@@ -37,22 +37,22 @@ internal readonly struct IndexEntry
         lines.CopyTo(_bytes.AsSpan(^lines.Length));
     }
 
-    /// <summary>Who.</summary>
+    /// <summary>The subscriber's id.</summary>
     public string Id => Encoding.ASCII.GetString(IsNobody ? Text : Text[..Text.IndexOf((byte)'\n')]);
 
-    /// <summary>Whether it is what a creation left that broke off.</summary>
+    /// <summary>Whether the subscriber does not exist, as after an interrupted creation.</summary>
     public bool IsNobody => !Text.Contains((byte)'\n');
 
-    /// <summary>All that is searched.</summary>
+    /// <summary>The searchable text.</summary>
     public ReadOnlySpan<byte> Text => _bytes.AsSpan(1 + ((StampCount + 1) * sizeof(int)));
 
     /// <summary>The <see cref="HashOf"/> the email address, plus its <see cref="RankBits"/>.</summary>
     public int EmailKey => MemoryMarshal.Read<int>(_bytes.AsSpan(1 + (StampCount * sizeof(int))));
 
-    /// <summary>Of the phone number.</summary>
+    /// <summary>The digits of the phone number.</summary>
     public ReadOnlySpan<byte> Digits => Text[(Text.LastIndexOf((byte)'\n') + 1)..];
 
-    /// <summary>The most memory that it takes, in bytes.</summary>
+    /// <summary>An upper bound on the entry's memory, in bytes.</summary>
     public int Memory => Overhead + ((_bytes.Length + 7) & ~7);
 
     /// <summary>Whether the existence record says that the account is suspended.</summary>
@@ -60,9 +60,9 @@ internal readonly struct IndexEntry
 
     private int StampCount => _bytes[0] & ~SuspendedFlag;
 
-    /// <summary>Makes one.</summary>
-    /// <param name="id">Who.</param>
-    /// <param name="profile">What was read; <see langword="null"/> if there is nobody.</param>
+    /// <summary>Creates an entry without stamps.</summary>
+    /// <param name="id">The subscriber's id.</param>
+    /// <param name="profile">The profile; <see langword="null"/> if the subscriber does not exist.</param>
     /// <param name="isEmailConfirmed"><see langword="null"/> if an operator or an older version set the address.</param>
     /// <param name="isSuspended">Whether the account is suspended.</param>
     public static IndexEntry Of(string id, SubscriberProfile? profile, bool? isEmailConfirmed = null, bool isSuspended = false)
@@ -80,11 +80,11 @@ internal readonly struct IndexEntry
     public static int HashOf(string address) =>
         (address.GetHashCode(StringComparison.OrdinalIgnoreCase) & ~RankBits) is not NoEmail and var hash ? hash : RankBits + 1;
 
-    /// <summary>The same with what tells whether it has to be read again.</summary>
-    /// <param name="stamps">For each region a hash of the existence record's version, as it was listed before it was read; with none it is read again.</param>
+    /// <summary>Returns a copy with version stamps, which show when the profile must be read again.</summary>
+    /// <param name="stamps">Per region, a hash of the existence record's version as listed before the read. No stamps force another read.</param>
     public IndexEntry Stamped(ReadOnlySpan<int> stamps) => new(stamps, EmailKey, Text, IsSuspended);
 
-    /// <summary>Whether no region that answers lists another version than when it was read.</summary>
+    /// <summary>Whether every responding region still lists the version that was read.</summary>
     public bool IsCurrent(ReadOnlySpan<int> stamps)
     {
         if (StampCount != stamps.Length)

@@ -12,9 +12,9 @@ namespace OrleansPim.Silo.Subscribers.Search;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class ProfileSource(LedgerSettings settings, PimClient client)
 {
-    /// <summary>Reads one; where the record has no copy, the subscriber's grain is asked and writes it.</summary>
+    /// <summary>Reads a profile. If the record has no copy of it, the subscriber's grain is asked to write one.</summary>
     /// <returns>The profile; <see langword="null"/> if there is no such subscriber.</returns>
-    /// <exception cref="PimException">It cannot be told now.</exception>
+    /// <exception cref="PimException">The profile cannot be read now.</exception>
     public async Task<ProfileCopy?> ReadAsync(string id, CancellationToken cancellationToken)
     {
         var (exists, copy) = await ReadCopyAsync(id, cancellationToken);
@@ -27,7 +27,7 @@ internal sealed class ProfileSource(LedgerSettings settings, PimClient client)
     }
 
     /// <summary>Whether there is such a subscriber, and the copy of the profile if there is one.</summary>
-    /// <exception cref="UnavailableException">It cannot be told now.</exception>
+    /// <exception cref="UnavailableException">The record cannot be read now.</exception>
     public async Task<(bool Exists, ProfileCopy? Copy)> ReadCopyAsync(string id, CancellationToken cancellationToken)
     {
         try

@@ -3,29 +3,29 @@ using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Subscribers.Search;
 
-/// <summary>What somebody looks for: parts of an id, a name or an address in any order, or a phone number. Immutable.</summary>
+/// <summary>A parsed search: parts of an id, a name or an address in any order, or a phone number. Immutable.</summary>
 internal sealed class SearchQuery
 {
-    /// <summary>With fewer digits, the end of a number is only a part of it.</summary>
+    /// <summary>The minimum number of matching final digits for a whole match of a phone number.</summary>
     private const int ShortestNumber = 6;
 
-    /// <summary>Numbers that end in so many equal digits are shown, whatever stands before: somebody has written a prefix in a way of their own.</summary>
+    /// <summary>This many final digits give a partial match whatever precedes them, because users write prefixes in different ways.</summary>
     private const int TellingDigits = 8;
 
     private readonly byte[][][] _spellings;
     private readonly byte[] _digits;
 
-    /// <summary>Reads what was typed.</summary>
+    /// <summary>Parses the search text.</summary>
     public SearchQuery(string text)
     {
         _spellings = [.. new[] { SearchText.Fold(text), SearchText.FoldSpelledOut(text) }.Distinct().Select(WordsOf).Where(words => words.Length > 0)];
         _digits = new SubscriberProfile { Phone = text }.FindInvalid() is null ? Encoding.ASCII.GetBytes(SearchText.DigitsOf(text)) : [];
     }
 
-    /// <summary>Whether there is nothing in it that anybody could have.</summary>
+    /// <summary>Whether the text has no searchable word.</summary>
     public bool IsEmpty => _spellings.Length == 0;
 
-    /// <summary>How well somebody fits.</summary>
+    /// <summary>Rates how well an entry matches.</summary>
     public SearchFit Judge(IndexEntry entry)
     {
         var text = entry.Text;
@@ -69,15 +69,15 @@ internal sealed class SearchQuery
     }
 }
 
-/// <summary>How well somebody fits what is looked for.</summary>
+/// <summary>How well an entry matches a query.</summary>
 internal enum SearchFit
 {
-    /// <summary>Not at all.</summary>
+    /// <summary>No match.</summary>
     None,
 
-    /// <summary>All of it is there, some of it inside longer words.</summary>
+    /// <summary>All terms occur, some only inside longer words.</summary>
     Part,
 
-    /// <summary>As whole words, or as the whole number.</summary>
+    /// <summary>All terms occur as whole words, or the whole phone number matches.</summary>
     Whole,
 }

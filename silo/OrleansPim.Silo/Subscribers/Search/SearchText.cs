@@ -4,10 +4,10 @@ using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Silo.Subscribers.Search;
 
-/// <summary>What a search compares of names, addresses and phone numbers, however people write them. Pure.</summary>
+/// <summary>Normalizes names, addresses and phone numbers for searching. Pure.</summary>
 internal static class SearchText
 {
-    /// <summary>In lower case, without accents and apostrophes; words are apart by spaces, and an address stays one word.</summary>
+    /// <summary>Lowercases a text, removes accents and apostrophes, and separates words by spaces. An email address stays one word.</summary>
     public static string Fold(string text)
     {
         var plain = new StringBuilder(text.Length);
@@ -22,13 +22,13 @@ internal static class SearchText
         return plain.ToString();
     }
 
-    /// <summary>The same as Germans type it without their letters: Mueller for Müller.</summary>
+    /// <summary>The same with German umlauts transliterated: Mueller for Müller.</summary>
     public static string FoldSpelledOut(string text) => Ascii.IsValid(text) ? Fold(text) : Fold(UnicodeCasemap.Fold(text).Replace('\u0308', 'e'));
 
-    /// <summary>The digits of a phone number without those that depend on where one dials from: 491711234567, or 1711234567 if it names no country.</summary>
+    /// <summary>A phone number's digits without dialing prefixes: 491711234567, or 1711234567 if it has no country code.</summary>
     public static string DigitsOf(string phone) => string.Concat(phone.Replace("(0)", string.Empty, StringComparison.Ordinal).Where(char.IsAsciiDigit)).TrimStart('0');
 
-    // Letters that no accent makes, and what says nothing.
+    // Replaces letters that have no Unicode decomposition, and drops apostrophes, accents and format characters.
     private static string? PartsOf(char character) => character switch
     {
         'ß' => "ss",

@@ -8,10 +8,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Silo.Subscribers.Search;
 
-/// <summary>Everybody's id and profile in this process's memory, brought up to date when somebody searches.</summary>
+/// <summary>An in-memory index of all subscribers' ids and profiles, which is refreshed on demand.</summary>
 /// <remarks>
-/// Thread-safe. A round lists the existence records and reads those whose versions have changed. What a quorum acknowledged shows in every listing that
-/// <see cref="ListingMerge"/> accepts, so no change is missed, whichever process or cluster made it; and what phones commit changes none of these records.
+/// Thread-safe. A round lists the existence records and reads those whose versions changed. Every acknowledged write appears in any listing that
+/// <see cref="ListingMerge"/> accepts, so no change from any process or cluster is missed. Item changes by devices do not touch these records.
 /// </remarks>
 internal sealed class SubscriberIndex(
     SubscriberListing listing, RegionSet regions, ProfileSource profiles, SubscriberRound round, TimeProvider time, IHostApplicationLifetime lifetime)
@@ -27,13 +27,13 @@ internal sealed class SubscriberIndex(
     /// <summary>The most memory of the entries, in bytes: a quarter of the heap. A round ends there, and the index is then incomplete.</summary>
     public long MemoryLimit { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
 
-    /// <summary>What is known now.</summary>
+    /// <summary>The current snapshot of the index.</summary>
     public IndexView View => _view;
 
     /// <summary>Whether a recovery or a full restore is under way, during which even a whole listing may lack subscribers.</summary>
     public bool IsRecovering => regions.Recovery is not null || regions.Restore is { Cause: RecoveryCause.Restored };
 
-    /// <summary>Begins a round, unless one runs, or one began at a moment or later.</summary>
+    /// <summary>Starts a refresh round, unless one is running or has started since the given time.</summary>
     /// <param name="since">A timestamp.</param>
     public void Begin(long since)
     {
@@ -47,9 +47,9 @@ internal sealed class SubscriberIndex(
         }
     }
 
-    /// <summary>Ends when a round is over that began at a moment or later, whether or not it could read everybody.</summary>
+    /// <summary>Waits for a round that started at or after the given time, even if it fails to read some subscribers.</summary>
     /// <param name="since">A timestamp.</param>
-    /// <param name="cancellationToken">Stops the wait, and no round.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the round.</param>
     public async Task FollowAsync(long since, CancellationToken cancellationToken)
     {
         for (var isNewEnough = false; !isNewEnough;)
@@ -89,7 +89,7 @@ internal sealed class SubscriberIndex(
         }
         catch (Exception exception) when (exception is UnavailableException || (exception is OperationCanceledException && _stopping.IsCancellationRequested))
         {
-            // Every search says so until a round has read everybody.
+            // Searches are reported as incomplete until a round has read all subscribers.
             _view = _view with { WholeAt = null, Unread = null };
         }
     }
@@ -123,7 +123,7 @@ internal sealed class SubscriberIndex(
         return HashCode.Combine(region.Standing.Incarnation, version) | 1;
     }
 
-    // Who cannot be read is found by the id, and by what was known before. Returns their number.
+    // An unreadable subscriber stays searchable by id and by any earlier entry. Returns the number of unreadable subscribers.
     private async Task<int> ReadAsync(List<Listed> changed)
     {
         var read = await round.AskAsync(changed.ConvertAll(one => one.Id), Pace, ReadEntryAsync, static (_, _) => null, _stopping);
@@ -145,17 +145,17 @@ internal sealed class SubscriberIndex(
 }
 
 /// <summary>The index at one moment.</summary>
-/// <param name="Parts">Everybody who is known, in the order of ids.</param>
-/// <param name="WholeAt">When the last round began, as a timestamp; <see langword="null"/> if it could not read everybody, or none has ended.</param>
+/// <param name="Parts">All entries, sorted by id.</param>
+/// <param name="WholeAt">The start timestamp of the last round; <see langword="null"/> if it was incomplete, or none has finished.</param>
 internal sealed record IndexView(IReadOnlyList<ArraySegment<IndexEntry>> Parts, long? WholeAt)
 {
-    /// <summary>How many subscribers the last round could not read; <see langword="null"/> if it did not list everybody, or none has ended.</summary>
+    /// <summary>How many subscribers the last round could not read; <see langword="null"/> if its listing was incomplete, or none has finished.</summary>
     public int? Unread { get; init; }
 
-    /// <summary>How many are known.</summary>
+    /// <summary>The number of entries.</summary>
     public long Count => Parts.Sum(part => (long)part.Count);
 
-    /// <summary>The ids of those who fit best.</summary>
+    /// <summary>Returns the ids of the best matches.</summary>
     public IEnumerable<string> Find(SearchQuery query, int limit)
     {
         var (whole, partly) = (new List<string>(), new List<string>());

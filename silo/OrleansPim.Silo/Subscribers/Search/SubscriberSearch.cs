@@ -7,20 +7,20 @@ using OrleansPim.Contracts.Subscribers;
 namespace OrleansPim.Silo.Subscribers.Search;
 
 /// <summary>Finds subscribers by id, name, phone number or e-mail address.</summary>
-/// <remarks>Thread-safe. The index only proposes: what is told of each comes from the subscriber's grain.</remarks>
+/// <remarks>Thread-safe. The index only supplies candidates. The details of each result come from the subscriber's grain.</remarks>
 internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource profiles, PimClient client, SubscriberRound round, TimeProvider time)
 {
-    /// <summary>Up to so many subscribers, a search is complete only if it knows all that was acknowledged before it was asked.</summary>
+    /// <summary>Up to this many subscribers, a search is complete only if it covers all changes acknowledged before it started.</summary>
     public const int Few = 20_000;
 
-    /// <summary>With more of them a round takes too long for that: a complete search knows all that was acknowledged so long before.</summary>
+    /// <summary>With more subscribers a refresh takes too long, so a complete search may use an index of up to this age.</summary>
     public static readonly TimeSpan MaximumAge = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a search waits for the index, and for each subscriber.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     /// <summary>Searches.</summary>
-    /// <param name="text">What was typed.</param>
+    /// <param name="text">The search text.</param>
     /// <param name="limit">1 to <see cref="SearchResult.MaximumLimit"/>.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="InvalidException">The text has no letter and no digit, or it or the limit is out of range.</exception>
@@ -32,7 +32,7 @@ internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource prof
             throw new InvalidException(InvalidReason.Limit, $"Search for an id, a name, a phone number or an e-mail address of at most {SubscriberProfile.MaximumLength} characters.");
         var (view, isComplete) = await FollowAsync(cancellationToken);
 
-        // Who has exactly this id is found even while the index knows nobody.
+        // An exact id is found even while the index is empty.
         List<string> proposed = [.. view.Find(query, limit + 1)];
         List<string> ids = SubscriberId.TryParse(text.Trim().ToLowerInvariant(), out var exact) ? [.. proposed.Prepend(exact.Value).Distinct()] : proposed;
         var looks = await round.AskAsync<(FoundSubscriber? Found, bool IsSure)>(
@@ -51,7 +51,7 @@ internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource prof
         var asked = time.GetTimestamp();
         var age = index.View.Count <= Few ? 0 : (long)(MaximumAge.TotalSeconds * time.TimestampFrequency);
 
-        // The next round begins while the last one still counts, so that a busy desk never waits.
+        // The next refresh starts while the index is still fresh enough, so that frequent searches do not wait.
         index.Begin(asked - (age / 3));
         if (!(index.View.WholeAt >= asked - age))
         {
@@ -63,7 +63,7 @@ internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource prof
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                // What is known so far is searched, and the answer says so.
+                // The current index is searched, and the result is marked as incomplete.
             }
         }
 

@@ -12,8 +12,8 @@ namespace OrleansPim.Silo.Vault.Stores;
 
 /// <summary>A vault in a container of Azure Blob Storage.</summary>
 /// <remarks>
-/// Every file is made by one request that refuses to overwrite, so an immutability policy on the container may forbid changes and deletion. Unlike those of a region, requests
-/// are repeated: a file's name tells its content, so it does no harm if the first one was carried out.
+/// Each file is created by one request that refuses to overwrite, so the container may have an immutability policy. Unlike a region's requests,
+/// these are retried: a file's name determines its content, so a retry is harmless even if the first attempt succeeded.
 /// </remarks>
 internal sealed class AzureVaultStore : IPrunableVault, IDisposable
 {
@@ -94,7 +94,7 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
             Conditions = new BlobRequestConditions { IfNoneMatch = ETag.All },
             TransferValidation = new UploadTransferValidationOptions { ChecksumAlgorithm = StorageChecksumAlgorithm.MD5 },
 
-            // Blocks that are put together would be several requests, of which some may be missing.
+            // Forces a single request. A staged upload would need several, any of which could fail.
             TransferOptions = new StorageTransferOptions { InitialTransferSize = int.MaxValue, MaximumConcurrency = 1 },
         };
         try
