@@ -8,25 +8,25 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>One block blob: each call is one request.</summary>
+/// <summary>Reads, writes and deletes one block blob. Each call is one request, except that a read with a wrong checksum is repeated.</summary>
 /// <param name="blob">Its client.</param>
 /// <remarks>
-/// Contents travel with their MD5. Azure compares it before it stores anything, keeps it, and sends it with each read, where it is compared
-/// again: so what is read is what lies there. It guards against accidents on the way; the layers above have hashes of their own.
+/// Content is sent with its MD5, which Azure verifies, stores and returns with each read, where it is verified again. This detects
+/// accidental corruption in transit. The upper layers have their own hashes.
 /// </remarks>
 internal sealed class AzureBlob(BlockBlobClient blob)
 {
     /// <summary>Reads it.</summary>
     /// <exception cref="RequestFailedException">It is absent, or could not be read.</exception>
-    /// <exception cref="RegionUnavailableException">It came with another checksum, and then otherwise.</exception>
+    /// <exception cref="RegionUnavailableException">The blob is too large, or two reads failed the checksum and differed from each other.</exception>
     public async Task<Blob> ReadAsync(CancellationToken cancellationToken)
     {
         var (found, isWhole) = await ReadOnceAsync(cancellationToken).ConfigureAwait(false);
         if (isWhole)
             return found;
 
-        // What comes twice lies there like that. The layers above tell damage by their own hashes, and replace it under its version: withheld, it could
-        // never be replaced, and all that lies beside it could not be compared any more.
+        // Two identical reads show that the stored blob is damaged. It is returned anyway: the upper layers detect the damage by their own hashes,
+        // and need its version to replace it. An exception would prevent that repair, and block the scrub of the other blobs.
         var (again, isWholeNow) = await ReadOnceAsync(cancellationToken).ConfigureAwait(false);
         return isWholeNow || (again.Version == found.Version && again.Content.Span.SequenceEqual(found.Content.Span))
             ? again
@@ -42,13 +42,13 @@ internal sealed class AzureBlob(BlockBlobClient blob)
             throw new RegionUnavailableException(RegionFailure.Corrupt, "A blob exceeds the maximum size that this store writes.") { IsBrokenRead = true };
         var content = new byte[download.Details.ContentLength];
         await download.Content.ReadExactlyAsync(content, cancellationToken).ConfigureAwait(false);
-        // Without one it was put there by other means, and the layers above judge it.
+        // A blob without a checksum was written by another tool. The upper layers validate it.
         var isWhole = download.Details.ContentHash is not { Length: > 0 } stored || ChecksumOf(content).AsSpan().SequenceEqual(stored);
         return (new Blob(content, version), isWhole);
     }
 
-    /// <summary>Writes it under a condition, which is never left out.</summary>
-    /// <exception cref="RequestFailedException">It was not written, or nobody knows.</exception>
+    /// <summary>Writes the blob, always conditionally.</summary>
+    /// <exception cref="RequestFailedException">The write failed, or its outcome is unknown.</exception>
     /// <returns>The new token, and whether the account has versioning enabled.</returns>
     public async Task<(BlobVersion Version, bool IsVersioned)> WriteAsync(
         ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken)
@@ -59,7 +59,7 @@ internal sealed class AzureBlob(BlockBlobClient blob)
                 ? new BlobRequestConditions { IfMatch = AzureVersion.Expected(version) }
                 : new BlobRequestConditions { IfNoneMatch = ETag.All },
             TransferValidation = new UploadTransferValidationOptions { ChecksumAlgorithm = StorageChecksumAlgorithm.MD5 },
-            // Blocks that are put together would be several requests.
+            // Forces a single request instead of a staged upload.
             TransferOptions = new StorageTransferOptions { InitialTransferSize = IRegionStore.MaximumContentLength, MaximumConcurrency = 1 },
         };
         using var stream = BinaryData.FromBytes(content).ToStream();
@@ -67,8 +67,8 @@ internal sealed class AzureBlob(BlockBlobClient blob)
         return (AzureVersion.Of(answer.Value.ETag), !string.IsNullOrEmpty(answer.Value.VersionId));
     }
 
-    /// <summary>Deletes it under a condition.</summary>
-    /// <exception cref="RequestFailedException">It was not deleted, or nobody knows.</exception>
+    /// <summary>Deletes the blob if it has the expected version.</summary>
+    /// <exception cref="RequestFailedException">The deletion failed, or its outcome is unknown.</exception>
     public Task DeleteAsync(BlobVersion expected, CancellationToken cancellationToken) => blob.DeleteAsync(
         DeleteSnapshotsOption.None, new BlobRequestConditions { IfMatch = AzureVersion.Expected(expected) }, cancellationToken);
 
@@ -82,9 +82,9 @@ internal sealed class AzureBlob(BlockBlobClient blob)
 
 /// <summary>Translates keys into names of blobs and back.</summary>
 /// <remarks>
-/// Azure takes every key but one kind: URLs lose the segments <c>.</c> and <c>..</c>, and Azure warns of segments that end with a dot, as a
-/// subscriber's id may. So every dot is followed by an underscore. As this is done to all dots alike, names are in the order of
-/// their keys, and have a prefix when their keys have it. A key of nothing but dots has 1,024 characters then, which is Azure's limit.
+/// Dots need escaping: URLs lose the segments <c>.</c> and <c>..</c>, and Azure advises against segments that end with a dot, as a
+/// subscriber id may. So an underscore follows every dot. Because all dots are treated alike, names preserve the order and the prefixes
+/// of their keys. The longest key of only dots then has 1,024 characters, which is Azure's limit.
 /// Source: Microsoft, "Naming and referencing containers, blobs, and metadata".
 /// </remarks>
 internal static class AzureBlobName
@@ -95,10 +95,10 @@ internal static class AzureBlobName
     /// <summary>The name of a key, or the prefix of the names of all keys with this prefix.</summary>
     public static string Of(string text) => text.Replace(Dot, WrittenDot, StringComparison.Ordinal);
 
-    /// <summary>Reads a name.</summary>
-    /// <param name="name">What a listing tells.</param>
+    /// <summary>Converts a blob name to its key.</summary>
+    /// <param name="name">The name from a listing.</param>
     /// <param name="key">Its key.</param>
-    /// <returns><see langword="false"/> if no key has this name: somebody else's blob.</returns>
+    /// <returns><see langword="false"/> if no key maps to this name.</returns>
     public static bool TryRead([NotNullWhen(true)] string? name, out BlobKey key)
     {
         key = default;
@@ -113,11 +113,11 @@ internal static class AzureBlobName
 /// <summary>Translates ETags into version tokens and back.</summary>
 internal static class AzureVersion
 {
-    /// <summary>Azure issues hexadecimal ETags, so this one never.</summary>
+    /// <summary>Azure's ETags are hexadecimal, so this one never matches.</summary>
     private static readonly ETag NeverIssued = new("\"0xnone\"");
 
-    /// <summary>The version that an answer tells.</summary>
-    /// <exception cref="RegionUnavailableException">It tells none: it is not Azure who answers.</exception>
+    /// <summary>Converts a response's ETag to a version.</summary>
+    /// <exception cref="RegionUnavailableException">The ETag is missing or invalid, so the response is not from Azure.</exception>
     public static BlobVersion Of(ETag? etag)
     {
         // A header has quotes, a listing has none.
@@ -126,7 +126,7 @@ internal static class AzureVersion
     }
 
     /// <summary>The ETag that a conditional request expects.</summary>
-    /// <returns>Never one that stands for any version, and never none: either would overwrite unconditionally.</returns>
+    /// <returns>Never a wildcard and never empty, because either would overwrite unconditionally.</returns>
     public static ETag Expected(BlobVersion version) => IsToken(version.Token) ? new ETag($"\"{version.Token}\"") : NeverIssued;
 
     private static bool IsToken(string? token) =>

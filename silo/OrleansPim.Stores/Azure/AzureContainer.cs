@@ -27,8 +27,8 @@ public static class AzureContainer
     public static string AddressOf(AzureRegionStoreOptions options) =>
         new UriBuilder(Connect(AzureCredentialFile.Resolve(options), new BlobClientOptions()).Uri) { Query = "" }.Uri.AbsoluteUri;
 
-    /// <summary>What keeps the options from naming a container, without the value.</summary>
-    /// <returns>A text that begins with the name of a setting; <see langword="null"/> if they do name one.</returns>
+    /// <summary>Checks that the options identify a container. The error omits the value, which may be secret.</summary>
+    /// <returns>An error that begins with the name of a setting; <see langword="null"/> if the options are valid.</returns>
     internal static string? FailureOf(AzureRegionStoreOptions options)
     {
         var setting = string.IsNullOrEmpty(options.ContainerUri) ? "ConnectionString" : "ContainerUri";
@@ -58,10 +58,10 @@ public static class AzureContainer
     internal static BlobContainerClient Open(AzureRegionStoreOptions options, HttpPipelineTransport transport, int retries = 0)
     {
         var client = new BlobClientOptions(ApiVersion) { Transport = transport };
-        // None for a region: a conditional write that succeeded, its answer being lost, would come back as a lost race.
+        // Regions use no retries: if the response to a successful conditional write is lost, the retry would report a lost race.
         client.Retry.MaxRetries = retries;
         client.Retry.NetworkTimeout = TimeSpan.FromMilliseconds(options.NetworkTimeoutMilliseconds);
-        // Addresses may hold signatures, and are not to appear in anybody's log or trace.
+        // URLs may contain SAS tokens, and must not appear in logs or traces.
         client.Diagnostics.IsLoggingEnabled = false;
         client.Diagnostics.IsDistributedTracingEnabled = false;
         client.Diagnostics.IsTelemetryEnabled = false;
@@ -85,7 +85,7 @@ public static class AzureContainer
             identity.WorkloadIdentityClientId = options.ClientId;
         }
 
-        // Whoever needs a token asks again by itself, once a second; waiting longer and longer between attempts would keep a region away after its trouble is over.
+        // Callers already retry every second. Exponential backoff would keep a region unavailable after the failure has ended.
         identity.Retry.MaxRetries = 0;
         return new BlobContainerClient(address, new SharedTokens(new DefaultAzureCredential(identity), TimeProvider.System), client);
     }

@@ -1,16 +1,16 @@
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>Puts what a file holds into the place of the settings that it stands for.</summary>
+/// <summary>Resolves the CredentialFile setting into a container URL or a connection string.</summary>
 internal static class AzureCredentialFile
 {
     private const char Query = '?';
 
     /// <summary>The same options with the credential in them; reads the file, if there is one.</summary>
-    /// <exception cref="InvalidOperationException">The file cannot be read, or holds no credential; the message says so without it.</exception>
+    /// <exception cref="InvalidOperationException">The file is unreadable or has no credential. The message omits its content.</exception>
     public static AzureRegionStoreOptions Resolve(AzureRegionStoreOptions options) =>
         string.IsNullOrEmpty(options.CredentialFile) ? options : Resolve(options, Read(options.CredentialFile));
 
-    /// <summary>What the file holds now.</summary>
+    /// <summary>Reads the file's current content.</summary>
     /// <exception cref="InvalidOperationException">It cannot be read.</exception>
     public static string Read(string path)
     {
@@ -29,8 +29,8 @@ internal static class AzureCredentialFile
         }
     }
 
-    /// <summary>The same options with this text in the place of the file.</summary>
-    /// <exception cref="InvalidOperationException">The text is no credential for them.</exception>
+    /// <summary>Returns the options with the given file content as their credential.</summary>
+    /// <exception cref="InvalidOperationException">The text is not a valid credential for these options.</exception>
     public static AzureRegionStoreOptions Resolve(AzureRegionStoreOptions options, string text)
     {
         var isAddress = text.StartsWith("https://", StringComparison.OrdinalIgnoreCase) || text.StartsWith("http://", StringComparison.OrdinalIgnoreCase);

@@ -17,13 +17,13 @@ public sealed record AzureCredentialState(bool HasSignature, DateTimeOffset? End
         _ => "Its SAS token has no visible expiry: a stored access policy of the container determines it.",
     };
 
-    /// <summary>What the address of a container tells.</summary>
+    /// <summary>Derives the state from a container's URL.</summary>
     internal static AzureCredentialState Of(BlobContainerClient container)
     {
         if (new BlobUriBuilder(container.Uri).Sas is not { } signature)
             return new AzureCredentialState(HasSignature: false, EndsAt: null);
 
-        // One that was signed by a person's or a machine's key of a few days ends with that key.
+        // A user delegation SAS expires no later than its signing key, which lasts only days.
         DateTimeOffset[] ends = [.. new[] { signature.ExpiresOn, signature.KeyExpiresOn }.Where(end => end != default)];
         return new AzureCredentialState(HasSignature: true, ends.Length == 0 ? null : ends.Min());
     }

@@ -9,15 +9,15 @@ using OrleansPim.Stores.Cloud;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>Translates what Azure and its client say into what the quorum understands.</summary>
+/// <summary>Translates the errors of Azure and its SDK into the failures of a region store.</summary>
 /// <remarks>
-/// Only a code that Azure itself sent means "absent" or "lost": a 404 or 412 without one comes from something in between. What Azure says in
-/// an error's body is never passed on, because for a wrong signature that is the whole request.
+/// Only Azure's own error codes mean "absent" or "lost race": a 404 or 412 without one comes from an intermediary. The body of an error
+/// is never passed on, because for an invalid signature it contains the whole request.
 /// Source: Microsoft, "Blob service error codes" and "Common REST API error codes".
 /// </remarks>
 internal static class AzureFailure
 {
-    /// <summary>Documented, and not among the client's names.</summary>
+    /// <summary>A documented error code for which the SDK has no constant.</summary>
     private const string ImmutableDueToLegalHold = "BlobImmutableDueToLegalHold";
 
     /// <summary>Tells whether Azure said that the store is there and holds no such blob.</summary>
@@ -34,16 +34,16 @@ internal static class AzureFailure
     public static bool IsContainerThere(RequestFailedException failure) =>
         failure.Status == 409 && failure.ErrorCode == BlobErrorCode.ContainerAlreadyExists;
 
-    /// <summary>Tells whether a call's failure is one of the store, and not a stopped wait or a defect of ours.</summary>
+    /// <summary>Whether an exception is a store failure, rather than a cancellation or a bug.</summary>
     public static bool IsOfStore(Exception failure, CancellationToken cancellationToken) => failure switch
     {
         OperationCanceledException => !cancellationToken.IsCancellationRequested,
         RequestFailedException or AuthenticationFailedException or IOException or ObjectDisposedException => true,
-        // A connection that is reset while it is made leaves .NET's client as what the socket said, and Azure's client translates only the other.
+        // A reset while connecting surfaces as a raw SocketException, which Azure's SDK does not wrap.
         HttpRequestException or SocketException => true,
-        // A body that breaks off is asked for again by Azure's client, and after the fifth time it throws all of the failures at once.
+        // The SDK retries an interrupted body, and after the fifth attempt throws all the failures together.
         AggregateException => true,
-        // What the client makes of an answer that it cannot read.
+        // The SDK throws these for a response that it cannot parse.
         XmlException or FormatException or InvalidOperationException => true,
         _ => false,
     };
@@ -65,7 +65,7 @@ internal static class AzureFailure
         _ => Foreign(),
     };
 
-    /// <summary>An answer that Azure would not give.</summary>
+    /// <summary>The failure for a response that cannot have come from Azure.</summary>
     public static RegionUnavailableException Foreign(string? detail = null) => new(
         RegionFailure.Unreachable, $"{$"The response is not from a blob service. {detail}".TrimEnd()} Check the address and any proxy on the way.")
     { IsResponse = true };
@@ -95,7 +95,7 @@ internal static class AzureFailure
             ? TimeSpan.FromSeconds(seconds)
             : answer?.Status == 500 ? TimeSpan.Zero : null;
 
-    /// <summary>A code is a word; anything else in its place is not Azure's and may hold anything.</summary>
+    /// <summary>Formats an error code. Anything but a single word is omitted, because it is not Azure's and could contain any data.</summary>
     private static string Named(string? code) =>
         code is { Length: > 0 and <= 64 } && code.All(char.IsAsciiLetterOrDigit) ? " " + code : "";
 
@@ -113,6 +113,6 @@ internal static class AzureFailure
         return TransientStatus.ReasonOf(failure.Status, code);
     }
 
-    /// <summary>Tells whether a code says that what is there is protected from every change.</summary>
+    /// <summary>Whether an error code means that an immutability policy or legal hold protects the blob.</summary>
     public static bool IsImmutable(string? code) => code == BlobErrorCode.BlobImmutableDueToPolicy || code == ImmutableDueToLegalHold;
 }

@@ -12,7 +12,7 @@ internal static class AzureLimits
     /// <summary>The longest version token that can be one of Azure's.</summary>
     public const int LongestToken = 64;
 
-    /// <summary>Lines that Azure gives at once at most.</summary>
+    /// <summary>The maximum number of blobs in one page of an Azure listing.</summary>
     public const int PageSize = 5_000;
 
     /// <summary>The maximum number of consecutive empty pages in a listing.</summary>
@@ -21,7 +21,7 @@ internal static class AzureLimits
     /// <summary>Connections to one region: each carries one request at a time.</summary>
     public const int Connections = 256;
 
-    /// <summary>How many network timeouts one page of a listing may take: by default as long as Azure itself works on it, 30 s.</summary>
+    /// <summary>The timeout of a listing page, in network timeouts. By default it equals Azure's server-side timeout of 30 s.</summary>
     public const int ListingFactor = 6;
 
     /// <summary>The longest text that can be a credential, in characters.</summary>
@@ -36,15 +36,15 @@ internal static class AzureLimits
     /// <summary>How long making a connection may take.</summary>
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a file with a credential is not looked at again.</summary>
+    /// <summary>The minimum interval between reads of a credential file.</summary>
     public static readonly TimeSpan CredentialLook = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long one request waits for a token: shorter than the replica timeout, or that would be all that is known of the region.</summary>
+    /// <summary>How long a request waits for a token. It is below the replica timeout, which would otherwise hide the cause.</summary>
     public static readonly TimeSpan TokenWait = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>How long one attempt to get a token may take, whether somebody waits or not.</summary>
+    /// <summary>The timeout of one token acquisition, which continues even if no request waits for it.</summary>
     public static readonly TimeSpan TokenAttempt = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long after an attempt that failed there is none.</summary>
+    /// <summary>The pause after a failed token acquisition.</summary>
     public static readonly TimeSpan TokenPause = TimeSpan.FromSeconds(1);
 }

@@ -7,16 +7,17 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>The blob <see cref="IRegionStore.Pulse"/>: pages, which are written in place and leave no versions.</summary>
+/// <summary>Stores <see cref="IRegionStore.Pulse"/>, a rollback detection counter, as a page blob, whose in-place writes create no versions.</summary>
 /// <param name="container">The container.</param>
 /// <remarks>
 /// <para>
-/// A restore of a container to a point in time puts back block blobs, and leaves pages as they are: all would be old but the one blob that has to tell. So it
-/// counts only while a blob beside it, which is one of blocks, is leased for ever: with a lease in its range such a restore fails, and whoever wants one
-/// breaks the lease first. From then on the pages count as absent, and that is what a store shows that went back in time.
+/// A point-in-time restore reverts block blobs but not page blobs, so the pulse alone would not reveal it. The pulse is therefore valid only while
+/// a guard block blob has an infinite lease. A restore fails if its range has a leased blob, so an operator must break the lease first.
+/// The pulse then reads as absent, which marks the store as rolled back.
 /// </para>
 /// <para>
-/// Neither blob has a name that a key can have, so no release lists them. Sources: Microsoft, "Blob versioning", "Point-in-time restore for block blobs", "Lease Blob".
+/// Neither blob's name maps to a key, so no version lists them.
+/// Sources: Microsoft, "Blob versioning", "Point-in-time restore for block blobs", "Lease Blob".
 /// </para>
 /// </remarks>
 internal sealed class AzurePulse(BlobContainerClient container)
@@ -24,7 +25,7 @@ internal sealed class AzurePulse(BlobContainerClient container)
     private const string PagesName = "cluster/pulse.pages";
     private const string GuardName = "cluster/pulse.guard";
 
-    /// <summary>The same for everybody: the region holds the lease, and no process.</summary>
+    /// <summary>A fixed id, because the lease belongs to the region rather than to a process.</summary>
     private const string LeaseId = "70696d20-7075-6c73-6520-677561726400";
 
     private const int PageLength = 512;
@@ -35,7 +36,7 @@ internal sealed class AzurePulse(BlobContainerClient container)
     private readonly PageBlobClient _pages = container.GetPageBlobClient(PagesName);
 
     /// <summary>Reads it.</summary>
-    /// <returns><see langword="null"/> if it is absent, or does not count.</returns>
+    /// <returns><see langword="null"/> if the pulse is absent, incomplete or unguarded.</returns>
     /// <exception cref="RequestFailedException">It could not be read.</exception>
     public async Task<Blob?> ReadAsync(CancellationToken cancellationToken)
     {
@@ -45,8 +46,8 @@ internal sealed class AzurePulse(BlobContainerClient container)
     }
 
     /// <summary>Writes it under a condition.</summary>
-    /// <returns><see langword="null"/> if another writer came first, or the account takes no pages.</returns>
-    /// <exception cref="RequestFailedException">It was not written, or nobody knows.</exception>
+    /// <returns><see langword="null"/> if another writer came first, or the account refuses page blobs.</returns>
+    /// <exception cref="RequestFailedException">The write failed, or its outcome is unknown.</exception>
     public async Task<BlobVersion?> TryWriteAsync(ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken)
     {
         try
@@ -67,11 +68,11 @@ internal sealed class AzurePulse(BlobContainerClient container)
         }
     }
 
-    // Premium accounts know no pages, and a retention policy lets nobody write them again. The witness goes on in the blob that everybody knows.
+    // Premium accounts have no page blobs, and a retention policy forbids rewriting them. The witness then uses its ordinary blob.
     private static bool IsRefusal(RequestFailedException failure) =>
         failure.Status is 400 or 409 && failure.ErrorCode != BlobErrorCode.ContainerBeingDeleted;
 
-    // What lies there and does not count is written over: its making broke off, or the lease beside it.
+    // An existing but invalid pulse is overwritten: its creation was interrupted, or the guard's lease was broken.
     private async Task<BlobVersion?> PrepareAsync(CancellationToken cancellationToken)
     {
         var pages = await ReadPagesAsync(cancellationToken).ConfigureAwait(false);
@@ -79,7 +80,7 @@ internal sealed class AzurePulse(BlobContainerClient container)
             return null;
         await GuardAsync(cancellationToken).ConfigureAwait(false);
 
-        // Under the version that was found not to count: another writer may have made the pulse since.
+        // The write expects the version that was found invalid, because another writer may have created the pulse since.
         if (pages is { } useless)
             return useless.Version;
         var options = new PageBlobCreateOptions { Conditions = new PageBlobRequestConditions { IfNoneMatch = ETag.All } };
@@ -103,7 +104,7 @@ internal sealed class AzurePulse(BlobContainerClient container)
         }
         catch (RequestFailedException failure) when (AzureFailure.IsLostRace(failure))
         {
-            // It is there.
+            // The guard blob already exists.
         }
 
         await _guard.GetBlobLeaseClient(LeaseId).AcquireAsync(BlobLeaseClient.InfiniteLeaseDuration, cancellationToken: cancellationToken).ConfigureAwait(false);
@@ -122,8 +123,8 @@ internal sealed class AzurePulse(BlobContainerClient container)
         }
     }
 
-    // Pages are written in place: what is read may be older than the version that comes with it, and whoever writes under that goes back. Under one that was asked
-    // for before, the pages are at least as new, and a write that would undo another one does not land.
+    // Pages are written in place, so a download can be older than its ETag, and a write based on it would move the pulse back. The ETag is therefore
+    // read first: the content is then at least as new, and a write that would undo another one fails its condition.
     private async Task<Blob?> ReadPagesAsync(CancellationToken cancellationToken)
     {
         try

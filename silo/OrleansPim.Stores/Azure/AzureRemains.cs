@@ -6,18 +6,18 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>Tells whether a container that is missing was deleted. Another one by its name would be the end of what can still be restored.</summary>
+/// <summary>Detects whether a missing container was deleted. Creating another with its name would make it unrecoverable.</summary>
 /// <remarks>
-/// Microsoft, "Soft delete for containers": a deleted container is kept for some days, and cannot be restored once its name is taken. The account lists such
-/// containers to whoever may list containers. What tells it in every account, also where nothing is kept, is an empty container beside each one
-/// that was made, by its name and <see cref="Suffix"/>.
+/// Microsoft, "Soft delete for containers": a deleted container is retained for some days, and cannot be restored once its name is reused. Listing such
+/// containers needs an account-level permission. As a fallback that also works without soft delete, each created container gets an empty marker
+/// container (the trace), named after it with <see cref="Suffix"/>.
 /// </remarks>
 internal sealed class AzureRemains(BlobContainerClient container)
 {
-    /// <summary>What the trace is called after its container.</summary>
+    /// <summary>The suffix of the marker container's name.</summary>
     public const string Suffix = "-formed";
 
-    /// <summary>What is left of the container, and how to bring it back; <see langword="null"/> if nothing is known of one.</summary>
+    /// <summary>Describes the deleted container and how to restore it; <see langword="null"/> if there is no sign that it existed.</summary>
     /// <exception cref="RequestFailedException">The account does not answer.</exception>
     public async Task<string?> FindAsync(CancellationToken cancellationToken)
     {
@@ -33,7 +33,7 @@ internal sealed class AzureRemains(BlobContainerClient container)
             : null;
     }
 
-    /// <summary>Leaves the trace, where that is allowed.</summary>
+    /// <summary>Creates the marker container, if the credential allows it.</summary>
     /// <exception cref="RequestFailedException">The account does not answer.</exception>
     public async Task LeaveTraceAsync(CancellationToken cancellationToken)
     {
@@ -44,7 +44,7 @@ internal sealed class AzureRemains(BlobContainerClient container)
         catch (Exception failure) when (failure is RegionUnavailableException
             || (failure is RequestFailedException request && (AzureFailure.IsContainerThere(request) || IsRefusal(request))))
         {
-            // It is there already, or whoever made the container may make no other one.
+            // The marker exists already, or the credential may not create other containers.
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class AzureRemains(BlobContainerClient container)
         }
         catch (Exception failure) when (failure is RegionUnavailableException || (failure is RequestFailedException request && IsRefusal(request)))
         {
-            // Not everybody may list containers, nor does everything that speaks for an account: the trace tells.
+            // The credential or the server may not support listing containers. The marker container is the fallback.
             return null;
         }
     }

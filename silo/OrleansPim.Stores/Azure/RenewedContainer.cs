@@ -3,10 +3,10 @@ using Azure.Storage.Blobs;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>The client of one container, made anew when the file with its credential changes.</summary>
+/// <summary>The client of one container, which is recreated when its credential file changes.</summary>
 /// <remarks>
-/// Thread-safe. The file is looked at by whoever asks, so a region whose credential has ended comes back with the next inspection after it was replaced.
-/// What cannot be used is told, and the credential before it stays: half a file, and one for another container, which would be another region.
+/// Thread-safe. The file is checked on access, so a region with an expired credential recovers at an inspection soon after the file is replaced.
+/// An unusable file, such as a partial one or one for another container, is reported, and the previous credential stays in use.
 /// </remarks>
 internal sealed class RenewedContainer
 {
@@ -34,7 +34,7 @@ internal sealed class RenewedContainer
         _state = AzureCredentialState.Of(_client);
     }
 
-    /// <summary>The client now.</summary>
+    /// <summary>The current client.</summary>
     public BlobContainerClient Client
     {
         get
@@ -44,7 +44,7 @@ internal sealed class RenewedContainer
         }
     }
 
-    /// <summary>How long its credential holds.</summary>
+    /// <summary>The state and expiry of the current credential.</summary>
     public AzureCredentialState State
     {
         get

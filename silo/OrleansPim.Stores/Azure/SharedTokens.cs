@@ -3,14 +3,14 @@ using Azure.Identity;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>Gets the tokens of one region apart from those who wait for them.</summary>
-/// <param name="source">Who has them: the environment, a workload identity, the machine.</param>
+/// <summary>Acquires one region's Entra ID tokens in the background, independently of the requests that wait for them.</summary>
+/// <param name="source">The token source, such as the environment, a workload identity or a managed identity.</param>
 /// <param name="time">The clock.</param>
 /// <remarks>
-/// Thread-safe. Whoever asks a region waits no longer than a replica timeout, and would take the request for a token along when it gives up: of a source that needs
-/// longer, such requests would never have one. So one attempt serves all, and goes on when nobody waits any more. Nobody waits for it until the
-/// replica timeout has passed either, which would name the account as what does not answer; and one that failed is not repeated at once, since some
-/// sources start programs to look for a token. What was had is remembered by the clients above and below, not here.
+/// Thread-safe. A request is canceled at the replica timeout, and would cancel its token acquisition too, so a slower source would never deliver.
+/// All requests therefore share one acquisition, which continues without waiters. A request stops waiting before the replica timeout, so that the
+/// failure names the token rather than the account. A failed acquisition is not repeated at once, because some sources start external programs.
+/// Tokens are cached by the storage client and the source, not here.
 /// </remarks>
 internal sealed class SharedTokens(TokenCredential source, TimeProvider time) : TokenCredential
 {
@@ -20,7 +20,7 @@ internal sealed class SharedTokens(TokenCredential source, TimeProvider time) : 
     private long _endedAt;
 
     /// <inheritdoc/>
-    /// <exception cref="AuthenticationFailedException">There is none, or none in time.</exception>
+    /// <exception cref="AuthenticationFailedException">The acquisition failed or did not finish in time.</exception>
     public override async ValueTask<AccessToken> GetTokenAsync(TokenRequestContext requestContext, CancellationToken cancellationToken)
     {
         try
@@ -39,7 +39,7 @@ internal sealed class SharedTokens(TokenCredential source, TimeProvider time) : 
 
     private Task<AccessToken> AttemptFor(TokenRequestContext wanted)
     {
-        // All that may differ from request to request.
+        // The parameters that can differ between token requests.
         var name = $"{string.Join(' ', wanted.Scopes)}\n{wanted.TenantId}\n{wanted.Claims}";
         lock (_gate)
         {
@@ -57,12 +57,12 @@ internal sealed class SharedTokens(TokenCredential source, TimeProvider time) : 
 
     private async Task<AccessToken> AcquireAsync(TokenRequestContext wanted)
     {
-        // What a source does before it first waits is not to be done under the lock.
+        // Yields so that the source's synchronous work does not run under the lock.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var limit = new CancellationTokenSource(AzureLimits.TokenAttempt, time);
         try
         {
-            // Ends even if the source does not.
+            // Times out even if the source ignores cancellation.
             return await source.GetTokenAsync(wanted, limit.Token).AsTask().WaitAsync(limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException failure)
@@ -75,6 +75,6 @@ internal sealed class SharedTokens(TokenCredential source, TimeProvider time) : 
         }
     }
 
-    /// <summary>A failure that comes when nobody waits any more is nobody's.</summary>
+    /// <summary>Observes a failure that no request is waiting for, to avoid an unobserved task exception.</summary>
     private static async Task ObserveAsync(Task attempt) => await attempt.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -156,7 +156,7 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
                 await RotAsync(copy, running.Fault.Blobs, cancellationToken).ConfigureAwait(false);
                 break;
             case FaultKind.Fsync:
-                // Of the file itself, so that the store has to recover as from a real failure.
+                // Injected at the file level, so that the store must recover as from a real failure.
                 (inner as SqliteRegionStore)?.FailDisk(true);
                 break;
             case FaultKind.Wipe or FaultKind.Loss:
@@ -170,7 +170,7 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
                 if (running.End.IsCompleted)
                     throw new InvalidOperationException("The fault was healed before the rollback took effect.");
 
-                // From here to the end: half a store put back would be a fault that nobody asked for.
+                // Not cancelable from here: a partial rollback would be a different fault from the requested one.
                 running.IsBeingSwapped = true;
                 await copy.RestoreAsync(CancellationToken.None).ConfigureAwait(false);
                 break;
@@ -181,7 +181,7 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
 
     private async Task RotAsync(StoreCopy copy, int blobs, CancellationToken cancellationToken)
     {
-        // Evenly over all subscribers' blobs. What a store says of itself is left alone.
+        // Spreads the damage evenly over the blobs, except the store's marker and the cluster records.
         var keys = (await copy.ListAsync(cancellationToken).ConfigureAwait(false))
             .Where(key => key != StoreMarker.Key && !key.Value.StartsWith(ClusterPrefix, StringComparison.Ordinal)).ToList();
         var count = Math.Min(blobs, keys.Count);

@@ -2,10 +2,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Faults;
 
-/// <summary>The blobs of one store that lost a bit or were forged, until somebody writes or deletes them.</summary>
+/// <summary>Simulates bit rot or forgery of blobs in one store, until they are rewritten or deleted.</summary>
 /// <remarks>
-/// A disk that rots changes contents and leaves versions as they are, which no write through a store could do. So the store keeps what it
-/// has, and the damage is in what is read from it: it ends with the fault, whatever happens to the process. Thread-safe.
+/// Real bit rot changes content without changing the version, which no write through a store can do. So the stored data stays intact, and
+/// reads are altered instead. The damage thus ends with the fault, even if the process crashes. Thread-safe.
 /// </remarks>
 internal sealed class RottenBlobs
 {
@@ -31,10 +31,10 @@ internal sealed class RottenBlobs
     /// <summary>How often a damaged one was read.</summary>
     public long Reads => Interlocked.Read(ref _served);
 
-    /// <summary>From now on a damaged blob reads like this; <see langword="null"/> for a flipped bit.</summary>
+    /// <summary>Sets how a damaged blob's content is altered; <see langword="null"/> flips a bit.</summary>
     public void Become(Func<BlobKey, ReadOnlyMemory<byte>, byte[]>? damage) => _damage = damage ?? FlipBit;
 
-    /// <summary>Damages one blob under the version that it has.</summary>
+    /// <summary>Marks this version of a blob as damaged.</summary>
     public void Add(BlobKey key, BlobVersion version)
     {
         lock (_lock)
@@ -42,14 +42,14 @@ internal sealed class RottenBlobs
         Interlocked.Increment(ref _damaged);
     }
 
-    /// <summary>A blob was written or deleted: what lies there now is whole.</summary>
+    /// <summary>Clears the damage of a blob that was written or deleted.</summary>
     public void Remove(BlobKey key)
     {
         lock (_lock)
             _versions.Remove(key);
     }
 
-    /// <summary>A blob is listed; under another version it was written since, by whatever process.</summary>
+    /// <summary>Clears the damage of a listed blob if its version shows that some process has rewritten it.</summary>
     public void See(BlobKey key, BlobVersion version)
     {
         lock (_lock)
@@ -59,7 +59,7 @@ internal sealed class RottenBlobs
         }
     }
 
-    /// <summary>The end of all damage.</summary>
+    /// <summary>Clears all damage and the counters.</summary>
     public void Clear()
     {
         lock (_lock)
@@ -68,7 +68,7 @@ internal sealed class RottenBlobs
         Interlocked.Exchange(ref _served, 0);
     }
 
-    /// <summary>A blob as it is read: with other contents if it is damaged.</summary>
+    /// <summary>Returns the blob, with altered content if it is damaged.</summary>
     public Blob Read(BlobKey key, Blob blob)
     {
         lock (_lock)

@@ -2,7 +2,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Faults;
 
-/// <summary>A fault from its injection to its end, and what it does to single requests.</summary>
+/// <summary>An active injected fault, and its effect on each request.</summary>
 /// <param name="fault">What was injected.</param>
 /// <param name="time">Measures the added latency.</param>
 /// <remarks>Thread-safe.</remarks>
@@ -18,13 +18,13 @@ internal sealed class RunningFault(Fault fault, TimeProvider time)
     /// <summary>Completes when the fault ends.</summary>
     public Task End => _end.Task;
 
-    /// <summary>Whether nothing reaches the store, since its contents are being exchanged.</summary>
+    /// <summary>Whether all requests fail because the store's contents are being replaced.</summary>
     public bool IsBeingSwapped { get => _isBeingSwapped; set => _isBeingSwapped = value; }
 
-    /// <summary>Ends it; who waits for an answer hears that none came.</summary>
+    /// <summary>Ends the fault. Requests that are hanging in a blackhole fail.</summary>
     public void Stop() => _end.TrySetResult();
 
-    /// <summary>A request sets out.</summary>
+    /// <summary>Applies the fault to a request before it reaches the store.</summary>
     /// <param name="isChange">Whether it would change the store.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>Whether the answer gets lost after the request was carried out.</returns>
@@ -46,7 +46,7 @@ internal sealed class RunningFault(Fault fault, TimeProvider time)
             case FaultKind.Full when isChange:
                 throw Injected(RegionFailure.Full, "the store is full");
             case FaultKind.Fsync:
-                // The change arrives and is in the store's memory, where it may come to light later. An embedded store says so itself.
+                // The write reaches the store's memory, and may become visible later. An embedded store also reports the failure itself.
                 return isChange ? true : throw Injected(RegionFailure.Unreachable, "the disk does not persist writes");
             case FaultKind.Denied:
                 throw Injected(RegionFailure.Denied, "the credential was refused");
@@ -55,7 +55,7 @@ internal sealed class RunningFault(Fault fault, TimeProvider time)
         }
     }
 
-    /// <summary>The failure of a request that was carried out.</summary>
+    /// <summary>The failure of a request that was executed but whose response was lost.</summary>
     public static RegionUnavailableException AnswerLost() => Injected(RegionFailure.Unreachable, "the response was lost");
 
     private static RegionUnavailableException Injected(RegionFailure reason, string what) => new(reason, $"Injected fault: {what}.");

@@ -130,7 +130,7 @@ public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, Re
     /// <inheritdoc/>
     public ValueTask CreateAsync(CancellationToken cancellationToken) => inner.CreateAsync(cancellationToken);
 
-    // Listings and deletions take as long as there is to do, and tell nothing of the store's pace.
+    // Only reads and writes count toward the store's latency. The duration of listings and deletions depends on their size.
     private void Answer(TimeSpan duration, ReplicaOutcome outcome)
     {
         if (outcome is ReplicaOutcome.Ok or ReplicaOutcome.Lost or ReplicaOutcome.Canceled)

@@ -27,15 +27,15 @@ internal sealed class OperationGauge
         _durationTags = [new("region", region), new("op", operation)];
         _outcomeTags = [.. Enum.GetValues<ReplicaOutcome>().Select(outcome => Tags(_durationTags, NameOf(outcome)))];
 
-        // A counter that begins with its first failure has not increased, as far as Prometheus can tell.
+        // Counters start at zero, because Prometheus sees no increase in a series that appears with its first failure.
         foreach (var tags in _outcomeTags)
             instruments.Operations.Add(0, tags);
     }
 
-    /// <summary>An operation begins; what is returned is to be handed to <see cref="Stop"/>.</summary>
+    /// <summary>Starts measuring an operation. Pass the result to <see cref="Stop"/>.</summary>
     public OperationStart Start() => new(_time.GetTimestamp(), Source.StartActivity(_spanName));
 
-    /// <summary>It ended.</summary>
+    /// <summary>Records the operation's outcome and duration.</summary>
     /// <returns>How long it took.</returns>
     public TimeSpan Stop(OperationStart start, ReplicaOutcome outcome)
     {

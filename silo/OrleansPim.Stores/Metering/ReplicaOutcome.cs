@@ -3,7 +3,7 @@ namespace OrleansPim.Stores.Metering;
 /// <summary>How one operation on a region store ended.</summary>
 internal enum ReplicaOutcome
 {
-    /// <summary>The store did what it was asked, or said truthfully that there is nothing.</summary>
+    /// <summary>The operation succeeded. This includes reading an absent blob.</summary>
     Ok,
 
     /// <summary>A conditional write or deletion lost the race.</summary>
@@ -12,13 +12,13 @@ internal enum ReplicaOutcome
     /// <summary>The store could not do or confirm it.</summary>
     Unavailable,
 
-    /// <summary>The store is full: only whoever runs it can make room.</summary>
+    /// <summary>The store is full. An operator must add space.</summary>
     Full,
 
-    /// <summary>The store refused our credential: only whoever runs it can give us another.</summary>
+    /// <summary>The store refused the credential. An operator must replace it.</summary>
     Denied,
 
-    /// <summary>The store lies where nobody may write: only whoever runs it can change that.</summary>
+    /// <summary>The storage is read-only. An operator must make it writable.</summary>
     ReadOnly,
 
     /// <summary>The caller stopped waiting, which is how a replica timeout looks from here.</summary>

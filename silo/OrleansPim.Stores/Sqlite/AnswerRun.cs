@@ -2,19 +2,19 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Tells the callers of one commit what became of their requests, on the thread pool.</summary>
-/// <param name="requests">Whom to tell, in this order.</param>
+/// <summary>A thread pool work item that completes the requests of one batch.</summary>
+/// <param name="requests">The requests to complete, in order.</param>
 /// <param name="failure">What went wrong; <see langword="null"/> if nothing did.</param>
 /// <remarks>
-/// One work item for many callers: a thread woken for each of them is a good part of what a small commit costs. What a caller does
-/// next runs here, unless it has a scheduler of its own as a grain has, so a run is short, and several may go on at the same time.
+/// One work item serves many callers, because waking a thread for each is a large part of a small commit's cost. Continuations run inline
+/// unless the caller has its own scheduler, as a grain does. So each work item is kept small, and several may run concurrently.
 /// </remarks>
 internal sealed class AnswerRun(IStoreRequest[] requests, RegionUnavailableException? failure) : IThreadPoolWorkItem
 {
-    /// <summary>How many callers may have to wait for one another.</summary>
+    /// <summary>The maximum number of requests per work item.</summary>
     public const int MaximumRequests = 32;
 
-    /// <summary>Tells them all, soon.</summary>
+    /// <summary>Queues the completion of all the requests.</summary>
     public static void Start(IReadOnlyList<IStoreRequest> answered, RegionUnavailableException? failure)
     {
         foreach (var run in answered.Chunk(MaximumRequests))

@@ -8,14 +8,14 @@ namespace OrleansPim.Stores.Sqlite;
 
 /// <summary>The table of blobs as one connection sees it.</summary>
 /// <param name="connection">Where the statements run.</param>
-/// <param name="session">Random bits of this opening of the file, see <see cref="VersionNumber"/>.</param>
+/// <param name="session">A random id of this opening of the file; see <see cref="VersionNumber"/>.</param>
 /// <remarks>Used by one thread at a time.</remarks>
 internal sealed class BlobTable(SqliteConnection connection, long session)
 {
-    // Above every character of a key: a prefix followed by it bounds the keys that begin with the prefix.
+    // Sorts after every key character, so a prefix followed by it is an upper bound for the keys with that prefix.
     private const string AboveEveryCharacter = "\x7f";
 
-    // Below every character of a key: a key followed by it bounds the keys above that key.
+    // Sorts before every key character, so a key followed by it is a lower bound for the greater keys.
     private const string BelowEveryCharacter = " ";
 
     private readonly SqliteStatement _read = connection.Prepare(
@@ -38,7 +38,7 @@ internal sealed class BlobTable(SqliteConnection connection, long session)
     /// <summary>The connection that the table is seen through.</summary>
     public SqliteConnection Connection => connection;
 
-    /// <summary>A version that no write ever had.</summary>
+    /// <summary>Returns a new, unique version.</summary>
     public VersionNumber NextVersion() => new(session, ++_lastNumber);
 
     /// <summary>Reads one blob.</summary>
@@ -69,7 +69,7 @@ internal sealed class BlobTable(SqliteConnection connection, long session)
         {
             while (_list.Step())
             {
-                // A row under a name that no key can have is somebody else's, as in a container.
+                // A row with an invalid key was written by another program, and is skipped, as in a container.
                 if (!BlobKey.IsValid(_list.Text(0)))
                     continue;
                 if (blobs.Count == limit)
@@ -120,8 +120,8 @@ internal sealed class BlobTable(SqliteConnection connection, long session)
 /// <param name="Session">Random bits, drawn anew each time that the file is opened.</param>
 /// <param name="Number">Counts the writes of that session from 1.</param>
 /// <remarks>
-/// Unique for ever, because nothing of it is read back from the file: deleting a blob, restoring an older copy of the file or
-/// a second process cannot make two writes share a session and a number.
+/// Versions never repeat, because neither part is derived from the file. Deleting a blob, restoring an older copy of the file or
+/// running a second process cannot make two writes share a session and a number.
 /// </remarks>
 internal readonly record struct VersionNumber(long Session, long Number)
 {
@@ -138,7 +138,7 @@ internal readonly record struct VersionNumber(long Session, long Number)
         return new BlobVersion(Convert.ToHexStringLower(bytes));
     }
 
-    /// <summary>Reads a token back; one that this class never issued is none.</summary>
+    /// <summary>Parses a token; fails if it does not have this type's format.</summary>
     public static bool TryParse(BlobVersion version, out VersionNumber number)
     {
         number = default;

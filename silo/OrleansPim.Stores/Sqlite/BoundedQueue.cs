@@ -1,8 +1,8 @@
 namespace OrleansPim.Stores.Sqlite;
 
 /// <summary>Hands requests from any thread to the threads that serve them, in order.</summary>
-/// <param name="maximumBytes">The content that may wait; <see cref="SqliteLimits.QueuedRequests"/> limits the count.</param>
-/// <remarks>Thread-safe. Blocks only those who take, which are dedicated threads.</remarks>
+/// <param name="maximumBytes">The limit on queued content. <see cref="SqliteLimits.QueuedRequests"/> limits the count.</param>
+/// <remarks>Thread-safe. Only the consumers block, and they are dedicated threads.</remarks>
 internal sealed class BoundedQueue(long maximumBytes)
 {
     private readonly Queue<IStoreRequest> _waiting = new();
@@ -29,8 +29,8 @@ internal sealed class BoundedQueue(long maximumBytes)
 
     /// <summary>Waits for requests and moves as many as fit into <paramref name="batch"/>, at least one.</summary>
     /// <param name="batch">Where the requests go.</param>
-    /// <param name="maximumRequests">At most so many.</param>
-    /// <param name="takers">How many threads take: none of them takes more than its share of what waits.</param>
+    /// <param name="maximumRequests">The maximum batch size.</param>
+    /// <param name="takers">The number of consumer threads. Each takes at most its share of the queue.</param>
     /// <returns><see langword="false"/> once the queue is closed: nothing was taken, and nothing more will come.</returns>
     public bool TryTake(List<IStoreRequest> batch, int maximumRequests, int takers = 1)
     {
@@ -56,8 +56,8 @@ internal sealed class BoundedQueue(long maximumBytes)
         }
     }
 
-    /// <summary>Refuses everything from now on.</summary>
-    /// <returns>The requests that nobody will serve.</returns>
+    /// <summary>Closes the queue to new requests.</summary>
+    /// <returns>The queued requests, which will not be served.</returns>
     public IReadOnlyList<IStoreRequest> Close()
     {
         lock (_lock)

@@ -4,19 +4,19 @@ using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Moves the write-ahead log into the file, beside the commits rather than between them.</summary>
-/// <param name="gate">Where the file is open, if it is.</param>
-/// <param name="logger">Hears of failures: nobody else waits for a checkpoint.</param>
-/// <param name="folder">Where the store is, for the operator.</param>
+/// <summary>Checkpoints the write-ahead log on a background thread, concurrently with commits.</summary>
+/// <param name="gate">Provides the open file.</param>
+/// <param name="logger">Logs failures, because no caller waits for a checkpoint.</param>
+/// <param name="folder">The store's folder, for log messages.</param>
 /// <remarks>
-/// While commits go on, a passive checkpoint never reaches the log's end, and the log would grow without bound. So once the log
-/// is long and the checkpoint has almost caught up, the writer itself begins the log anew between two batches: then only the
-/// little that is left has to be copied.
+/// Under continuous commits, a passive checkpoint never reaches the log's end, and the log would grow without bound. So once the log
+/// is long and the checkpoint has almost caught up, the writer restarts the log between two batches, and has to copy only the
+/// small remainder.
 /// </remarks>
 internal sealed class CheckpointLoop(RegionFileGate gate, ILogger logger, string folder) : IDisposable
 {
-    // One store of this process at a time. Regions get the same commits, so all of them are due at the same moment, and a quorum would wait for the
-    // disk. A region that is slow alone delays nobody.
+    // Serializes the checkpoints of this process's stores. All regions get the same commits, so they would checkpoint together and delay the
+    // quorum. A single slow region delays no commit.
     private static readonly Lock Turn = new();
 
     private readonly AutoResetEvent _wake = new(initialState: false);
@@ -31,7 +31,7 @@ internal sealed class CheckpointLoop(RegionFileGate gate, ILogger logger, string
     {
         while (_wake.WaitOne() && !_isClosed)
         {
-            // A disk that hangs must not keep the logs of the others from being copied.
+            // The wait is bounded, so that one hung disk cannot block the other stores' checkpoints.
             var isOurTurn = Turn.TryEnter(SqliteLimits.CheckpointTurnMilliseconds);
             try
             {
@@ -54,7 +54,7 @@ internal sealed class CheckpointLoop(RegionFileGate gate, ILogger logger, string
             _bytes += request.Length;
             _bytesSinceRestart += request.Length;
         }
-        // Without waiting for the background once the log became far too long: a starved thread must not fill the disk.
+        // A far too long log is restarted without waiting for the background thread, whose starvation must not fill the disk.
         if (file.IsRestartDue || _bytesSinceRestart > SqliteLimits.LongestWriteAheadLogBytes)
         {
             file.IsRestartDue = false;
@@ -69,8 +69,8 @@ internal sealed class CheckpointLoop(RegionFileGate gate, ILogger logger, string
         _wake.Set();
     }
 
-    // One of everything keeps the disk so long that whoever commits meanwhile waits 20 to 50 ms, and in each of the stores on that disk at about the
-    // same time. Many small ones write the pages that change all the time again and again, so they are for when little is written.
+    // A large checkpoint delays concurrent commits by 20 to 50 ms, in all stores on that disk at about the same time. Small checkpoints
+    // rewrite the hot pages repeatedly, so they are used only at low write rates.
     private bool IsDue => _bytes >= SqliteLimits.CheckpointBytes
         || (_bytes >= SqliteLimits.QuietCheckpointBytes
             && _bytes <= TimeProvider.System.GetElapsedTime(_lastAt).TotalSeconds * SqliteLimits.QuietBytesPerSecond);
@@ -95,7 +95,7 @@ internal sealed class CheckpointLoop(RegionFileGate gate, ILogger logger, string
         if (logged * file.PageBytes < SqliteLimits.WriteAheadLogBytes)
             return;
 
-        // Again for what was written meanwhile, as long as that becomes much less: the less is left, the shorter the writer has to stop.
+        // Repeats for newly written pages while the remainder keeps halving. A smaller remainder shortens the writer's pause.
         int fresh, left = logged;
         do
         {
@@ -108,7 +108,7 @@ internal sealed class CheckpointLoop(RegionFileGate gate, ILogger logger, string
         _isRestarted.Reset();
         file.IsRestartDue = true;
 
-        // The next checkpoint would only be in the writer's way, which waits for it.
+        // Waits for the restart, because another checkpoint now would only block the writer.
         _isRestarted.WaitOne(SqliteLimits.RestartTurnMilliseconds);
     }
 
@@ -121,8 +121,8 @@ internal sealed class CheckpointLoop(RegionFileGate gate, ILogger logger, string
         }
         catch (RegionUnavailableException failure) when (SqliteFailure.LeavesConnectionsUsable(failure))
         {
-            // The commit before it is durable all the same; if the cause lasts, the next one will say so. After any other failure pages may be missing in
-            // the file, and only opening it again brings them there.
+            // The preceding commit is still durable, and the next one reports a lasting cause. Other failures are not caught: pages may then be
+            // missing from the database file, and only reopening it recovers them.
             logger.CheckpointFailed(failure, folder);
         }
         finally

@@ -4,25 +4,25 @@ using static SQLitePCL.raw;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Makes certain, whenever the file is opened, that the disk holds what the write-ahead log says, and not this computer's memory alone.</summary>
+/// <summary>Ensures, whenever the file is opened, that the write-ahead log's content is on disk and not only in the page cache.</summary>
 /// <remarks>
 /// <para>
-/// After a failed fsync the kernel takes the pages for clean: everybody goes on reading them from memory, and no later fsync writes them
-/// (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020). Whoever opens the file cannot know whether that has happened, for the
-/// process before may have died in that very fsync. So every opening takes these steps, and after a failed fsync the file is opened again.
+/// After a failed fsync the kernel marks the pages clean: reads still return them from memory, and no later fsync writes them
+/// (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020). A process that opens the file cannot know whether that happened,
+/// because its predecessor may have died in that fsync. So every opening takes these steps, and the file is reopened after a failed fsync.
 /// </para>
 /// <para>
-/// Linux is told to forget what it has in memory, so that everybody reads what the disk holds. To write such pages once more would not do: on ext4 they
-/// are zeros after a power cut, although the fsync succeeds, if the blocks below them were new. Of the log only its end can be in doubt, for a commit is
-/// built only on commits that were synchronised. Other systems may have no way to forget, so that end is also written anew. If the disk refuses,
-/// the opening fails, and nothing was acknowledged on top.
+/// On Linux the cached pages are dropped, so that reads return the disk's content. Rewriting them is not enough: on ext4, newly allocated blocks
+/// read as zeros after a power cut even though the fsync succeeds. Only the log's tail can be in doubt, because each commit builds on synced
+/// commits. Other systems may be unable to drop the cache, so that tail is also rewritten. If the disk fails, the opening fails, and no write
+/// has been acknowledged on top of the tail.
 /// </para>
 /// <para>
-/// Then SQLite reads the log from its beginning. Otherwise it would go on behind the pages that earlier checkpoints copied into the database, which may be
-/// lost there, and in the end give up the log, which still has them. Readers of other processes are not disturbed: they find the log's index as a writer
-/// leaves it that dies in the middle (sqlite.org/walformat.html#recovery).
+/// SQLite is then made to reread the whole log. Otherwise it would skip the pages that earlier checkpoints copied, which the database file may have
+/// lost, and would eventually discard the log that still has them. Readers in other processes are safe: they find the log's index in the same state
+/// as after a writer's crash (sqlite.org/walformat.html#recovery).
 /// </para>
-/// <para>A connection that is alone with the file has this index in its own memory: all of the log is treated so, and the connection has to be opened again.</para>
+/// <para>An exclusive connection keeps the index in private memory, so the whole log is rewritten and the connection must be reopened.</para>
 /// </remarks>
 internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, long pageBytes)
 {
@@ -50,14 +50,14 @@ internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, l
 
     private readonly byte[] _piece = new byte[LogBuffer.Capacity];
 
-    /// <summary>What the system has of the database in memory.</summary>
+    /// <summary>The page cache of the database file.</summary>
     public required WriteBack DatabaseInMemory { get; init; }
 
-    /// <summary>What the system has of the log in memory.</summary>
+    /// <summary>The page cache of the log.</summary>
     public required WriteBack LogInMemory { get; init; }
 
-    /// <summary>Does it; the connection must be the one that may write now.</summary>
-    /// <returns>SQLite's result code; busy while a checkpoint is going on, which everybody would have to wait for.</returns>
+    /// <summary>Renews the log. The connection must hold the write lock.</summary>
+    /// <returns>SQLite's result code. During a checkpoint it is SQLITE_BUSY, because waiting here would block all writers.</returns>
     public int Run()
     {
         long length;
@@ -67,7 +67,7 @@ internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, l
         if (database == null)
             return WriteAnew(0, length);
 
-        // Without a checkpoint meanwhile: it would copy pages of a commit that is not on the disk yet.
+        // Excludes checkpoints, which could copy pages of a commit that is not on disk yet.
         code = database->Methods->LockMemory(database, CheckpointLock, 1, LockAlone);
         if (code != SQLITE_OK)
             return code;
@@ -89,7 +89,7 @@ internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, l
 
     private long OffsetOf(uint frame) => frame <= 1 ? 0 : HeaderBytes + ((frame - 1) * FrameBytes);
 
-    // From the last commit that SQLite sees to the end of what it could take for a later one: a commit that failed is there, and may come to light.
+    // Rewrites from the last visible commit to the last frame that SQLite could still accept, because a failed commit there may become visible later.
     private int WriteAnew(uint lastFrame, long length)
     {
         var first = lastFrame;
@@ -106,7 +106,7 @@ internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, l
 
     private int WriteAnew(long offset, long end)
     {
-        // What is still to be written could not be forgotten.
+        // Syncs first, because dirty pages cannot be dropped from the cache.
         if (log->Methods->Sync(log, SynchronizeFully) is not SQLITE_OK and var failure)
             return failure;
         LogInMemory.Drop();

@@ -1,15 +1,15 @@
 namespace OrleansPim.Stores.Sqlite;
 
 /// <summary>Serves requests that change no blob, in order.</summary>
-/// <param name="queue">Where they come from.</param>
+/// <param name="queue">The request queue.</param>
 /// <param name="gate">Opens the file.</param>
 /// <param name="reader">Which of the file's reading connections this thread uses.</param>
 /// <param name="threads">How many threads serve the queue.</param>
 /// <param name="maximumRequests">How many share a transaction.</param>
 /// <remarks>
-/// What waits at the same time is read in one transaction: each of its own reads the pages anew, asks the file system for the file's place and wakes
-/// a thread, which is more than the reading itself. The transaction begins after all of them were asked for, so each sees what was
-/// confirmed before.
+/// Queued reads share one transaction. Each transaction reloads pages, checks that the file is still in place and wakes a thread,
+/// which costs more than the read itself. The transaction begins after all its requests were queued, so each sees every write that was
+/// acknowledged before it.
 /// </remarks>
 internal sealed class ReaderLoop(BoundedQueue queue, RegionFileGate gate, int reader, int threads, int maximumRequests)
 {
@@ -32,8 +32,8 @@ internal sealed class ReaderLoop(BoundedQueue queue, RegionFileGate gate, int re
         var failure = gate.TryUse(
             batch.Exists(static request => request.MayCreate), (batch, reader), static (file, work) => Read(file, file.Readers[work.reader], work.batch));
 
-        // One request may have spoiled it for the others: each gets a transaction, and a verdict, of its own. Who has gone by then is not served: a
-        // file that is locked would keep this thread as long for each of them.
+        // One request may have failed the whole batch, so each is retried in its own transaction. Canceled requests are skipped, because a
+        // locked file would block this thread for the full timeout for each of them.
         if (failure is null || batch.Count == 1)
         {
             AnswerRun.Start(batch, failure);
@@ -66,7 +66,7 @@ internal sealed class ReaderLoop(BoundedQueue queue, RegionFileGate gate, int re
         }
         finally
         {
-            // It changed nothing, so there is nothing to lose by it.
+            // The transaction only read, so a rollback loses nothing.
             table.Connection.RollBack();
         }
     }

@@ -7,8 +7,8 @@ namespace OrleansPim.Stores.Sqlite;
 /// <summary>Makes the folder, the file and the table of a region store that is missing.</summary>
 internal static class RegionCreation
 {
-    /// <summary>Tells a file that is missing from one that may not be seen, which SQLite does not.</summary>
-    /// <exception cref="RegionUnavailableException">There is no file, or none that can be seen.</exception>
+    /// <summary>Checks that the file exists. Unlike SQLite, it distinguishes a missing file from an inaccessible one.</summary>
+    /// <exception cref="RegionUnavailableException">The file is missing or inaccessible.</exception>
     public static void EnsureDone(string path)
     {
         try
@@ -29,7 +29,7 @@ internal static class RegionCreation
         }
     }
 
-    /// <summary>Makes what is missing.</summary>
+    /// <summary>Creates the missing parts of a store.</summary>
     /// <param name="folder">The folder of the store.</param>
     /// <param name="path">The file in it.</param>
     /// <param name="isAlone">Whether no other process may use the file meanwhile.</param>
@@ -39,7 +39,7 @@ internal static class RegionCreation
         try
         {
             var made = MakeFolders(folder);
-            // One creator at a time, in any process: what is deleted below must not be what another creator just made.
+            // The lock spans processes, so that the cleanup below cannot delete files that another creator has just written.
             using var turn = CreationTurn.Take(path);
             if (!IsStore(path, isAlone))
                 Make(path);
@@ -56,7 +56,7 @@ internal static class RegionCreation
         }
     }
 
-    // The folders in which names are new.
+    // Returns the folders that get new entries, and so must be synced.
     private static List<string> MakeFolders(string folder)
     {
         var changed = new List<string> { folder };
@@ -74,7 +74,7 @@ internal static class RegionCreation
         return !RegionSchema.IsEmpty(found);
     }
 
-    // Under another name until the disk has all of it: if the disk fails on the way, nobody takes what is in memory for a store.
+    // The file has a temporary name until it is fully on disk, so that after a disk failure cached data is not mistaken for a store.
     private static void Make(string path)
     {
         var draft = path + "-new";
@@ -85,7 +85,7 @@ internal static class RegionCreation
             connection.Checkpoint(CheckpointMode.Truncate);
         }
 
-        // Left over from a deleted file, they would be taken for the new file's own.
+        // SQLite would apply a deleted database's log and journal to the new file.
         WriteAheadLog.PutAside(path);
         File.Delete(path + "-journal");
         File.Move(draft, path, overwrite: true);
@@ -99,15 +99,15 @@ internal static class RegionCreation
     }
 }
 
-/// <summary>Lets one process at a time make or clear away the files of a store.</summary>
+/// <summary>A cross-process lock for creating a store's files or moving them aside.</summary>
 internal static class CreationTurn
 {
-    /// <summary>Waits for the turn; disposing the connection ends it.</summary>
+    /// <summary>Acquires the lock. Disposing the connection releases it.</summary>
     /// <param name="path">The file of the region store.</param>
-    /// <exception cref="Replication.Stores.RegionUnavailableException">It was kept for too long.</exception>
+    /// <exception cref="Replication.Stores.RegionUnavailableException">Another process held the lock for too long.</exception>
     public static SqliteConnection Take(string path)
     {
-        // A file of its own, which is never deleted: a lock on a file that others may replace locks nothing.
+        // The lock has its own file, which is never deleted, because a lock on a replaceable file would not exclude other processes.
         var turn = new SqliteConnection(path + "-creating", create: true, SqliteLimits.OtherCacheKibibytes);
         try
         {

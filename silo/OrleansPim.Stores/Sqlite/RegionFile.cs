@@ -4,10 +4,10 @@ using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>One opening of the file: a connection for each thread, all to the same file.</summary>
+/// <summary>The open database of a region store, with one connection per thread.</summary>
 /// <remarks>
-/// Each connection is used by its own thread only. They are opened and closed together: connections to two files that followed
-/// each other under one path would share the names of the write-ahead log and its index, and damage both.
+/// Each connection is used only by its own thread. All are opened and closed together: connections to a file and to its replacement
+/// would share the paths of the write-ahead log and its index, and corrupt both.
 /// </remarks>
 internal sealed class RegionFile : IDisposable
 {
@@ -16,11 +16,11 @@ internal sealed class RegionFile : IDisposable
 
     /// <summary>Opens the file.</summary>
     /// <param name="path">Where it is.</param>
-    /// <param name="session">Random bits that no other opening has.</param>
+    /// <param name="session">A random id that is unique to this opening.</param>
     /// <param name="readers">How many connections for reading.</param>
     /// <param name="maximumBytes">How long the file may become.</param>
-    /// <param name="isAlone">Whether one connection does everything, and no other process may have one.</param>
-    /// <param name="isDiskFailing">Whether a drill wants the disk to fail.</param>
+    /// <param name="isAlone">Whether a single exclusive connection serves all threads.</param>
+    /// <param name="isDiskFailing">Whether fsync failures are injected, for a drill.</param>
     /// <exception cref="RegionUnavailableException">It cannot be used.</exception>
     public RegionFile(string path, long session, int readers, long maximumBytes, bool isAlone, bool isDiskFailing)
     {
@@ -71,14 +71,14 @@ internal sealed class RegionFile : IDisposable
     /// <summary>The table on each reading thread's connection.</summary>
     public List<BlobTable> Readers { get; } = [];
 
-    /// <summary>Set by the checkpoints when the writer should begin the write-ahead log anew.</summary>
+    /// <summary>Set by the checkpoint thread when the writer should restart the write-ahead log.</summary>
     public bool IsRestartDue
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Checks that what was just written or read is what the path leads to.</summary>
+    /// <summary>Checks that the path still leads to the file that was just read or written.</summary>
     /// <remarks>
     /// A deleted file accepts writes through its open handle without any error. The write-ahead log counts as part of the file:
     /// without it, the newest commits are gone at the next opening.
@@ -100,15 +100,15 @@ internal sealed class RegionFile : IDisposable
         };
     }
 
-    /// <summary>Moves everything into the file, so that it can be copied or replaced alone while it is closed.</summary>
-    /// <exception cref="RegionUnavailableException">It could not; the write-ahead log keeps it.</exception>
+    /// <summary>Checkpoints the whole log, so that the closed database file can be copied or replaced by itself.</summary>
+    /// <exception cref="RegionUnavailableException">The checkpoint failed. The data remains in the write-ahead log.</exception>
     public void CompleteFile()
     {
         EnsureInPlace(Writer);
         Writer.Checkpoint(CheckpointMode.Truncate);
     }
 
-    /// <summary>Closes all connections; <see cref="Log"/> stays with its new owner.</summary>
+    /// <summary>Closes all connections. The caller must dispose <see cref="Log"/> separately.</summary>
     public void Dispose()
     {
         foreach (var connection in _connections)

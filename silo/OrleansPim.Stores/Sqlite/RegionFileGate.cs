@@ -5,14 +5,14 @@ using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Opens the file when somebody needs it, and closes it as a whole when somebody found it unusable.</summary>
+/// <summary>Opens the database on demand, and closes all its connections when a request finds it unusable.</summary>
 /// <param name="options">Where the file is, and how long it may become.</param>
 /// <param name="readers">How many reading threads there are.</param>
 /// <param name="ids">Gives each opening its random session.</param>
-/// <param name="logger">Hears of defects.</param>
+/// <param name="logger">Logs unexpected exceptions and failed checkpoints.</param>
 /// <remarks>
-/// Thread-safe; blocks the calling thread. After a failure nothing is remembered: the next request opens the file again, so the
-/// store comes back by itself once the cause is gone.
+/// Thread-safe; blocks the calling thread. Failures are not cached: the next request reopens the file, so the
+/// store recovers automatically once the cause is fixed.
 /// </remarks>
 internal sealed class RegionFileGate(SqliteRegionStoreOptions options, int readers, IIdSource ids, ILogger logger)
 {
@@ -50,7 +50,7 @@ internal sealed class RegionFileGate(SqliteRegionStoreOptions options, int reade
     public RegionUnavailableException? TryUseIfOpen(Action<RegionFile> use) =>
         EnterIfOpen() is { } file ? TryUse(file, use, static (file, use) => use(file)) : null;
 
-    /// <summary>Lets the disk fail to store what is written, or ends that, for a drill.</summary>
+    /// <summary>Starts or stops injecting fsync failures, for a drill.</summary>
     public void FailDisk(bool isFailing)
     {
         lock (_lock)
@@ -61,7 +61,7 @@ internal sealed class RegionFileGate(SqliteRegionStoreOptions options, int reade
         }
     }
 
-    /// <summary>Closes the file; nobody may be using it.</summary>
+    /// <summary>Closes the file, which must not be in use.</summary>
     public void Close()
     {
         if (TryUseIfOpen(static file => file.CompleteFile()) is { } failure)
@@ -94,7 +94,7 @@ internal sealed class RegionFileGate(SqliteRegionStoreOptions options, int reade
         }
         catch (Exception defect)
         {
-            // The threads of the store must outlive everything: without them, every request would wait for ever.
+            // The store's threads must survive any exception, or all later requests would hang.
             failure = Unexpected(defect);
         }
         Leave(isRetired: failure is not null && !SqliteFailure.LeavesConnectionsUsable(failure));

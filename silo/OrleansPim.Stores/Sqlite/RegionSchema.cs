@@ -4,10 +4,10 @@ using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>What makes an SQLite file a region store.</summary>
+/// <summary>Creates and validates the SQLite schema of a region store.</summary>
 internal static class RegionSchema
 {
-    // "PIMr", so that `file` and sqlite3 tell whose file it is.
+    // "PIMr", by which `file` and sqlite3 can identify the database.
     private const long ApplicationId = 0x50494D72;
     private const long LayoutVersion = 1;
 
@@ -34,14 +34,14 @@ internal static class RegionSchema
             """);
     }
 
-    /// <summary>Tells whether the file holds nothing, as a creation that broke off or a truncation leaves it.</summary>
+    /// <summary>Whether the file has no schema, as after an interrupted creation or a truncation.</summary>
     public static bool IsEmpty(SqliteConnection connection) =>
         connection.Query("SELECT count(*) FROM sqlite_schema") == "0";
 
     /// <summary>Checks that the file is a region store that this release understands.</summary>
     /// <exception cref="RegionUnavailableException">
-    /// <see cref="RegionFailure.Missing"/> for an empty file, as a creation that broke off or a truncation leaves it;
-    /// <see cref="RegionFailure.Corrupt"/> for a file of somebody else.
+    /// <see cref="RegionFailure.Missing"/> for an empty file, as after an interrupted creation or a truncation;
+    /// <see cref="RegionFailure.Corrupt"/> for another application's file.
     /// </exception>
     public static void Recognize(SqliteConnection connection)
     {
@@ -62,20 +62,20 @@ internal static class RegionSchema
     {
         Recognize(connection);
 
-        // A copy made by other tools may have left this mode; in it already, this does nothing.
+        // A copy made by other tools may have a different journal mode. In WAL mode, this does nothing.
         if (connection.Query("PRAGMA journal_mode=WAL") != "wal")
             throw new RegionUnavailableException(RegionFailure.Denied, "A write-ahead log cannot be used in this folder.");
     }
 
     /// <summary>Keeps the file below a length; writes beyond it fail as on a full disk.</summary>
-    /// <remarks>Holds for the connection that writes, not for the file.</remarks>
+    /// <remarks>The limit applies to this connection, and is not stored in the file.</remarks>
     public static void Limit(SqliteConnection connection, long maximumBytes)
     {
         var pages = Math.Clamp(maximumBytes / PageBytesOf(connection), 1, MaximumPages);
         connection.Execute($"PRAGMA max_page_count={pages}");
     }
 
-    /// <summary>Tells how long the pages of the file are.</summary>
+    /// <summary>Returns the file's page size.</summary>
     public static long PageBytesOf(SqliteConnection connection) =>
         long.Parse(connection.Query("PRAGMA page_size"), CultureInfo.InvariantCulture);
 

@@ -6,10 +6,10 @@ internal static class SqliteLimits
     /// <summary>Bytes per page of a new file: pages of 16 KiB write more for each commit, those of 4 KiB cost more processor time.</summary>
     public const int PageBytes = 8 * 1024;
 
-    /// <summary>Requests that may wait for one thread; the next one is refused.</summary>
+    /// <summary>The maximum number of requests in one queue. Further ones are refused.</summary>
     public const int QueuedRequests = 4096;
 
-    /// <summary>Content that may wait for the writer; the next write is refused.</summary>
+    /// <summary>The maximum content queued for the writer. Further writes are refused.</summary>
     public const int QueuedBytes = 64 * 1024 * 1024;
 
     /// <summary>Requests that share one commit.</summary>
@@ -21,13 +21,13 @@ internal static class SqliteLimits
     /// <summary>Threads that serve reads; listings have one of their own, so that a scrub delays no read.</summary>
     public const int ReaderThreads = 2;
 
-    /// <summary>Reads that share a transaction: each of them may be of <see cref="Replication.Stores.IRegionStore.MaximumContentLength"/>.</summary>
+    /// <summary>Reads per transaction. Few, because each may return <see cref="Replication.Stores.IRegionStore.MaximumContentLength"/> bytes.</summary>
     public const int BatchReads = 8;
 
     /// <summary>Milliseconds to wait for another process before a request fails as locked.</summary>
     public const int LockWaitMilliseconds = 2000;
 
-    /// <summary>Milliseconds between two looks at whether the checkpoint of another process has ended.</summary>
+    /// <summary>The polling interval while waiting for another process's checkpoint.</summary>
     public const int CheckpointPauseMilliseconds = 10;
 
     /// <summary>Milliseconds that restarting the write-ahead log may wait for readers of other processes.</summary>
@@ -42,28 +42,28 @@ internal static class SqliteLimits
     /// <summary>Content written before the next background checkpoint begins.</summary>
     public const long CheckpointBytes = 64 * 1024 * 1024;
 
-    /// <summary>Content written before the next background checkpoint begins, while no more comes than <see cref="QuietBytesPerSecond"/>.</summary>
+    /// <summary>The checkpoint threshold while the write rate is at most <see cref="QuietBytesPerSecond"/>.</summary>
     public const long QuietCheckpointBytes = 256 * 1024;
 
-    /// <summary>Content written in a second up to which the disk has time for many small checkpoints: a commit hardly waits for one of them.</summary>
+    /// <summary>The write rate up to which frequent small checkpoints are used, which barely delay commits.</summary>
     public const long QuietBytesPerSecond = 16 * 1024 * 1024;
 
-    /// <summary>Bytes that a checkpoint copies before the disk begins to get them.</summary>
+    /// <summary>The bytes that a checkpoint copies between two starts of write-back.</summary>
     public const int CheckpointPieceBytes = 2 * 1024 * 1024;
 
-    /// <summary>Milliseconds that a background checkpoint waits for those of other stores in this process before it begins beside them.</summary>
+    /// <summary>How long a checkpoint waits for those of this process's other stores before it runs concurrently.</summary>
     public const int CheckpointTurnMilliseconds = 1000;
 
-    /// <summary>Milliseconds that the background leaves to the writer for beginning the write-ahead log anew: nobody else may copy from it meanwhile.</summary>
+    /// <summary>How long the checkpoint thread pauses so that the writer can restart the log, which a checkpoint would block.</summary>
     public const int RestartTurnMilliseconds = 100;
 
-    /// <summary>Length of the write-ahead log above which it is begun anew.</summary>
+    /// <summary>The size above which the write-ahead log is restarted.</summary>
     public const long WriteAheadLogBytes = 192 * 1024 * 1024;
 
-    /// <summary>Content written to one log after which the writer begins it anew, however far the background came.</summary>
+    /// <summary>The written content after which the writer restarts the log, regardless of the checkpoint's progress.</summary>
     public const long LongestWriteAheadLogBytes = 4 * WriteAheadLogBytes;
 
-    /// <summary>Pages that may be left to copy when the writer begins the log anew.</summary>
+    /// <summary>The number of uncopied pages at which the checkpoint has caught up enough for a restart.</summary>
     public const int CatchUpPages = 64;
 
     /// <summary>The first SQLite release that loses no checkpointed commit (sqlite.org/wal.html#walresetbug).</summary>

@@ -105,7 +105,7 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     internal ValueTask<bool> CheckMarkAsync(bool removes, CancellationToken cancellationToken) =>
         new MarkRequest(removes).SendAsync(_listings, cancellationToken);
 
-    /// <summary>Lets the disk fail to store what is written, or ends that, for a drill.</summary>
+    /// <summary>Starts or stops injecting fsync failures, for a drill.</summary>
     internal void FailDisk(bool isFailing) => _gate.FailDisk(isFailing);
 
     /// <summary>Fails the queued requests, waits for those in progress, and closes the file.</summary>

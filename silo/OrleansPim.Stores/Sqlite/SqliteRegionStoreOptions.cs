@@ -16,7 +16,7 @@ public sealed class SqliteRegionStoreOptions
     [Range(1024 * 1024, long.MaxValue)]
     public long MaximumBytes { get; set; } = long.MaxValue;
 
-    /// <summary>The network file system that the folder lies on; <see langword="null"/> if it lies on none.</summary>
+    /// <summary>Returns the type of a folder's network file system; <see langword="null"/> for a local folder.</summary>
     internal Func<string, string?> NetworkOf { get; init; } = NetworkFolder.SystemOf;
 
     /// <summary>The free bytes on the disk of a folder.</summary>

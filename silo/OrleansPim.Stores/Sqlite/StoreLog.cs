@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>What the embedded region store says to the operator.</summary>
+/// <summary>The log messages of the embedded region store.</summary>
 internal static partial class StoreLog
 {
     [LoggerMessage(4100, LogLevel.Error, "The region store in {Folder} failed because of a bug in this program")]

@@ -2,9 +2,9 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>What all requests share: a task for the caller, and a stop of the caller's wait.</summary>
+/// <summary>The base class of store requests: a task for the caller, and the cancellation of the caller's wait.</summary>
 /// <typeparam name="TResult">What the caller receives.</typeparam>
-/// <remarks>What the caller does next may run inside <see cref="Confirm"/> and <see cref="Fail"/>: they belong into <see cref="AnswerRun"/>.</remarks>
+/// <remarks><see cref="Confirm"/> and <see cref="Fail"/> may run continuations inline, so store threads use <see cref="AnswerRun"/>.</remarks>
 internal abstract class StoreRequest<TResult> : TaskCompletionSource<TResult>, IStoreRequest
 {
     private CancellationTokenRegistration _registration;
@@ -23,7 +23,7 @@ internal abstract class StoreRequest<TResult> : TaskCompletionSource<TResult>, I
     /// <exception cref="OperationCanceledException">The token was cancelled already; nothing was sent.</exception>
     public ValueTask<TResult> SendAsync(BoundedQueue queue, CancellationToken cancellationToken)
     {
-        // Below, the serving thread could be quicker than the stop.
+        // Without this check, the serving thread could run the request before the cancellation takes effect.
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<TResult>(cancellationToken);
 
@@ -53,18 +53,18 @@ internal abstract class StoreRequest<TResult> : TaskCompletionSource<TResult>, I
         TrySetException(new RegionUnavailableException(failure.Reason, failure.Message, failure));
     }
 
-    // Whoever cancels is not to run what the caller does next.
+    // Completes on the thread pool, so that the canceling thread does not run the caller's continuation.
     private void Abandon(CancellationToken token) => ThreadPool.UnsafeQueueUserWorkItem(
         static abandoned => abandoned.Request.TrySetCanceled(abandoned.Token), (Request: this, Token: token), preferLocal: false);
 
     /// <summary>Does the work.</summary>
     protected abstract TResult Execute(BlobTable table);
 
-    /// <summary>Lets go of what the request holds.</summary>
+    /// <summary>Releases the request's resources.</summary>
     protected virtual void Release() => _registration.Unregister();
 }
 
-/// <summary>One call of the store on its way through a thread that serves it.</summary>
+/// <summary>A queued store operation, as the serving thread sees it.</summary>
 /// <remarks>The serving thread runs it, then either confirms or fails it, exactly once.</remarks>
 internal interface IStoreRequest
 {
@@ -77,7 +77,7 @@ internal interface IStoreRequest
     /// <summary>Whether the caller stopped waiting.</summary>
     bool IsAbandoned { get; }
 
-    /// <summary>Does the work; nobody hears of the result before <see cref="Confirm"/>.</summary>
+    /// <summary>Executes the operation. The caller receives the result only on <see cref="Confirm"/>.</summary>
     /// <exception cref="RegionUnavailableException">It could not be done.</exception>
     void Run(BlobTable table);
 
@@ -95,7 +95,7 @@ internal sealed class ReadRequest(BlobKey key) : StoreRequest<Blob?>
     protected override Blob? Execute(BlobTable table) => table.Read(key);
 }
 
-/// <summary>Writes one blob if nobody changed it.</summary>
+/// <summary>Writes one blob if it has the expected version.</summary>
 /// <remarks>Reads the caller's own buffer when its turn comes, which may be after the caller stopped waiting.</remarks>
 internal sealed class WriteRequest(BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected) : StoreRequest<BlobVersion?>
 {
@@ -113,7 +113,7 @@ internal sealed class WriteRequest(BlobKey key, ReadOnlyMemory<byte> content, Bl
     }
 }
 
-/// <summary>Deletes one blob if nobody changed it.</summary>
+/// <summary>Deletes one blob if it has the expected version.</summary>
 internal sealed class DeleteRequest(BlobKey key, BlobVersion expected) : StoreRequest<bool>
 {
     /// <inheritdoc/>
@@ -128,7 +128,7 @@ internal sealed class ListRequest(string prefix, BlobKey? after, int limit) : St
     protected override BlobPage Execute(BlobTable table) => table.List(prefix, after, limit);
 }
 
-/// <summary>Makes the store if it is missing, which opening it does on the way to this request.</summary>
+/// <summary>Creates the store if it is missing. The creation happens when the file is opened for this request.</summary>
 internal sealed class CreateRequest : StoreRequest<bool>
 {
     /// <inheritdoc/>

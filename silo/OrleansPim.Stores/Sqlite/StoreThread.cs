@@ -1,7 +1,7 @@
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>One dedicated thread, and the moment of its end.</summary>
-/// <remarks>SQLite blocks its caller for as long as a disk takes; threads of the pool are not for that.</remarks>
+/// <summary>A dedicated thread whose end can be awaited.</summary>
+/// <remarks>SQLite blocks its caller during disk I/O, so it must not run on the thread pool.</remarks>
 internal sealed class StoreThread
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -14,8 +14,8 @@ internal sealed class StoreThread
     public Task Ended => _ended.Task;
 
     /// <summary>Starts a thread.</summary>
-    /// <param name="name">What debuggers show.</param>
-    /// <param name="work">What it does; lets no exception out.</param>
+    /// <param name="name">The thread's name.</param>
+    /// <param name="work">The thread's body, which must not throw.</param>
     public static StoreThread Start(string name, Action work)
     {
         var started = new StoreThread();

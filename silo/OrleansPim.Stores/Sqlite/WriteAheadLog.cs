@@ -2,12 +2,12 @@ using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>The write-ahead log of one opening of the file, kept until the file was seen to be the same or another.</summary>
+/// <summary>A handle to an opened database's write-ahead log, kept until the next opening has checked whether the database was replaced.</summary>
 /// <param name="path">The file of the region store.</param>
 /// <remarks>
-/// SQLite finds the log by name alone and replays it over whatever file is there. If an operator puts an older copy of the file
-/// in place while it is in use, the log of the replaced file would be replayed over the copy: a mixture of both, the newest marks
-/// among it, that nothing could recognise as rolled back.
+/// SQLite finds the log by name alone, and replays it over whatever file is there. If an operator replaces the open file with an
+/// older copy, the result would mix both states. It would include the newest rollback detection counters, so the rollback would go
+/// undetected.
 /// </remarks>
 internal sealed class WriteAheadLog(string path) : IDisposable
 {
@@ -17,10 +17,10 @@ internal sealed class WriteAheadLog(string path) : IDisposable
     private readonly FileStream _log = OpenShared(path + "-wal");
     private readonly FileIdentity? _owner = FileIdentity.Of(path);
 
-    /// <summary>Puts the log aside if it is still there, but the file that it belongs to is not.</summary>
+    /// <summary>Moves the log aside if its database file has been replaced.</summary>
     /// <remarks>A file that was moved away and back finds its log untouched.</remarks>
-    /// <exception cref="IOException">The folder does not let us.</exception>
-    /// <exception cref="UnauthorizedAccessException">The folder does not let us.</exception>
+    /// <exception cref="IOException">The log could not be moved.</exception>
+    /// <exception cref="UnauthorizedAccessException">The folder is not writable.</exception>
     public void PutAsideIfOrphaned()
     {
         if (FileIdentity.Of(path) is not { } found || found == _owner)
@@ -30,7 +30,7 @@ internal sealed class WriteAheadLog(string path) : IDisposable
             PutAside(path);
     }
 
-    /// <summary>Makes room for the log of another file; may be called only in a <see cref="CreationTurn"/>.</summary>
+    /// <summary>Moves the log aside for a new database file. The caller must hold the <see cref="CreationTurn"/>.</summary>
     /// <remarks>Moved, not deleted: an operator who moved the file away may want to bring both back together.</remarks>
     public static void PutAside(string path)
     {

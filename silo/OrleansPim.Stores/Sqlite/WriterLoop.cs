@@ -1,13 +1,13 @@
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Writes and deletes: all that wait share one commit.</summary>
-/// <param name="queue">Where they come from.</param>
+/// <summary>Executes queued writes and deletions in batches that share one commit.</summary>
+/// <param name="queue">The request queue.</param>
 /// <param name="gate">Opens the file.</param>
-/// <param name="checkpoints">Hears how much was written.</param>
+/// <param name="checkpoints">Is notified of each committed batch.</param>
 /// <remarks>
 /// Group commit as in DeWitt et al., "Implementation techniques for main memory database systems" (1984), section 5: while one
-/// commit waits for the disk, the next batch gathers. Nobody hears of success before the commit is durable and the file was
-/// found to be still in its place. A commit that fails is an unknown outcome for the whole batch.
+/// commit waits for the disk, the next batch accumulates. No request is acknowledged before the commit is durable and the file is
+/// verified to be still in place. If a commit fails, the outcome of the whole batch is unknown.
 /// </remarks>
 internal sealed class WriterLoop(BoundedQueue queue, RegionFileGate gate, CheckpointLoop checkpoints)
 {
@@ -30,8 +30,8 @@ internal sealed class WriterLoop(BoundedQueue queue, RegionFileGate gate, Checkp
         var failure = gate.TryUse(
             mayCreate: false, (loop: this, batch), static (file, work) => work.loop.Commit(file, work.batch));
 
-        // One request spoiled the batch and all of it was taken back: each gets its own commit, and its own verdict. A batch
-        // whose commit failed is not tried again: it may be on the disk.
+        // If one request failed and the batch was rolled back, each request is retried in its own commit. A batch
+        // whose commit failed is not retried, because it may be on disk.
         if (failure is null || !_wasTakenBack || batch.Count == 1)
         {
             AnswerRun.Start(batch, failure);

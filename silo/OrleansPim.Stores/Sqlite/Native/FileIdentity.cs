@@ -2,18 +2,18 @@ using System.Runtime.InteropServices;
 
 namespace OrleansPim.Stores.Sqlite.Native;
 
-/// <summary>Which file a path leads to, whatever it is called.</summary>
+/// <summary>Identifies a file independently of its path.</summary>
 /// <param name="Device">The file system.</param>
 /// <param name="Inode">The file in it.</param>
-/// <param name="BirthSeconds">When it was made, as inodes of deleted files are soon used again; 0 if not known.</param>
-/// <param name="BirthNanoseconds">The rest of that moment.</param>
+/// <param name="BirthSeconds">The creation time, needed because inodes are soon reused; 0 if unknown.</param>
+/// <param name="BirthNanoseconds">The fractional part of the creation time.</param>
 internal readonly partial record struct FileIdentity(ulong Device, ulong Inode, long BirthSeconds, uint BirthNanoseconds)
 {
     private const int CurrentFolder = -100;
     private const uint InodeAndBirth = 0x0900;
 
-    /// <summary>Asks the operating system.</summary>
-    /// <returns><see langword="null"/> where it cannot tell: no such file, or not Linux.</returns>
+    /// <summary>Returns the identity of the file at a path.</summary>
+    /// <returns><see langword="null"/> if the file cannot be examined, or the system is not Linux.</returns>
     public static FileIdentity? Of(string path)
     {
         if (!OperatingSystem.IsLinux() || Statx(CurrentFolder, path, 0, InodeAndBirth, out var answer) != 0)

@@ -3,11 +3,11 @@ using System.Runtime.InteropServices;
 
 namespace OrleansPim.Stores.Sqlite.Native;
 
-/// <summary>Lets the disk have what a checkpoint copies piece by piece.</summary>
+/// <summary>Spreads a checkpoint's disk writes over its duration.</summary>
 /// <remarks>
-/// Left to the operating system, tens of megabytes wait until SQLite synchronises the file. Then the disk gets them all at once, and every
-/// commit waits behind them. So during a checkpoint the file has a function of ours in the place of SQLite's own for writing, which does the
-/// work all the same, and after each piece begins to give it to the disk. Used by one thread, that of the connection.
+/// The operating system would cache tens of megabytes until SQLite syncs the file, and every commit would then wait behind that burst.
+/// So during a checkpoint, a wrapper replaces SQLite's write function. It calls the original, and starts write-back after each chunk.
+/// Only the connection's thread uses it.
 /// </remarks>
 internal sealed unsafe class FilePacer : IDisposable
 {
@@ -16,8 +16,8 @@ internal sealed unsafe class FilePacer : IDisposable
 
     /// <summary>Paces the writes to one open file.</summary>
     /// <param name="file">SQLite's object for it, which must stay open until the last checkpoint has ended.</param>
-    /// <param name="disk">Where the pieces go.</param>
-    /// <exception cref="NotSupportedException">It is not open, or its functions are not those that we know.</exception>
+    /// <param name="disk">Starts the write-back.</param>
+    /// <exception cref="NotSupportedException">The file is not open, or its method table is too old.</exception>
     public FilePacer(SqliteFile* file, WriteBack disk)
     {
         if (file == null || file->Methods == null || file->Methods->Version < SqliteFileMethods.CompleteVersion)
@@ -30,7 +30,7 @@ internal sealed unsafe class FilePacer : IDisposable
         _state->Disk = disk;
     }
 
-    /// <summary>Paces while SQLite copies.</summary>
+    /// <summary>Runs a checkpoint with pacing.</summary>
     /// <param name="checkpoint">SQLite's call.</param>
     /// <returns>Its result code.</returns>
     public int Run(Func<int> checkpoint)
@@ -56,13 +56,13 @@ internal sealed unsafe class FilePacer : IDisposable
         var state = (State*)file->Methods;
         var code = state->Own->Write(file, content, length, offset);
 
-        // Pages come in the order of the file, so a piece is what lies between its first and its last one.
+        // Pages arrive in file order, so a chunk is the range from its first page to its last.
         if (state->Written == 0)
             state->Offset = offset;
         state->Written += length;
         if (state->Written >= SqliteLimits.CheckpointPieceBytes)
         {
-            // Only a hint: before it gives up the log, SQLite synchronises the whole file all the same.
+            // Only a hint: SQLite still syncs the whole file before it discards the log.
             _ = state->Disk.Start(state->Offset, offset + length - state->Offset);
             state->Written = 0;
         }
@@ -70,7 +70,7 @@ internal sealed unsafe class FilePacer : IDisposable
         return code;
     }
 
-    // SQLite hands our function the file and nothing else, so what belongs to it lies behind the table in which it finds it.
+    // SQLite passes only the file to the callback, so the state is stored directly after the file's method table.
     private struct State
     {
         public SqliteFileMethods Methods;

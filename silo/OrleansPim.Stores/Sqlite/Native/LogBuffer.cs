@@ -4,21 +4,21 @@ using static SQLitePCL.raw;
 
 namespace OrleansPim.Stores.Sqlite.Native;
 
-/// <summary>Gathers what one commit appends to the write-ahead log, and gives it to the operating system in larger pieces.</summary>
+/// <summary>Coalesces one commit's writes to the write-ahead log into fewer system calls.</summary>
 /// <remarks>
 /// <para>
-/// SQLite writes each page, and each page's header, with a system call of its own: a tenth of a busy node's processor time. During a
-/// commit, the log has our functions in the place of SQLite's own, which do the work all the same.
+/// SQLite writes each page and each frame header with a separate system call, which costs a tenth of a busy node's CPU time. During a
+/// commit, buffering wrappers replace the log's I/O functions, and call the originals.
 /// </para>
 /// <para>
-/// Nothing becomes durable later than without it. What was gathered is written before SQLite's own function synchronises the log, and only
-/// after that does SQLite show the commit to anybody. Not for checkpoints: SQLite counts copied pages as copied before it synchronises the
-/// file, and asks no result in between. Used by one thread, that of the connection.
+/// Durability is unchanged: the buffer is flushed before SQLite syncs the log, and the commit becomes visible only after that sync.
+/// It must not be used for checkpoints, where SQLite marks pages as copied before it syncs the file, with no call in between that could
+/// report a failed write. Only the connection's thread uses it.
 /// </para>
 /// </remarks>
 internal sealed unsafe class LogBuffer : IDisposable
 {
-    /// <summary>Bytes that are gathered at most: of 128 KiB and more SQLite's own function for Linux would write only a part, or nothing.</summary>
+    /// <summary>The buffer's size. For 128 KiB or more, SQLite's Linux write function would write only a part, or nothing.</summary>
     public const int Capacity = (128 * 1024) - 1;
 
     private readonly SqliteFile* _log;
@@ -26,7 +26,7 @@ internal sealed unsafe class LogBuffer : IDisposable
 
     /// <summary>Makes a buffer for one open log.</summary>
     /// <param name="log">SQLite's object for it, which must stay open until the last commit has ended.</param>
-    /// <exception cref="NotSupportedException">It is not open, or its functions are not those that we know.</exception>
+    /// <exception cref="NotSupportedException">The log is not open, or its method table is too old.</exception>
     public LogBuffer(SqliteFile* log)
     {
         if (log == null || log->Methods == null || log->Methods->Version < SqliteFileMethods.CompleteVersion)
@@ -42,12 +42,12 @@ internal sealed unsafe class LogBuffer : IDisposable
         _state->Methods.Measure = &Measure;
     }
 
-    /// <summary>Whether the disk fails to store what is written, because a drill wants it to.</summary>
+    /// <summary>Whether fsync failures are injected, for a drill.</summary>
     public bool IsDiskFailing { set => _state->IsDiskFailing = value; }
 
-    /// <summary>Gathers while SQLite commits.</summary>
+    /// <summary>Runs a commit with buffering.</summary>
     /// <param name="commit">SQLite's call.</param>
-    /// <returns>Its result code; after a failure, what was not written yet is forgotten.</returns>
+    /// <returns>SQLite's result code. After a failure, unwritten bytes are discarded.</returns>
     /// <exception cref="InvalidOperationException">It succeeded without synchronising the log.</exception>
     public int Run(Func<int> commit)
     {
@@ -58,7 +58,7 @@ internal sealed unsafe class LogBuffer : IDisposable
             var code = commit();
             if (code != SQLITE_OK || _state->Length == 0)
                 return code;
-            // Others may rely on it already, so it must not be missing.
+            // Other connections may already see the commit, so its bytes must be written.
             Flush(_log);
             throw new InvalidOperationException("SQLite committed without synchronising the write-ahead log.");
         }
@@ -121,7 +121,7 @@ internal sealed unsafe class LogBuffer : IDisposable
     // The bytes follow the state in the same piece of memory.
     private static byte* BytesOf(State* state) => (byte*)(state + 1);
 
-    // SQLite hands our functions the log and nothing else, so what belongs to them lies behind the table in which it finds them.
+    // SQLite passes only the file to the callbacks, so the state is stored directly after the file's method table.
     private struct State
     {
         public SqliteFileMethods Methods;

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace OrleansPim.Stores.Sqlite.Native;
 
-/// <summary>Tells whether a folder lies on a file system that several machines may use at once.</summary>
+/// <summary>Detects whether a folder is on a file system that several machines may use at once.</summary>
 /// <remarks>
-/// The connections to a write-ahead log share a piece of memory, which processes on different machines do not have: both would write, and the file
-/// would be destroyed (sqlite.org/wal.html#noshm). So file systems of clusters count as well, although they keep files consistent.
+/// Connections to a write-ahead log coordinate through shared memory. Processes on different machines cannot, so both would write and corrupt
+/// the file (sqlite.org/wal.html#noshm). Cluster file systems are therefore included, although they keep files consistent.
 /// </remarks>
 internal static class NetworkFolder
 {
@@ -19,7 +19,7 @@ internal static class NetworkFolder
         "fuse.s3fs", "fuse.seaweedfs", "fuse.smbnetfs", "fuse.sshfs",
     ];
 
-    /// <summary>The file system's name if it is such a one; <see langword="null"/> if the folder is this machine's own, as far as can be told.</summary>
+    /// <summary>Returns the type of the network file system; <see langword="null"/> if the folder is local or its type is unknown.</summary>
     /// <param name="folder">The folder; it need not exist.</param>
     public static string? SystemOf(string folder)
     {
@@ -32,13 +32,13 @@ internal static class NetworkFolder
         return drive.DriveType == DriveType.Network ? drive.DriveFormat : null;
     }
 
-    /// <summary>The same, by the list of what is mounted, as Linux writes it (proc_pid_mountinfo(5)).</summary>
+    /// <summary>The same, from the lines of Linux's mount table (proc_pid_mountinfo(5)).</summary>
     public static string? SystemOf(FileIdentity folder, IEnumerable<string> mounts)
     {
         var device = string.Create(CultureInfo.InvariantCulture, $"{folder.Device >> 32}:{(uint)folder.Device}");
         foreach (var mount in mounts)
         {
-            // Fields of any number, a hyphen, and the name of the file system.
+            // The file system type follows a variable number of fields and a hyphen.
             var fields = mount.Split(' ');
             var system = Array.IndexOf(fields, "-") is > 0 and var hyphen && hyphen + 1 < fields.Length ? fields[hyphen + 1] : "";
             if (fields.Length > 2 && fields[2] == device && Systems.Contains(system))

@@ -22,7 +22,7 @@ internal sealed class SqliteConnection : IDisposable
     /// <param name="path">Where it is.</param>
     /// <param name="create">Whether it is made if it is missing.</param>
     /// <param name="cacheKibibytes">Memory for its pages.</param>
-    /// <param name="isAlone">Whether no other connection may use the file until this one is closed: then none has to share memory with it.</param>
+    /// <param name="isAlone">Whether to lock the file exclusively until the connection closes, which avoids shared memory.</param>
     /// <param name="readOnly">The URI parameters with which the file is opened for reading only; <see langword="null"/> to write too.</param>
     public SqliteConnection(string path, bool create, int cacheKibibytes, bool isAlone = false, string? readOnly = null)
     {
@@ -93,7 +93,7 @@ internal sealed class SqliteConnection : IDisposable
         return code != SQLITE_INTERRUPT;
     }
 
-    /// <summary>Whether the disk fails to store what is written, because a drill wants it to.</summary>
+    /// <summary>Whether fsync failures are injected, for a drill.</summary>
     public bool IsDiskFailing { get; set; }
 
     /// <summary>Commits the open transaction: durable when it returns.</summary>
@@ -104,7 +104,7 @@ internal sealed class SqliteConnection : IDisposable
         Check(_log.Run(() => sqlite3_exec(_handle, "COMMIT")));
     }
 
-    /// <summary>Makes certain that the disk holds what the write-ahead log says, see <see cref="LogRenewal"/>.</summary>
+    /// <summary>Ensures that the write-ahead log's content is on disk; see <see cref="LogRenewal"/>.</summary>
     /// <param name="pageBytes">Bytes per page.</param>
     public void RenewLog(long pageBytes)
     {
@@ -113,7 +113,7 @@ internal sealed class SqliteConnection : IDisposable
         using var pause = new ManualResetEventSlim();
         for (var waited = 0; ; waited += SqliteLimits.CheckpointPauseMilliseconds)
         {
-            // Nobody appends to the log meanwhile, or begins it anew. Closing the connection ends this after a failure.
+            // The write lock keeps other connections from appending to or restarting the log. After a failure, closing the connection releases it.
             Execute("BEGIN IMMEDIATE");
             var code = IsDiskFailing ? SQLITE_IOERR_FSYNC : TryRenewLog(pageBytes);
             if (code != SQLITE_BUSY || waited >= SqliteLimits.LockWaitMilliseconds)
@@ -125,10 +125,10 @@ internal sealed class SqliteConnection : IDisposable
         }
     }
 
-    /// <summary>Takes an open transaction back, if SQLite did not do so itself.</summary>
+    /// <summary>Rolls back an open transaction, unless SQLite already has.</summary>
     public void RollBack()
     {
-        // Its own failure adds nothing to the one that led here, and leaves a transaction that nobody can commit any more.
+        // A failed rollback is ignored: it adds nothing to the original error, and the transaction can no longer be committed.
         if (sqlite3_get_autocommit(_handle) == 0)
             sqlite3_exec(_handle, "ROLLBACK");
     }
@@ -148,8 +148,8 @@ internal sealed class SqliteConnection : IDisposable
     }
 
     /// <summary>Copies pages of the write-ahead log into the file.</summary>
-    /// <param name="mode">How far to go; somebody in the way makes it less far, which is no failure.</param>
-    /// <returns>Pages in the log, those included that were copied; -1 while another connection is copying.</returns>
+    /// <param name="mode">The checkpoint mode. A checkpoint that another connection blocks stays partial, which is not an error.</param>
+    /// <returns>The number of pages in the log, including copied ones; -1 while another connection is checkpointing.</returns>
     public int Checkpoint(CheckpointMode mode)
     {
         _file ??= OpenFile();
@@ -208,7 +208,7 @@ internal sealed class SqliteConnection : IDisposable
 /// <summary>How far a checkpoint goes; the values are SQLite's.</summary>
 internal enum CheckpointMode
 {
-    /// <summary>Copies what it can without getting in anybody's way.</summary>
+    /// <summary>Copies as much as possible without blocking readers or writers.</summary>
     Passive = 0,
 
     /// <summary>Copies everything and lets the next commit overwrite the log from its beginning.</summary>

@@ -5,7 +5,7 @@ using static SQLitePCL.raw;
 
 namespace OrleansPim.Stores.Sqlite.Native;
 
-/// <summary>Translates SQLite's result codes (sqlite.org/rescode.html) into what the quorum understands.</summary>
+/// <summary>Translates SQLite's result codes (sqlite.org/rescode.html) into the failures of a region store.</summary>
 internal static class SqliteFailure
 {
     private const int PrimaryCodeMask = 0xFF;
@@ -21,7 +21,7 @@ internal static class SqliteFailure
 
     /// <summary>The failure that <paramref name="code"/> stands for.</summary>
     /// <param name="code">A primary or extended result code other than success.</param>
-    /// <param name="connection">Who failed: it knows what the operating system said.</param>
+    /// <param name="connection">The failed connection, which has the operating system's error code.</param>
     public static RegionUnavailableException From(int code, sqlite3 connection) => new(
         OfDisk(code, connection) ?? ReasonOf(code),
         code == SQLITE_IOERR_FSYNC ? DescribeFailedSync(connection) : $"SQLite failed with code {code}: {MessageOf(code, connection)}.")
@@ -29,13 +29,13 @@ internal static class SqliteFailure
         IsBrokenRead = (code & PrimaryCodeMask) == SQLITE_CORRUPT || code is SQLITE_IOERR_READ or UnreadableSector,
     };
 
-    /// <summary>Tells whether the connections that met <paramref name="failure"/> can go on being used: nothing was written, and nothing lost.</summary>
-    /// <remarks>A file cannot be opened where nobody may write, but goes on being read.</remarks>
+    /// <summary>Whether the connections remain usable after <paramref name="failure"/>, because nothing was written or lost.</summary>
+    /// <remarks>On read-only storage the file could not be reopened, but open connections can still read it.</remarks>
     public static bool LeavesConnectionsUsable(RegionUnavailableException failure) =>
         failure.Reason is RegionFailure.Locked or RegionFailure.Full or RegionFailure.ReadOnly;
 
-    // SQLite knows a full disk, and calls an exhausted quota and a disk that became read-only a disk I/O error. What an fsync that failed has kept is
-    // another question, whatever it failed of.
+    // SQLite recognizes a full disk, but reports an exceeded quota or a read-only disk as a generic I/O error. A failed fsync is never reclassified,
+    // because data may have been lost whatever its cause.
     private static RegionFailure? OfDisk(int code, sqlite3 connection)
     {
         if ((code & PrimaryCodeMask) is not (SQLITE_IOERR or SQLITE_CANTOPEN) || code is SQLITE_IOERR_FSYNC or SQLITE_IOERR_DIR_FSYNC)
@@ -54,7 +54,7 @@ internal static class SqliteFailure
         return $"{sqlite3_db_filename(connection, "main").utf8_to_string()} or its log could not be synced to disk{cause}. The write does not count.";
     }
 
-    // The connection tells more, of what it was itself that failed.
+    // The connection's message is more detailed, but applies only if its last error is this one.
     private static string MessageOf(int code, sqlite3 connection) =>
         (sqlite3_errcode(connection) & PrimaryCodeMask) == (code & PrimaryCodeMask)
             ? sqlite3_errmsg(connection).utf8_to_string() ?? "no message"

@@ -8,7 +8,7 @@ internal unsafe struct SqliteFileMethods
     /// <summary>The version that has all of these functions.</summary>
     public const int CompleteVersion = 3;
 
-    /// <summary>Which functions there are.</summary>
+    /// <summary>The table's version, which determines the functions that it has.</summary>
     public int Version;
 
     /// <summary>Closes.</summary>
@@ -32,19 +32,19 @@ internal unsafe struct SqliteFileMethods
     /// <summary>Locks and properties: passed on as they are.</summary>
     public SixFunctions Locks;
 
-    /// <summary>Gives a part of the index of the write-ahead log, which all connections to the file share.</summary>
+    /// <summary>Maps a part of the write-ahead log's index, which all connections to the file share.</summary>
     public delegate* unmanaged[Cdecl]<SqliteFile*, int, int, int, void**, int> ShareMemory;
 
-    /// <summary>Locks a part of that index, or lets go of it; never waits.</summary>
+    /// <summary>Locks or unlocks a part of that index without waiting.</summary>
     public delegate* unmanaged[Cdecl]<SqliteFile*, int, int, int, int> LockMemory;
 
-    /// <summary>The rest of that index, and mapping: passed on as they are.</summary>
+    /// <summary>The remaining shared memory and mapping functions, passed on unchanged.</summary>
     public FourFunctions Rest;
 
-    /// <summary>A copy that says what it has: a later SQLite may know further functions, and would look for them behind it.</summary>
+    /// <summary>Returns a copy whose version matches this struct, so that a newer SQLite does not look for functions beyond its end.</summary>
     public readonly SqliteFileMethods Copy() => this with { Version = CompleteVersion };
 
-    /// <summary>Functions that nobody here looks into.</summary>
+    /// <summary>Opaque function pointers.</summary>
     [InlineArray(6)]
     public struct SixFunctions
     {
@@ -62,6 +62,6 @@ internal unsafe struct SqliteFileMethods
 /// <summary>The beginning of SQLite's object for an open file (sqlite.org/c3ref/file.html).</summary>
 internal unsafe struct SqliteFile
 {
-    /// <summary>What can be done with the file.</summary>
+    /// <summary>The file's method table.</summary>
     public SqliteFileMethods* Methods;
 }

@@ -3,11 +3,11 @@ using System.Runtime.InteropServices;
 
 namespace OrleansPim.Stores.Sqlite.Native;
 
-/// <summary>Tells the operating system what to do with what it has of a file in memory, and waits for nothing.</summary>
-/// <param name="Descriptor">One of this process's descriptors of the file; below 0 if none is known, and then nothing is asked.</param>
+/// <summary>Gives the operating system hints about a file's page cache, without waiting for the disk.</summary>
+/// <param name="Descriptor">A descriptor of the file; negative if none is known, which disables the hints.</param>
 /// <remarks>
-/// Only a hint: nothing becomes durable by it, and a descriptor that means another file by now does no harm. It is one that SQLite opened, because
-/// closing one of our own would drop all locks that SQLite has on the file (sqlite.org/howtocorrupt.html, section 2.2).
+/// The hints make nothing durable, and are harmless if the descriptor has been reused. The descriptor is borrowed from SQLite, because
+/// closing a separate one would drop all of SQLite's locks on the file (sqlite.org/howtocorrupt.html, section 2.2).
 /// </remarks>
 internal readonly partial record struct WriteBack(int Descriptor)
 {
@@ -17,7 +17,7 @@ internal readonly partial record struct WriteBack(int Descriptor)
     private const uint Begin = 2;
     private const int Forget = 4;
 
-    /// <summary>For a file that this process has open.</summary>
+    /// <summary>Finds the descriptor of a file that this process has open.</summary>
     public static WriteBack Of(string path)
     {
         if (FileIdentity.Of(path) is not { } file || !Directory.Exists(Descriptors))
@@ -26,11 +26,11 @@ internal readonly partial record struct WriteBack(int Descriptor)
         return new WriteBack(found is null ? -1 : int.Parse(Path.GetFileName(found), CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Asks for a part of the file.</summary>
+    /// <summary>Starts the write-back of a range.</summary>
     /// <returns>Whether it began; where it does not, the system writes that part when the file is synchronised.</returns>
     public bool Start(long offset, long length) => Descriptor >= 0 && SyncFileRange(Descriptor, offset, length, Begin) == 0;
 
-    /// <summary>Lets the system forget what it has of the file in memory, so that everybody reads what the disk holds; what is to be written stays.</summary>
+    /// <summary>Drops the file's clean pages from the cache, so that reads return the disk's content. Dirty pages stay.</summary>
     public void Drop()
     {
         if (Descriptor >= 0)
