@@ -7,10 +7,10 @@ namespace OrleansPim.Grains.History;
 
 /// <summary>A <see cref="HistoryEvent"/> as the grain keeps it. Immutable.</summary>
 /// <param name="Span">Its entries and their author.</param>
-/// <param name="Began">The time of the first.</param>
-/// <param name="At">The time of the last.</param>
-/// <param name="Restore">The request id of the restore that it is; <see langword="null"/> if it is none.</param>
-/// <param name="Counts">All that it did.</param>
+/// <param name="Began">The time of its first entry.</param>
+/// <param name="At">The time of its last entry.</param>
+/// <param name="Restore">The request id if the event is a restore; otherwise <see langword="null"/>.</param>
+/// <param name="Counts">The counts of all its changes.</param>
 /// <param name="Samples">The first of its changes.</param>
 /// <param name="Removed">All items that it removed.</param>
 internal sealed record StoredEvent(
@@ -25,22 +25,22 @@ internal sealed record StoredEvent(
     /// <summary>How long a device may pause while it adds, removes or moves many items.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
-    /// <summary>The same while it changes them: a program is that fast, and what a person edits one after the other stays apart.</summary>
+    /// <summary>The longest pause between edits of one event. It groups a program's edits, but keeps a person's successive edits separate.</summary>
     public static readonly TimeSpan PauseOfEdits = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many events of others may lie between two parts of one, as when two phones sync at once.</summary>
+    /// <summary>How many recent events are searched for an event's earlier part. Events interleave when two phones sync at once.</summary>
     private const int MaximumBetween = 8;
 
-    /// <summary>The user action that it is; <see langword="null"/> if its entries name none.</summary>
+    /// <summary>The user action behind the event; <see langword="null"/> if its entries name none.</summary>
     public StoredBatch? Batch { get; init; }
 
     /// <inheritdoc cref="EntryChanges.ShareView"/>
     public long? ShareView { get; init; }
 
-    /// <summary>Roughly the bytes of memory that it holds on to.</summary>
+    /// <summary>The estimated memory of the event, in bytes.</summary>
     public long Size => 500 + (Counts.Count * 200) + (Removed.Count * 200L) + Samples.Sum(change => 500 + (change.Before?.Item?.Body.Length ?? 0) + (change.After?.Item?.Body.Length ?? 0));
 
-    /// <summary>Of some changes of one entry.</summary>
+    /// <summary>Creates an event from some changes of one entry.</summary>
     public static StoredEvent Of(EntryChanges entry, IReadOnlyList<StoredChange> changes) => new(
         new ChangeSpan(entry.Entry.Sequence, entry.Entry.Sequence, entry.Author),
         entry.Entry.Time,
@@ -54,8 +54,10 @@ internal sealed record StoredEvent(
         ShareView = entry.ShareView,
     };
 
-    /// <summary>Puts it behind events that are in the order of their ends, as a part of its author's newest one if it goes on with that.</summary>
-    /// <remarks>With no other one: so all entries of an author from an event's first to its last are that event, and a span names it.</remarks>
+    /// <summary>Appends this event to a list ordered by last entry, merging it with its author's newest event if it continues that event.</summary>
+    /// <remarks>
+    /// It never merges with an older event. So an event has all of its author's entries between its first and last, and a span identifies it.
+    /// </remarks>
     public void AddTo(List<StoredEvent> events)
     {
         var index = events.Count == 0 ? -1 : events.FindLastIndex(events.Count - 1, Math.Min(events.Count, MaximumBetween), other => other.Span.Author == Span.Author);

@@ -10,7 +10,7 @@ internal sealed class UndoPlan
     private readonly SubscriberState _now;
 
     /// <param name="now">The present state.</param>
-    /// <param name="steps">What each place gets; <see langword="null"/> empties it.</param>
+    /// <param name="steps">The version to store at each place (an item's name or a collection); <see langword="null"/> empties the place.</param>
     public UndoPlan(SubscriberState now, IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps)
     {
         var origins = new ItemOrigins();
@@ -30,7 +30,7 @@ internal sealed class UndoPlan
         };
     }
 
-    /// <summary>Holds only what comes back. A place of <see cref="Scope"/> that is not in it is emptied.</summary>
+    /// <summary>A state with only the data to restore. A place of <see cref="Scope"/> that is not in it is emptied.</summary>
     public SubscriberState Past { get; }
 
     /// <summary>The only places that may be touched.</summary>
@@ -45,7 +45,7 @@ internal sealed class UndoPlan
     /// <inheritdoc cref="UndoResult.Since"/>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>What steps would change, with moves paired.</summary>
+    /// <summary>Lists the changes that the steps would make, with moves paired.</summary>
     public static List<StoredChange> ChangesOf(SubscriberState now, IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps) =>
         Moves.Pair(PlacesOf(steps).Where(place => place.Collection != CollectionId.ImportLog)
             .Select(place => new StoredChange(StoredVersion.At(now, place), steps[place])));
@@ -73,7 +73,7 @@ internal sealed class UndoPlan
         .OrderBy(same => same.Key.Change != ChangeKind.Removed)
         .SelectMany(same => same.Count() <= UndoResult.MaximumListed ? same : same.Take(HistoryEvent.MaximumSamples)).Take(DetailsPage.MaximumChanges);
 
-    // A collection comes before its items, and removals make room for what comes back.
+    // A collection comes before its items. Removals come before restored items, to free capacity for them.
     private static List<RestoreDifference> PlacesOf(IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps) =>
     [
         .. steps.Keys.OrderBy(place => place.Collection, CollectionOrder.Instance).ThenBy(place => place.Item is null ? 0 : steps[place] is null ? 1 : 2)
@@ -89,7 +89,7 @@ internal sealed class UndoPlan
             if (isTouched && itself is null)
                 continue;
 
-            // Of one that is there only the properties go back: what it accepts would take its items with it.
+            // For an existing collection, only the properties are restored: changing its accepted components would remove its items.
             var stored = (now.FindCollection(places.Key)?.Stored ?? itself!.Collection).Clone();
             stored.Properties = isTouched ? itself!.Collection.Properties : stored.Properties;
             var items = places.Select(step => step.Value?.Item).OfType<StoredItem>().Aggregate(ItemIndex.Empty, (index, item) => index.Put(item));

@@ -5,10 +5,10 @@ using static OrleansPim.Grains.History.StoredVersion;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Follows the chosen changes, and plans to take them back. Pure.</summary>
+/// <summary>Tracks the chosen changes through the history, and plans their undo. Pure.</summary>
 /// <remarks>
-/// For each place it notes what was there before the chosen changes and what they left. A place goes back only if it still holds what they left, so nothing
-/// that was not chosen is ever taken away, unless the request says so. Not thread-safe.
+/// For each place (an item's name or a collection), a note holds the versions before and after the chosen changes. A place is restored only if it still has the
+/// latter version, so other changes are never undone unless the request allows overwriting. Not thread-safe.
 /// </remarks>
 internal sealed class UndoTrace(UndoRequest request)
 {
@@ -18,13 +18,13 @@ internal sealed class UndoTrace(UndoRequest request)
     private readonly HashSet<ChangeId>? _only = request.Only?.ToHashSet();
     private readonly Dictionary<RestoreDifference, (StoredVersion? Before, StoredVersion? After, DateTimeOffset At)> _notes = [];
 
-    // As they were when something was taken out of them, with the folders above: they may be gone by now.
+    // The collections of changed items and their parent folders, as they were before the change. They may have been deleted since.
     private readonly Dictionary<CollectionId, StoredCollection> _homes = [];
 
-    // The noted past of what the chosen changes left in a place. Of what they moved it is another place's; what they made has none.
+    // The original version of the item that the chosen changes left in each place. A moved item's is from another place; a created item has none.
     private readonly Dictionary<RestoreDifference, StoredVersion> _origins = [];
 
-    // The pasts of what somebody else changed between two chosen changes, or stored again after a recipient deleted it.
+    // The original versions of items that another author changed between two chosen changes, or stored again after a recipient deleted them.
     private readonly HashSet<StoredVersion> _overtaken = new(ReferenceEqualityComparer.Instance);
 
     // Where the noted items were, by UID: a phone may upload a deleted item again under another name.
@@ -84,7 +84,7 @@ internal sealed class UndoTrace(UndoRequest request)
         }
     }
 
-    /// <summary>Plans against a state; whatever is committed after it stays.</summary>
+    /// <summary>Plans the undo against a state. Changes committed after that state are kept.</summary>
     public UndoPlan Plan(SubscriberState now)
     {
         KeepLaterRecords(now);
@@ -97,7 +97,7 @@ internal sealed class UndoTrace(UndoRequest request)
         var left = open.Select(note => note.Key).Where(place => place.Item is not null && !steps.ContainsKey(place))
             .Where(place => place.Collection != CollectionId.ImportLog).ToHashSet();
 
-        // What stays where it was moved is one item, not one more for the place that it left empty.
+        // A moved item that stays at its destination counts once. Its empty source does not count.
         var kept = left.Count - Moved.Count(move => left.Contains(move.Key) && left.Contains(move.Value.Place) && At(now, move.Value.Place) is null);
         if (request.Except is { Count: > 0 } deselected)
             LeaveOutDeselected(now, steps, [.. deselected]);
@@ -153,8 +153,8 @@ internal sealed class UndoTrace(UndoRequest request)
     }
 
     /// <summary>
-    /// A UID is one item's in a collection: what is there under another name stays, and of two pasts that had it, the newer one comes back. What was moved
-    /// and cannot go back stays where it is, and what was changed or removed where it was moved to does not come back where it was.
+    /// Drops conflicting steps. A UID is unique in a collection: an item that has it under another name stays, and of two old versions with one UID the newer
+    /// is restored. A moved item that cannot move back stays. An item that was changed or removed at its destination is not restored at its source.
     /// </summary>
     private void LeaveOutRivals(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
     {
@@ -165,7 +165,7 @@ internal sealed class UndoTrace(UndoRequest request)
         var destinations = new Dictionary<StoredVersion, RestoreDifference>(
             Moved.Select(move => KeyValuePair.Create(move.Value, move.Key)), ReferenceEqualityComparer.Instance);
 
-        // One that stays keeps its own UID from another one in turn.
+        // Repeat, because an item that stays may in turn block another step with its UID.
         while (steps.Where(step => IsTaken(step) || HasNoWayBack(step.Key) || HasGoneOn(step.Value)).Select(step => step.Key).ToList() is { Count: > 0 } taken)
             taken.ForEach(place => steps.Remove(place));
 
@@ -175,14 +175,14 @@ internal sealed class UndoTrace(UndoRequest request)
         bool HasGoneOn(StoredVersion? past) => !request.Overwrites && past is not null
             && (_overtaken.Contains(past) || (destinations.TryGetValue(past, out var place) && !steps.ContainsKey(place) && !NeedsNoStep(place)));
 
-        // What was moved there is like what it took the place of.
+        // The item that was moved there equals the item that it replaced.
         bool NeedsNoStep(RestoreDifference place) => AreSame(At(now, place), _notes[place].After) && AreSame(At(now, place), _notes[place].Before);
 
         bool IsTaken(KeyValuePair<RestoreDifference, StoredVersion?> step) => step.Value?.Item is { Uid.Length: > 0 } item
             && now.FindCollection(step.Key.Collection)?.Items.FindByUid(item.Uid) is { } holder && !steps.ContainsKey(step.Key with { Item = holder });
     }
 
-    /// <summary>A collection that was made goes only if nothing stays in it, and nothing comes back into it.</summary>
+    /// <summary>Drops the removal of a created collection if any member stays in it or is restored into it.</summary>
     private static void LeaveOutCollectionsInUse(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
     {
         var made = steps.Where(step => step is { Key.Item: null, Value: null }).Select(step => step.Key).ToList();
@@ -284,7 +284,7 @@ internal sealed class UndoTrace(UndoRequest request)
         && (request.Collection is not { } only || ((StoredVersion?[])[change.Before, change.After])
             .Any(version => version is not null && FolderTree.Contains(only, version.Place.Collection)));
 
-    // The oldest past counts as long as each chosen change went on from the one before.
+    // The oldest version stays noted as long as each chosen change started from the result of the previous one.
     private void Note(RestoreDifference place, StoredVersion? before, StoredVersion? after, DateTimeOffset at)
     {
         var goesOn = _notes.TryGetValue(place, out var noted) && (request.Overwrites || AreSameFor(noted.Before, noted.After, noted.After, before));

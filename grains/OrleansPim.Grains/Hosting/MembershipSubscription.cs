@@ -2,8 +2,8 @@ using OrleansPim.Grains.Ledger;
 
 namespace OrleansPim.Grains.Hosting;
 
-/// <summary>Lets the watch hear of every other silo, from before this one serves anybody.</summary>
-/// <remarks>A silo that joins hears of those that are there. One that is alone has nobody to disagree with, and need not ask a quorum.</remarks>
+/// <summary>Notifies the membership watch of other silos' status changes, starting before this silo serves requests.</summary>
+/// <remarks>A joining silo is notified of the existing silos. A lone silo has no competing writer, and need not ask a quorum.</remarks>
 internal sealed class MembershipSubscription(ISiloStatusOracle silos, ILocalSiloDetails self, MembershipWatch watch)
     : ILifecycleParticipant<ISiloLifecycle>, ISiloStatusListener
 {

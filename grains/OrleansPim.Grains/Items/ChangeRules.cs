@@ -4,7 +4,7 @@ using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>Which requests can never succeed, whatever the subscriber has. Pure.</summary>
+/// <summary>Rejects requests that are invalid regardless of the subscriber's state. Pure.</summary>
 internal static class ChangeRules
 {
     private const int MaximumUidLength = 255;
@@ -33,7 +33,7 @@ internal static class ChangeRules
             throw new InvalidException(InvalidReason.TooLarge, $"The bodies of one request are limited to {ChangeRequest.MaximumBytes} bytes.");
     }
 
-    /// <summary>Checks who asks.</summary>
+    /// <summary>Checks the request id and the device id.</summary>
     /// <exception cref="InvalidException">It breaks a rule.</exception>
     public static void Check(RequestId requestId, DeviceId device)
     {
@@ -108,7 +108,7 @@ internal static class ChangeRules
         }
     }
 
-    /// <summary>What is stored is read, moved and deleted under its name; only nothing new gets one that no listing could show.</summary>
+    /// <summary>Rejects a new name that a listing could not show. Items already stored under such a name can still be read, moved and deleted.</summary>
     public static void CheckNew(ItemName name)
     {
         if (!ItemName.IsValidForNew(name.Value))

@@ -13,16 +13,16 @@ internal static class CollectionDecider
     [
         (CollectionId.Contacts, []),
 
-        // Many programs know one calendar only, and put all that they have into it.
+        // Many clients support only one calendar, and store all kinds of components in it.
         (CollectionId.Calendar, ["VEVENT", "VTODO", "VJOURNAL"]),
         (CollectionId.Tasks, ["VTODO"]),
         (CollectionId.Photos, []),
     ];
 
-    /// <summary>The mutations that make what every subscriber has.</summary>
+    /// <summary>Returns the mutations that create the default collections.</summary>
     public static IEnumerable<Mutation> CreateDefaults() => Defaults.Select(collection => Create(collection.Id, collection.Components, null));
 
-    /// <summary>Whether every subscriber has this collection, whatever happens: phones that were set up for it would find nothing.</summary>
+    /// <summary>Whether this is a default collection. It must always exist, because phones are configured with its address.</summary>
     public static bool IsDefault(CollectionId id) => Defaults.Any(always => always.Id == id);
 
     public static Step Decide(SubscriberState state, CreateCollection change)
@@ -55,7 +55,7 @@ internal static class CollectionDecider
             : Step.Do(Remove(state, collection), created: false);
     }
 
-    /// <summary>The mutations that delete a collection with all that is in it, and leave a tombstone where it was a folder among others.</summary>
+    /// <summary>Returns the mutations that delete a collection with its contents. A subfolder leaves a tombstone in its parent.</summary>
     public static IReadOnlyList<Mutation> Remove(SubscriberState state, CollectionState collection) =>
     [
         .. FolderTombstone.Leave(state, collection),
@@ -63,11 +63,11 @@ internal static class CollectionDecider
         .. KeepLimit(state, collection.Id),
     ];
 
-    /// <summary>What has to go with a mutation that leaves a folder's tombstone.</summary>
+    /// <summary>Returns the mutations that keep the parent within its tombstone limit when a folder is removed.</summary>
     public static IEnumerable<Mutation> KeepLimit(SubscriberState state, CollectionId gone) =>
         FolderTree.ParentOf(gone) is { } above && state.FindCollection(above) is { } parent ? TombstoneLimit.Keep(parent) : [];
 
-    /// <summary>Why a folder of photos cannot be here: there is no folder above it, or a photo has its name.</summary>
+    /// <summary>Returns a refusal if a photo folder's parent is missing or contains a photo of the same name.</summary>
     public static RefusalReason? CheckParent(SubscriberState state, CollectionId id)
     {
         if (FolderTree.ParentOf(id) is not { } above)

@@ -5,17 +5,17 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>Keeps what a subscriber has inline, and so in memory, within its limit: what comes beyond it becomes content, and is read back when it is asked for.</summary>
+/// <summary>Limits a subscriber's inline bodies, which stay in memory. Further bodies are stored as content blobs and read on demand.</summary>
 /// <remarks>
-/// Content is what photos have always been: every release reads such items, and garbage, verification, restores and holds know it. So memory is
-/// bounded without another stored form, for one more round trip of a change beyond the limit.
+/// Photos use the same format, so every version reads such items, and garbage collection, verification, restores and holds support them. The cost is one more
+/// round trip for a change beyond the limit.
 /// </remarks>
 internal sealed class InlineBodies(ContentChunks chunks)
 {
     /// <summary>How many bodies are read or written at a time.</summary>
     public const int Concurrency = 16;
 
-    /// <summary>In bytes.</summary>
+    /// <summary>The limit for all inline bodies together, in bytes.</summary>
     public long Limit { get; init; } = SubscriberLimits.InlineBytes;
 
     /// <summary>How many bytes of a request's bodies have to become content, because they would not fit inline.</summary>
@@ -31,7 +31,7 @@ internal sealed class InlineBodies(ContentChunks chunks)
         return ledger.Decided.Size.InlineBytes + added <= Limit ? 0 : movable;
     }
 
-    /// <summary>The request with its bodies as content, if they would not fit.</summary>
+    /// <summary>Stores a request's bodies as content if they would not fit inline, and returns the request to commit.</summary>
     /// <exception cref="ReplicationException">Nothing was done.</exception>
     public async ValueTask<ChangeRequest> KeepLimitAsync(Ledger<SubscriberState> ledger, ChangeRequest request, CancellationToken cancellationToken)
     {
@@ -41,9 +41,9 @@ internal sealed class InlineBodies(ContentChunks chunks)
         return request with { Changes = await Task.WhenAll(request.Changes.Select(change => MoveOutAsync(change, condemnationsSeen, cancellationToken))) };
     }
 
-    /// <summary>A past that is to come back, with its bodies as content if they would not fit beside what is there now.</summary>
-    /// <param name="past">The past.</param>
-    /// <param name="now">What is there now.</param>
+    /// <summary>Stores the bodies to restore as content if they would not fit inline, and returns the adjusted past state.</summary>
+    /// <param name="past">The state to restore.</param>
+    /// <param name="now">The current state.</param>
     /// <param name="missing">The items of the past that are missing now, or different.</param>
     /// <param name="condemnationsSeen">How often blobs of the ledger were condemned before this call.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
@@ -70,9 +70,9 @@ internal sealed class InlineBodies(ContentChunks chunks)
     public Task WriteAsync(IEnumerable<StoredItem> items, long condemnationsSeen, CancellationToken cancellationToken) =>
         Task.WhenAll(items.Select(item => chunks.WriteAsync(item.Body.ToByteArray(), condemnationsSeen, cancellationToken)));
 
-    /// <summary>The items of an answer with the short bodies that are content.</summary>
-    /// <remarks>One that is lost everywhere stays out of its item, which tells where it should be: whoever fetches it there hears of the loss.</remarks>
-    /// <exception cref="QuorumUnavailableException">One cannot be read now.</exception>
+    /// <summary>Loads the short bodies that are stored as content into the items of a response.</summary>
+    /// <remarks>If a body is lost in all regions, its item has only the content reference. A caller that fetches that content gets the error.</remarks>
+    /// <exception cref="QuorumUnavailableException">A body cannot be read now.</exception>
     public async ValueTask<IReadOnlyList<Item?>> FillAsync(IReadOnlyList<Item?> items, CancellationToken cancellationToken)
     {
         if (!items.Any(ShortBody.IsMissing))

@@ -8,22 +8,22 @@ namespace OrleansPim.Grains.Items;
 
 /// <summary>Moves inline bodies that an older version stored beyond the limit into content blobs, in the background.</summary>
 /// <remarks>
-/// With entries that every release understands: devices are told that such items have changed, and find the ETags that they know. Nobody waits for
-/// it; what broke off is gone on with later. Not thread-safe: all calls on the grain's scheduler.
+/// It writes entries that every version understands: devices see the items as changed, but with the same ETags. No request waits for it, and an interrupted run
+/// is resumed later. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChanges changes, InlineBodies bodies)
 {
-    /// <summary>How long after one attempt the next is made.</summary>
+    /// <summary>The minimum time between two attempts.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>Items of one entry, which has room for as many with the longest names.</summary>
+    /// <summary>The number of items per entry. That many fit even with the longest names.</summary>
     public const int ItemsAtOnce = 40;
 
     private long? _triedAt;
     private bool _isRunning;
     private bool _isEnded;
 
-    /// <summary>Begins if there is too much, by a tenth or more.</summary>
+    /// <summary>Starts a run if the inline bodies exceed the limit by more than a tenth.</summary>
     public void Begin(SubscriberState state)
     {
         var time = subscriber.Settings.Time;
@@ -34,7 +34,7 @@ internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChang
         subscriber.Blobs.Blobs.Background.Add(RunAsync());
     }
 
-    /// <summary>Ends with the activation: nothing may open its ledger any more.</summary>
+    /// <summary>Stops the work when the activation ends, because its ledger must not be opened again.</summary>
     public void End() => _isEnded = true;
 
     private async Task RunAsync()
@@ -53,7 +53,7 @@ internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChang
                     continue;
                 }
 
-                // The last snapshot still has them inline, and is as long as all that could follow it: it would open the ledger for years.
+                // The last snapshot still has the bodies inline. It is so large that the next one might not be due for years.
                 await ledger.SnapshotAsync();
                 await CommitAsync(static _ => new EntryContent(), condemnationsSeen: null);
                 return;
@@ -85,7 +85,7 @@ internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChang
         new RequestId(subscriber.Settings.Ids.NextId()), DeviceId.Administration, (state, _) => Decision<bool>.Commit(decide(state), _ => true),
         subscriber.Settings.Time.GetTimestamp(), condemnationsSeen, CancellationToken.None);
 
-    // What was changed or deleted since it was chosen is left alone.
+    // Skips items that were changed or deleted since they were chosen.
     private static EntryContent ToContent(SubscriberState state, List<(CollectionId Collection, StoredItem Item)> chosen)
     {
         var content = new EntryContent();
@@ -95,7 +95,7 @@ internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChang
                 continue;
             var put = ShortBody.ToContent(now);
 
-            // They stay with the name.
+            // A put without properties keeps the item's existing ones.
             put.Properties = null;
             content.Mutations.Add(new Mutation { ItemPut = new ItemPut { Key = id.ToKey(), Item = put } });
         }

@@ -3,17 +3,17 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>Whether an item may lie in a collection under a name. Pure.</summary>
+/// <summary>Checks whether an item may be stored in a collection under a name. Pure.</summary>
 internal static class Placement
 {
     private const string ContactComponent = "VCARD";
 
-    /// <summary>Why not; <see langword="null"/> if it may.</summary>
-    /// <param name="state">For the limits.</param>
-    /// <param name="collection">Where it is to lie.</param>
-    /// <param name="name">Under which name.</param>
+    /// <summary>Returns the refusal, or <see langword="null"/> if the item may be stored.</summary>
+    /// <param name="state">The state against which limits are checked.</param>
+    /// <param name="collection">The target collection.</param>
+    /// <param name="name">The target name.</param>
     /// <param name="component">The component in its body.</param>
-    /// <param name="existing">What lies there now.</param>
+    /// <param name="existing">The item that has this name now, if any.</param>
     public static Step? Check(SubscriberState state, CollectionState collection, string name, string? component, StoredItem? existing)
     {
         var id = collection.Id;

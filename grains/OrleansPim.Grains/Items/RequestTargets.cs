@@ -5,17 +5,17 @@ using System.Text;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>A short sum of what a request is about: kinds of changes, collections, names, properties, in order. Pure.</summary>
+/// <summary>Hashes the targets of a request: its kinds of changes, collections, names and properties, in order. Pure.</summary>
 /// <remarks>
-/// Without bodies, whose tags are remembered as outcomes, and without conditions, which a client may take back when it asks again. Stored with the
-/// outcomes: what it is made of stays as it is, or becomes another field. It is on the way of every commit, so it makes no texts.
+/// The hash omits bodies, whose tags are stored as outcomes, and preconditions, which a client may drop on a retry. It is stored with the outcomes, so
+/// different inputs would need a new field. It runs for every commit, so it avoids allocating strings.
 /// </remarks>
 internal static class RequestTargets
 {
     /// <summary>The longest text whose bytes stay on the stack.</summary>
     private const int MaximumStackBytes = 512;
 
-    /// <summary>The sum; never 0, which stands for a request that an older release has done.</summary>
+    /// <summary>Computes the hash. It is never 0, which marks a request that an older version committed.</summary>
     public static ulong Of(IReadOnlyList<Change> changes)
     {
         var sum = new XxHash3();
@@ -86,7 +86,7 @@ internal static class RequestTargets
         }
     }
 
-    // With its length, so that no two sequences of texts read the same.
+    // The length prefix keeps different sequences of strings from producing the same bytes.
     private static void Add(XxHash3 sum, string part)
     {
         var longest = Encoding.UTF8.GetMaxByteCount(part.Length);

@@ -3,14 +3,14 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>What one change of a request comes to.</summary>
-/// <param name="Mutations">What it does; empty when it is refused.</param>
-/// <param name="Outcome">What it is answered.</param>
+/// <summary>The decision for one change of a request.</summary>
+/// <param name="Mutations">The mutations to commit; empty if the change is refused.</param>
+/// <param name="Outcome">The result for the caller.</param>
 /// <param name="Refusal">Why it is refused.</param>
-/// <param name="Existing">For a UID conflict, who has the UID.</param>
+/// <param name="Existing">For a UID conflict, the name of the conflicting item.</param>
 internal readonly record struct Step(IReadOnlyList<Mutation> Mutations, StoredOutcome? Outcome, RefusalReason? Refusal, string? Existing)
 {
-    /// <summary>Which limit is in the way; <see langword="null"/> if none is.</summary>
+    /// <summary>The limit that caused the refusal; otherwise <see langword="null"/>.</summary>
     public ReachedLimit? Limit { get; private init; }
 
     public static Step Refuse(RefusalReason reason, string? existing = null) => new([], null, reason, existing);

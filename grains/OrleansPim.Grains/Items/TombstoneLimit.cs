@@ -6,7 +6,7 @@ namespace OrleansPim.Grains.Items;
 /// <summary>Keeps the tombstones of a collection from growing without bound. Pure.</summary>
 internal static class TombstoneLimit
 {
-    /// <summary>What has to go with a change that leaves a tombstone: nothing, or the oldest of them.</summary>
+    /// <summary>Returns a mutation that drops the oldest tombstones if the collection is at its limit. Use it with every change that adds one.</summary>
     public static IEnumerable<Mutation> Keep(CollectionState collection)
     {
         if (collection.Items.Tombstones.Count < SubscriberLimits.Tombstones)

@@ -5,8 +5,8 @@ namespace OrleansPim.Grains.Items;
 
 /// <summary>Decides copies and moves of whole collections (RFC 4918 sections 9.8.3, 9.9.2). Pure.</summary>
 /// <remarks>
-/// A collection that every subscriber has stays where phones were told that it is: it can be copied, and neither moved away nor replaced. UIDs are
-/// unique in one collection only, so a copy of a collection breaks no rule that its source keeps.
+/// A default collection can be copied, but not moved or replaced, because phones are configured with its address. UIDs are unique only within a collection, so
+/// a copy causes no UID conflict.
 /// </remarks>
 internal static class TransferDecider
 {
@@ -42,7 +42,7 @@ internal static class TransferDecider
             created: inTheWay is null);
     }
 
-    // What lies there is deleted like anything else: devices learn of it, and much of it is a mass deletion that can be undone.
+    // The destination is deleted in the ordinary way: devices see the deletion, and a large one is a mass deletion that can be undone.
     private static IEnumerable<Mutation> Free(SubscriberState state, CollectionId to, CollectionState? replaced)
     {
         if (replaced is not null)

@@ -4,7 +4,7 @@ using OrleansPim.Grains.Capacity;
 
 namespace OrleansPim.Grains.Metering;
 
-/// <summary>What this assembly measures. Tags come from small fixed sets, never from a subscriber.</summary>
+/// <summary>The metrics of this assembly. Tags come from small fixed sets, never from a subscriber.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class GrainInstruments
 {
@@ -18,7 +18,7 @@ internal sealed class GrainInstruments
     private readonly Counter<long> _itemsOverwritten;
     private readonly Counter<long> _itemsDeleted;
 
-    /// <summary>Makes the instruments.</summary>
+    /// <summary>Creates the instruments.</summary>
     /// <param name="meters">Owns the meter.</param>
     public GrainInstruments(IMeterFactory meters)
     {
@@ -41,13 +41,13 @@ internal sealed class GrainInstruments
     /// <summary>Counts invitations and replies.</summary>
     public SchedulingInstruments Scheduling { get; }
 
-    /// <summary>A device deleted much of a collection.</summary>
+    /// <summary>Counts a device's deletion of a large part of a collection.</summary>
     public void MassDeletion() => _massDeletions.Add(1);
 
-    /// <summary>A read that needs no items has to open the ledger.</summary>
+    /// <summary>Counts a read that needed no items, but had to open the ledger.</summary>
     public void SummaryMissed() => _summaryMisses.Add(1);
 
-    /// <summary>One change was to be committed.</summary>
+    /// <summary>Counts a commit attempt, and records its duration if it succeeded.</summary>
     public void Committed(CommitOutcome outcome, TimeSpan duration)
     {
         _commits.Add(1, new KeyValuePair<string, object?>("outcome", NameOf(outcome)));
@@ -62,25 +62,24 @@ internal sealed class GrainInstruments
         _itemsDeleted.Add(effects.Deleted);
     }
 
-    /// <summary>An activation found itself superseded.</summary>
+    /// <summary>Counts an activation that a newer writer has fenced.</summary>
     public void Fenced() => _writerFenced.Add(1);
 
-    /// <summary>A subscriber is held from now on.</summary>
+    /// <summary>Counts a subscriber that was put on hold.</summary>
     public void Held(HeldReason reason)
     {
         _heldSubscribers.Add(1);
 
-        // That everybody is held says nothing of any one ledger.
+        // A recovery puts all subscribers on hold, so it indicates no fault in this ledger.
         if (reason == HeldReason.Recovering)
             return;
         _amnesiaGuardTrips.Add(1, new KeyValuePair<string, object?>("reason", NameOf(reason)));
     }
 
-    /// <summary>A subscriber is not held any more, or not by this silo.</summary>
+    /// <summary>Records that a subscriber is no longer on hold on this silo.</summary>
     public void Released() => _heldSubscribers.Add(-1);
 
-    // A counter that begins with its first event has not increased, as far as Prometheus can tell: the first trip of the guard, or
-    // the first commit that fails, would wake nobody.
+    // Prometheus sees no increase in a counter that first appears with the value 1, so the first guard trip or failed commit would fire no alert.
     private void BeginAtZero()
     {
         foreach (var outcome in Enum.GetValues<CommitOutcome>())
@@ -113,29 +112,29 @@ internal sealed class GrainInstruments
     };
 }
 
-/// <summary>What became of a change that was to be committed.</summary>
+/// <summary>The outcome of a commit attempt.</summary>
 internal enum CommitOutcome
 {
     /// <summary>Durable on a quorum.</summary>
     Committed,
 
-    /// <summary>Not done, because another activation wrote.</summary>
+    /// <summary>Not committed, because another activation wrote first.</summary>
     Conflict,
 
-    /// <summary>Not done, for want of a quorum.</summary>
+    /// <summary>Not committed, because no quorum was available.</summary>
     Unavailable,
 
-    /// <summary>Maybe done.</summary>
+    /// <summary>The change may or may not be committed.</summary>
     Unknown,
 
-    /// <summary>Not done, because what is stored cannot be trusted.</summary>
+    /// <summary>Not committed, because the stored data cannot be trusted.</summary>
     Corrupt,
 }
 
-/// <summary>Makes the instruments when the silo starts, instead of with the first grain: what was never counted is to read 0, not nothing.</summary>
+/// <summary>Creates the instruments when the silo starts, not with the first grain, so that unused counters read 0 instead of being absent.</summary>
 internal sealed class InstrumentStart : IHostedService
 {
-    /// <summary>Has them made.</summary>
+    /// <summary>Takes the instruments as dependencies, so that the container creates them.</summary>
     public InstrumentStart(GrainInstruments instruments, SiloCapacity capacity)
     {
         ArgumentNullException.ThrowIfNull(instruments);

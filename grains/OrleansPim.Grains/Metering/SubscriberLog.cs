@@ -3,7 +3,9 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Metering;
 
-/// <summary>What a subscriber's grain reports. Event ids 3000 to 3019. Never contents, passwords or, above Debug, who it is.</summary>
+/// <summary>
+/// The subscriber grain's log messages (event ids 3000 to 3019, 3080, 3081). They never contain contents, passwords or, above Debug, subscriber ids.
+/// </summary>
 internal static partial class SubscriberLog
 {
     /// <summary>The ids of <see cref="WrongSummary"/> and <see cref="CheckFailed"/>.</summary>

@@ -5,14 +5,14 @@ using OrleansPim.Grains.Sync;
 
 namespace OrleansPim.Grains.Push;
 
-/// <summary>Answers event streams: how far everything has come, once that is further than they know.</summary>
+/// <summary>Answers the long polls of event streams with each collection's newest sequence (its mark). Waits if the caller is up to date.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class MarkAnswers(SubscriberLedger subscriber, ChangeWait wait)
 {
     private readonly Dictionary<CollectionId, long> _links = [];
     private long _hints;
 
-    /// <summary>What a link leads to has changed.</summary>
+    /// <summary>Records that the collection behind a share mount has changed.</summary>
     public void Note(LinkHint hint)
     {
         _links[hint.Address] = hint.Sequence;
@@ -23,7 +23,7 @@ internal sealed class MarkAnswers(SubscriberLedger subscriber, ChangeWait wait)
     /// <inheritdoc cref="ISubscriberGrain.WaitForChangeAsync"/>
     public async Task<ChangeMarks> GiveAsync(DeviceId device, long sequence, long hints, CancellationToken cancellationToken)
     {
-        // Taken first: what is committed while the state is read is in it, or ends the wait.
+        // Take the signal first: a commit during the read is then either in the state, or ends the wait.
         var next = subscriber.Changed.Next;
         var state = await subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
         if (state.Sequence == sequence && _hints == hints)

@@ -6,14 +6,14 @@ using OrleansPim.Grains.State.Format;
 namespace OrleansPim.Grains.Push;
 
 /// <summary>Decides the beginning, renewal and end of a push registration. Pure.</summary>
-/// <remarks>Composed of what every release knows: the entry replaces the subscriber's own record.</remarks>
+/// <remarks>The entry replaces the account record, which is a mutation that every version understands.</remarks>
 internal static class PushDecider
 {
     /// <summary>A renewal within this fraction of the lifetime writes nothing: one day of a week.</summary>
     private const int FreshDivisor = 7;
 
-    /// <summary>Checks what can never succeed.</summary>
-    /// <exception cref="InvalidException">It is that.</exception>
+    /// <summary>Validates the lengths of a registration's address and keys.</summary>
+    /// <exception cref="InvalidException">A length is invalid.</exception>
     public static void Check(PushRegistration registration)
     {
         if (registration is not
@@ -28,7 +28,7 @@ internal static class PushDecider
         }
     }
 
-    /// <summary>Makes or renews one.</summary>
+    /// <summary>Creates or renews a registration.</summary>
     public static Decision<PushResult> Decide(SubscriberState state, PushRegistration registration, DateTimeOffset time)
     {
         if (state.FindDevice(registration.Device) is not { } device)
@@ -48,7 +48,7 @@ internal static class PushDecider
         return AccountRecord.IsUnchanged(state, stored) ? Decision<PushResult>.Nothing(result) : Commit(stored, result);
     }
 
-    /// <summary>Ends one; the answer is whether it held.</summary>
+    /// <summary>Removes a registration. The result is whether it was active.</summary>
     public static Decision<bool> DecideEnd(SubscriberState state, PushId id, DateTimeOffset time) =>
         StoredPush.Find(state, time, _ => true).Any(registration => registration.Id == id)
             ? Commit(CopyHolding(state, time, id), true)
@@ -67,7 +67,7 @@ internal static class PushDecider
         return interest;
     }
 
-    // What has run out, or has lost its device, goes with the next change of the others.
+    // Copies the account record without registrations that have expired or lost their device, so that every change cleans them up.
     private static StoredSubscriber CopyHolding(SubscriberState state, DateTimeOffset time, PushId? without = null)
     {
         var stored = AccountRecord.Copy(state);

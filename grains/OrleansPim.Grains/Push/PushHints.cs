@@ -6,8 +6,8 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Push;
 
-/// <summary>Finds who is to hear of a commit, by what differs after it: so every kind of change is told, whoever has made it.</summary>
-/// <remarks>Where other entries were in the same commit, a device may hear of what it knows. On the grain's scheduler.</remarks>
+/// <summary>Sends change notifications after a commit. It compares the states before and after, so it covers every kind of change and author.</summary>
+/// <remarks>If a commit has several entries, a device may be notified of a change that it already has. Runs on the grain's scheduler.</remarks>
 internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWebhookOutlet? webhooks = null)
 {
     /// <summary>Connects a subscriber's commits to the outlets of the silo.</summary>
@@ -24,17 +24,17 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWe
         return hints;
     }
 
-    /// <summary>An entry is committed.</summary>
-    /// <param name="before">What it was decided against.</param>
-    /// <param name="after">What is committed now.</param>
+    /// <summary>Sends the notifications for a committed entry.</summary>
+    /// <param name="before">The state against which the entry was decided.</param>
+    /// <param name="after">The committed state.</param>
     /// <param name="requestId">Its request.</param>
-    /// <param name="author">In whose name it is.</param>
+    /// <param name="author">The entry's author.</param>
     /// <param name="now">The time.</param>
     public void Give(SubscriberState before, SubscriberState after, RequestId requestId, DeviceId author, DateTimeOffset now)
     {
         if (after.Stored.PushEndpoints.Count > 0)
         {
-            // A device has what it has sent, but not what a restore brings that it has ordered.
+            // A device needs no notification of its own change, but does need one for a restore that it requested.
             var omission = after.Requests.Find(requestId)?.Result.Kind != RequestKind.Change ? null
                 : AnnouncedBy(subscriber) ?? new PushOmission(subscriber, author, string.Empty);
             Send(after, id => SequenceOf(before, id) != SequenceOf(after, id), omission, now);
@@ -56,7 +56,7 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWe
             Forward(before, after, now);
     }
 
-    /// <summary>What a link leads to has changed.</summary>
+    /// <summary>Notifies devices that the collection behind a share mount has changed.</summary>
     public void Give(SubscriberState state, LinkHint hint, DateTimeOffset now) => Send(state, id => id == hint.Address, hint.Omission, now);
 
     private void Send(SubscriberState state, Func<CollectionId, bool> hasChanged, PushOmission? omission, DateTimeOffset now)
@@ -67,7 +67,7 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWe
 
     private void Forward(SubscriberState before, SubscriberState after, DateTimeOffset now)
     {
-        // A deleted account has no grants, and its return brings them back.
+        // A deleted account has no grants, and restoring it reinstates them.
         foreach (var grant in (before.IsDeleted ? after : before).Stored.Grants.Where(one => one.State == (int)ShareState.Accepted))
         {
             if ((before.IsDeleted ? 0 : ViewOf(before, grant)) == ViewOf(after, after.Stored.Grants.FirstOrDefault(one => one.Id == grant.Id)))
@@ -84,7 +84,7 @@ internal sealed class PushHints(SubscriberId subscriber, IPushOutlet outlet, IWe
 
     private static PushOmission? AnnouncedBy(SubscriberId who) => CallContext.Current.Omission is { } omission && omission.Subscriber == who ? omission : null;
 
-    /// <summary>The newest entry that has changed what the other person is shown; 0 if that is nothing.</summary>
+    /// <summary>The newest entry that changed the recipient's view; 0 if the grant gives no access.</summary>
     private static long ViewOf(SubscriberState state, StoredGrant? grant) => grant is not null && StoredShares.Judge(state, grant) == ShareStanding.Open
         ? Math.Max(SequenceOf(state, grant.Key.ToId()), grant.ViewSequence)
         : 0;

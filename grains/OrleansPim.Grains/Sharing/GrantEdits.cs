@@ -3,14 +3,14 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Sharing;
 
-/// <summary>Changes the grants in a copy of the owner's record. Each method tells why it cannot be done, or <see langword="null"/>.</summary>
+/// <summary>Changes the grants in a copy of the owner's account record. Each edit returns a refusal, or <see langword="null"/> on success.</summary>
 /// <param name="state">The owner's state.</param>
 /// <param name="stored">The copy.</param>
-/// <param name="stamp">The entry that is to hold it.</param>
+/// <param name="stamp">The entry that will store the copy.</param>
 /// <param name="isFinalized">Whether version 0.5.0, which shows the owner's reminders to everybody who can write, no longer runs.</param>
 internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored, EntryStamp stamp, bool isFinalized)
 {
-    /// <summary>The grant that a change gives again: the one that the owner sees under this name, or else the one that the address's owner accepted.</summary>
+    /// <summary>Finds the grant that a change renews: the one that the owner sees under this name, or else the one that the address's owner accepted.</summary>
     public static StoredGrant? Find(StoredSubscriber owner, GiveShare change) =>
         owner.Grants.FirstOrDefault(grant => grant.ShownName() == change.With.Value && grant.Key.ToId() == change.Collection)
         ?? owner.Grants.FirstOrDefault(grant => grant.With == change.Recipient?.Value && grant.Key.ToId() == change.Collection

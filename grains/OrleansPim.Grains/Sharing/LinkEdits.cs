@@ -3,13 +3,13 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Sharing;
 
-/// <summary>Changes the links in a copy of a subscriber's record. Each method tells why it cannot be done, or <see langword="null"/>.</summary>
-/// <remarks>Anybody may invite, so a stranger can neither take the room of what was accepted nor make the ledger grow without end.</remarks>
+/// <summary>Changes the share mounts (links) in a copy of an account record. Each edit returns a refusal, or <see langword="null"/> on success.</summary>
+/// <remarks>Any subscriber may invite, so invitations must neither evict accepted shares nor make the ledger grow without bound.</remarks>
 /// <param name="stored">The copy.</param>
-/// <param name="stamp">The entry that is to hold it.</param>
+/// <param name="stamp">The entry that will store the copy.</param>
 internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
 {
-    /// <summary>The most invitations of the last day that wait for an answer; half of them may be of one owner.</summary>
+    /// <summary>The maximum number of unanswered invitations from the last 24 hours. One owner may have sent half of them.</summary>
     public const int MaximumInvitations = 24;
 
     private const long Day = 24 * 60 * 60 * 1000;
@@ -36,7 +36,7 @@ internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
         if (link.Epoch != FormerEpochs.ToBytes(offer.Epoch))
             (link.Epoch, link.Sequence) = (FormerEpochs.ToBytes(offer.Epoch), offer.Sequence);
 
-        // Whoever has left is asked again only if the owner knew that, and has given it again all the same.
+        // A recipient who declined or left is invited again only if the owner knew that, and shared the collection again.
         if (link.State == 0 || (link.State != (int)ShareState.Accepted && offer.State == ShareState.Invited))
             (link.State, link.ChangedUnixMs, link.IsDismissed) = ((int)ShareState.Invited, stamp.UnixMilliseconds, false);
         return MakeRoom(link, other => !IsNewInvitation(other));
@@ -81,7 +81,7 @@ internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
 
     private bool IsNewInvitation(StoredShareLink link) => link.State == (int)ShareState.Invited && stamp.UnixMilliseconds - link.ChangedUnixMs < Day;
 
-    // What is on no device gives way, the oldest first.
+    // Evicts mounts that are not accepted, and so are on no device, oldest first.
     private RefusalReason? MakeRoom(StoredShareLink changed, Func<StoredShareLink, bool> mayGo)
     {
         while (!AccountRecord.ShareLinksFit(stored))

@@ -4,12 +4,12 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Sharing;
 
-/// <summary>Decides a change of a grant or of a link. Pure.</summary>
-/// <remarks>Composed of what every release knows: the entry replaces the subscriber's own record.</remarks>
+/// <summary>Decides a change of a grant or of a share mount. Pure.</summary>
+/// <remarks>The entry replaces the account record, which is a mutation that every version understands.</remarks>
 internal static class ShareDecider
 {
-    /// <summary>Checks what can never succeed.</summary>
-    /// <exception cref="InvalidException">It is that.</exception>
+    /// <summary>Rejects a change that is invalid regardless of the state.</summary>
+    /// <exception cref="InvalidException">The change is invalid.</exception>
     public static void Check(SubscriberId subscriber, ShareChange change)
     {
         if (change is PutLinkProperties put)
@@ -32,11 +32,11 @@ internal static class ShareDecider
     }
 
     /// <summary>Decides against a state.</summary>
-    /// <param name="state">The state, with everything that waits for a commit.</param>
-    /// <param name="subscriber">Whose it is.</param>
-    /// <param name="requestId">The caller's name for the change.</param>
+    /// <param name="state">The state, including pending changes.</param>
+    /// <param name="subscriber">The subscriber that owns the state.</param>
+    /// <param name="requestId">The idempotency key of the change.</param>
     /// <param name="change">Checked by <see cref="Check"/>.</param>
-    /// <param name="fresh">The id of a grant, should one be made.</param>
+    /// <param name="fresh">The id to use if a grant is created.</param>
     /// <param name="time">Labels the entry.</param>
     /// <param name="isFinalized">Whether version 0.5.0 no longer runs.</param>
     public static Decision<ShareResult> Decide(
@@ -51,7 +51,7 @@ internal static class ShareDecider
         if (Edit(new GrantEdits(state, stored, stamp, isFinalized), new LinkEdits(stored, stamp), change, fresh) is { } refusal)
             return Decision<ShareResult>.Nothing(new ShareResult(refusal));
 
-        // What a person orders is committed even if nothing differs: an earlier attempt that reaches its silo later would take back what was done since.
+        // A person's action is committed even if it changes nothing. Otherwise a delayed earlier attempt could undo later changes.
         if (change is not (GiveShare or EndShare or MoveLink { State: not null }) && AccountRecord.IsUnchanged(state, stored))
             return Decision<ShareResult>.Nothing(new ShareResult(null));
         var content = AccountRecord.ToEntry(stored, RequestKind.Share);

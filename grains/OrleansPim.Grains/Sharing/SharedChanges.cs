@@ -4,10 +4,10 @@ using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Sharing;
 
-/// <summary>What another person may change, and under which names. Pure.</summary>
+/// <summary>Authorizes the changes of a share's recipient, and attributes them to that recipient. Pure.</summary>
 internal static class SharedChanges
 {
-    /// <summary>The request as the owner's ledger has it: in the person's name, and under an id that cannot be one of the owner's.</summary>
+    /// <summary>Rewrites a request for the owner's ledger: the recipient is its author, and its id cannot collide with the owner's ids.</summary>
     public static ChangeRequest Sign(SharePass pass, ChangeRequest request) => request with
     {
         Device = DeviceId.OfPerson(pass.Holder),
@@ -23,8 +23,8 @@ internal static class SharedChanges
         Deletions = null,
     };
 
-    /// <summary>Why the person may not make these changes; <see langword="null"/> if they may.</summary>
-    /// <exception cref="UnavailableException">That cannot be told: their devices keep what they have changed.</exception>
+    /// <summary>Returns why the recipient may not make these changes; <see langword="null"/> if they are allowed.</summary>
+    /// <exception cref="UnavailableException">The share is paused. The recipient's devices keep their changes.</exception>
     public static RefusalReason? FindBar(SubscriberState state, SharePass pass, ChangeRequest request)
     {
         var standing = StoredShares.Judge(state, pass);

@@ -7,15 +7,15 @@ using OrleansPim.Grains.Sync;
 
 namespace OrleansPim.Grains.Sharing;
 
-/// <summary>Answers other people's reads: grant and items are taken from one state.</summary>
+/// <summary>Answers the reads of share recipients. The grant and the items come from the same state.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class SharedReads(SubscriberLedger owner, ItemReads reads, SyncAnswers syncs)
 {
-    /// <summary>So many changes end a page where their bodies come along: as many as one answer has room for.</summary>
+    /// <summary>The maximum number of changes in a page that includes bodies. That many always fit into one response.</summary>
     private const int FilteredLimit = ListRequest.MaximumPageBytes / PutItem.MaximumInlineLength;
 
-    /// <summary>Makes sure that the memory is not older than the link, if the regions know better.</summary>
-    /// <exception cref="UnavailableException">The owner is not known, although a link says so: nobody is told that the share has ended.</exception>
+    /// <summary>Confirms the state with a quorum if the share looks paused, because the state in memory may be older than the share mount.</summary>
+    /// <exception cref="UnavailableException">The owner was not found. This must not be reported as the end of the share.</exception>
     public async ValueTask CatchUpAsync(SharePass pass, CancellationToken cancellationToken)
     {
         var summary = await owner.TryReadEvenIfDeletedAsync(ReadConsistency.Bounded, needsProperties: true, cancellationToken)
@@ -56,7 +56,7 @@ internal sealed class SharedReads(SubscriberLedger owner, ItemReads reads, SyncA
             await syncs.RecordClaimAsync(state, request, cancellationToken);
         var page = request.IsUnproven ? AnswerUnproven(state, pass, request) : await syncs.AnswerAsync(request, cancellationToken);
 
-        // The page may be of a newer state than the one that has let the person in.
+        // The page may come from a newer state than the one that authorized the recipient.
         state = page is { Changes.Count: > 0 }
             ? await owner.ReadAsync(ReadConsistency.Bounded, cancellationToken)
             : await owner.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
@@ -76,7 +76,7 @@ internal sealed class SharedReads(SubscriberLedger owner, ItemReads reads, SyncA
 
     private static bool NeedsItems(SharedRead read) => read.Sync is { } sync ? sync.IsUnproven : read.Names is not null || read.List is not null;
 
-    // A token is of one view of the collection: whoever was shown more, or less, begins anew.
+    // A sync token is valid for one view of the collection. If the recipient's view has changed since, the device must sync from the start.
     private static SyncPage Bind(SubscriberState state, SyncPage page, SyncRequest request, long viewSequence)
     {
         if (page.Token != SyncTokenState.Valid)

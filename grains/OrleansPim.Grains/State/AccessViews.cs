@@ -5,7 +5,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>What a state says of who may get into the account, and with which rights. Pure.</summary>
+/// <summary>Reads from a state which devices and credentials may access the account, and with which rights. Pure.</summary>
 internal static class AccessViews
 {
     /// <summary>The stored purposes of links that stand for a remembered browser, and for a sign-in link that was just used.</summary>
@@ -13,13 +13,13 @@ internal static class AccessViews
 
     private static readonly StoredAccess Nothing = new();
 
-    /// <summary>As it is stored; not to be changed.</summary>
+    /// <summary>The stored access record. Never modify it.</summary>
     public static StoredAccess Access(this SubscriberState state) => state.Stored.Access ?? Nothing;
 
     /// <summary>Whether the record is a remembered browser or a mailed link. These issue no password.</summary>
     public static bool IsOfPortal(this StoredLink link) => link.By.Length == 0;
 
-    /// <summary>A device that is let in; <see langword="null"/> if there is none of that label.</summary>
+    /// <summary>Finds an authorized device; <see langword="null"/> if none has that id.</summary>
     public static DeviceInfo? FindDevice(this SubscriberState state, DeviceId id) => state.Devices.TryGetValue(id.Value, out var device) ? state.Describe(device) : null;
 
     /// <summary>The device of one of this subscriber's credentials; <see langword="null"/> if the credential is revoked.</summary>
@@ -29,7 +29,7 @@ internal static class AccessViews
             ? device
             : null;
 
-    /// <summary>A device with the rights that it has now: once the account has a password of its own, all others are phones.</summary>
+    /// <summary>Describes a device with its current rights. Once an account password exists, the first device has only a phone's rights.</summary>
     public static DeviceInfo Describe(this SubscriberState state, StoredDevice device) =>
         device.ToInfo() is var info && info.Kind == DeviceKind.First && state.Access().HasOwnPassword ? info with { Kind = DeviceKind.Phone } : info;
 

@@ -4,12 +4,12 @@ namespace OrleansPim.Grains.State;
 
 /// <summary>One collection with its items. Immutable.</summary>
 /// <param name="Stored">Its own fields, as they are stored; never changed.</param>
-/// <param name="Items">What is in it.</param>
+/// <param name="Items">Its items and tombstones.</param>
 internal sealed record CollectionState(StoredCollection Stored, ItemIndex Items)
 {
     public CollectionId Id => Stored.Key.ToId();
 
-    /// <summary>What is in it.</summary>
+    /// <summary>The items and tombstones.</summary>
     /// <exception cref="InvalidOperationException">The collection was read from a summary.</exception>
     public ItemIndex Items { get => SummarizedCount is null ? field : throw SubscriberState.NotLoaded(); init; } = Items;
 
@@ -24,6 +24,6 @@ internal sealed record CollectionState(StoredCollection Stored, ItemIndex Items)
     /// <summary>Whether an item was changed or deleted above a sequence; needs no items.</summary>
     public bool MayHaveChangedSince(long sequence) => sequence < Stored.Sequence;
 
-    /// <summary>With other items, changed at <paramref name="sequence"/>.</summary>
+    /// <summary>Returns a copy with other items, changed at <paramref name="sequence"/>.</summary>
     public CollectionState With(ItemIndex items, long sequence) => new(Stored.At(sequence), items);
 }

@@ -3,7 +3,7 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>What mutations of whole collections do to the state. Pure.</summary>
+/// <summary>Applies mutations of whole collections to the state. Pure.</summary>
 internal static class CollectionTransition
 {
     public static SubscriberState Create(SubscriberState state, CollectionCreated mutation, EntryStamp stamp)
@@ -32,7 +32,7 @@ internal static class CollectionTransition
         };
     }
 
-    /// <summary>A collection under another name; of its items nothing changes, so nothing is copied.</summary>
+    /// <summary>Moves or copies a collection. Its items do not change, so they are shared in memory.</summary>
     public static SubscriberState Transfer(SubscriberState state, CollectionTransferred mutation, EntryStamp stamp)
     {
         var source = Find(state, mutation.Key, stamp.Sequence);
@@ -40,7 +40,7 @@ internal static class CollectionTransition
         if (target.Kind != source.Id.Kind || FolderTree.Contains(source.Id, target) || state.FindCollection(target) is not null)
             throw new CorruptReplicasException($"Entry {stamp.Sequence} places a collection at an invalid destination.");
 
-        // That would lose what is in it.
+        // Such a move would lose the items.
         if (mutation.WithoutItems && !mutation.Copy)
             throw new CorruptReplicasException($"Entry {stamp.Sequence} moves a collection without its items.");
         var tree = mutation.WithoutItems ? [source with { Items = ItemIndex.Empty }] : FolderTree.Of(state, source.Id).ToArray();
@@ -80,7 +80,7 @@ internal static class CollectionTransition
         return state.With(new CollectionState(stored, collection.Items.ForgetTombstones(mutation.ThroughSequence)));
     }
 
-    /// <summary>The collection that an entry names: it was there when the entry was decided.</summary>
+    /// <summary>Finds a collection that an entry names. It existed when the entry was decided, so its absence means corruption.</summary>
     public static CollectionState Find(SubscriberState state, CollectionKey key, long sequence) => state.FindCollection(StoredShape.Check(key).ToId())
         ?? throw new CorruptReplicasException($"Entry {sequence} refers to a collection that does not exist.");
 }

@@ -3,14 +3,14 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Counts what each device deletes, and keeps what became a mass deletion. Immutable; changes only with entries.</summary>
+/// <summary>Counts each device's deletions in time windows, to detect mass deletions. Immutable; changes only with entries.</summary>
 /// <remarks>
-/// A phone that deletes everything may be right, and is obeyed: what it must not be is unnoticed and for ever. Windows never change once
-/// they are in here.
+/// A phone may delete everything on purpose, so the deletion is accepted, but it must be noticed and reversible. A window object is never modified after it was
+/// added.
 /// </remarks>
 internal sealed class DeletionWindows
 {
-    /// <summary>The most windows that are remembered; beyond it those that are no mass deletion go first, then the oldest.</summary>
+    /// <summary>The maximum number of windows. Beyond it, the oldest unmarked window is dropped, or else the oldest of all.</summary>
     public const int Maximum = 64;
 
     // How many of a collection's newest mass deletions are checked for an undone repair.
@@ -37,14 +37,14 @@ internal sealed class DeletionWindows
     public StoredDeletionWindow? Find(long before, CollectionId? collection) =>
         Reported.FirstOrDefault(window => window.BeforeSequence == before && window.Key.ToId() == collection);
 
-    /// <summary>With one from a snapshot.</summary>
+    /// <summary>Returns a copy with a window from a snapshot added.</summary>
     public DeletionWindows Add(StoredDeletionWindow window) => new(_windows.Add(window));
 
-    /// <summary>With what one entry deletes from one collection.</summary>
-    /// <param name="device">Who deletes.</param>
-    /// <param name="key">From which collection.</param>
-    /// <param name="items">How many items.</param>
-    /// <param name="outOf">How many there were before this entry.</param>
+    /// <summary>Returns a copy that also counts one entry's deletions from one collection.</summary>
+    /// <param name="device">The deleting device.</param>
+    /// <param name="key">The collection.</param>
+    /// <param name="items">The number of deleted items.</param>
+    /// <param name="outOf">The number of items before this entry.</param>
     /// <param name="stamp">The entry.</param>
     public DeletionWindows Count(string device, CollectionKey key, int items, int outOf, EntryStamp stamp)
     {
@@ -64,11 +64,11 @@ internal sealed class DeletionWindows
         return new DeletionWindows(Trim(isOpen ? _windows.SetItem(last, next) : _windows.Add(next)));
     }
 
-    /// <summary>Whether what the device of a window deletes at a time counts there.</summary>
+    /// <summary>Whether a deletion at this time falls into the window.</summary>
     public static bool Covers(StoredDeletionWindow window, long unixMilliseconds) =>
         unixMilliseconds - window.FirstUnixMs is >= 0 and var age && age <= (long)MassDeletion.Window.TotalMilliseconds;
 
-    /// <summary>Whether a mass deletion was on purpose, or most of what it took is back.</summary>
+    /// <summary>Whether a mass deletion was confirmed as intended, or most of its items are restored.</summary>
     public static bool IsSettled(SubscriberState state, StoredDeletionWindow window)
     {
         if (state.Stored.DeletionsOnPurpose.Contains(window.BeforeSequence))

@@ -5,7 +5,7 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>The state after one more entry. Pure, and the same in every release: no clock, no configuration, no limit.</summary>
+/// <summary>Applies an entry to a state. Pure, and the same in every version: it uses no clock, configuration or limit.</summary>
 internal static class EntryTransition
 {
     public static SubscriberState Apply(SubscriberState state, Entry entry)
@@ -62,14 +62,14 @@ internal static class EntryTransition
         _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 
-    // When a device changed something last is told to within this time, so that most entries leave the devices as they are.
+    // Records the time of a device's last change, to within an hour, so that most entries leave the devices unchanged.
     private static SubscriberState Mark(SubscriberState state, string device, EntryStamp stamp)
     {
         const long Precision = 60 * 60 * 1000;
         if (!state.Devices.TryGetValue(device, out var stored) || stamp.UnixMilliseconds - stored.LastChangedUnixMs < Precision)
             return state;
 
-        // The entry that makes the first device is in its name.
+        // The first entry is attributed to the device that it creates, but is not that device's change.
         if (stamp.Sequence == 1)
             return state;
         var marked = stored.Clone();
@@ -77,7 +77,7 @@ internal static class EntryTransition
         return state with { Devices = state.Devices.SetItem(device, marked) };
     }
 
-    // Before the mutation, which takes away what is counted. What an operator does is not a device's mistake.
+    // Counts deletions before the mutation removes the items. An operator's deletions are not a device's mistake, and do not count.
     private static SubscriberState Count(SubscriberState state, Mutation mutation, string device, EntryStamp stamp)
     {
         var key = mutation.ItemDeleted?.Key ?? mutation.CollectionDeleted?.Key;
@@ -122,16 +122,16 @@ internal static class EntryTransition
         state with { Devices = state.Devices.Remove(device), RefusedFiles = state.RefusedFiles.RemoveAll(file => file.Device == device) };
 }
 
-/// <summary>What an entry lends to the mutations in it.</summary>
+/// <summary>The values of an entry that its mutations need.</summary>
 /// <param name="Sequence">The entry's sequence.</param>
-/// <param name="UnixMilliseconds">The entry's time: a label.</param>
+/// <param name="UnixMilliseconds">The entry's time, which does not order entries.</param>
 internal readonly record struct EntryStamp(long Sequence, long UnixMilliseconds)
 {
     /// <summary>Whether the entry has a <see cref="PhotoRecordsKept"/>.</summary>
     public bool KeepsPhotoRecords { get; init; }
 }
 
-/// <summary>What mutations of items do to the state. Pure.</summary>
+/// <summary>Applies mutations of items to the state. Pure.</summary>
 internal static class ItemTransition
 {
     public static SubscriberState Put(SubscriberState state, ItemPut mutation, EntryStamp stamp)

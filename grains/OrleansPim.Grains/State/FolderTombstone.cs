@@ -2,23 +2,24 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>The tombstone of a folder of photos, kept with those of the photos beside it. Pure.</summary>
+/// <summary>Encodes the tombstone of a photo folder, which is stored with the item tombstones of its parent. Pure.</summary>
 /// <remarks>
-/// A folder is a member of the one above it (RFC 6578 section 3.5), so a device has to learn of its removal, and of nothing that is not in the ledger. What the
-/// state of the folder above says must be the same in every release, since an older silo may run beside this one and write the next
-/// snapshot. A new field of <see cref="CollectionDeleted"/> would be ignored by older releases, which would then have another state; a new kind
-/// of mutation would keep them from opening the ledger of whoever deletes a folder. So <see cref="Leave"/> composes it of what every release
-/// knows: an empty photo comes into the folder above and moves into the one that is deleted with the next mutation. It is never seen, since an
-/// entry is applied whole, is no deletion of a device's (moves are not counted), and leaves a tombstone.
-/// That tombstone is told from a photo's by a character at its end that no new name may hold (<see cref="ItemName.IsValidForNew"/>). An older
-/// silo tells devices of the removal of a photo of that name, which none of them has.
+/// A folder is a member of its parent (RFC 6578 section 3.5), so devices must learn of its removal, and only from the ledger. The parent's state must be the
+/// same in every version, since an older silo may write the next snapshot. Older versions would ignore a new field of <see cref="CollectionDeleted"/> and reach
+/// another state, and could not open a ledger with a new kind of mutation. So <see cref="Leave"/> uses mutations that every version knows: it puts an empty
+/// photo into the parent, and moves it into the folder that the next mutation deletes. This leaves a tombstone. The photo is never visible, because an entry is
+/// applied atomically, and the move does not count as a device's deletion.
+/// A final character that no new name may contain (<see cref="ItemName.IsValidForNew"/>) distinguishes this tombstone from a photo's. An older silo reports it
+/// as the removal of a photo of that name, which no device has.
 /// </remarks>
 internal static class FolderTombstone
 {
     private const char Mark = '\uFFFE';
 
     /// <summary>The name of a folder's tombstone.</summary>
-    /// <remarks>A folder whose name has no room for the mark leaves that of a photo of its name: devices that do not mind a slash still learn of it.</remarks>
+    /// <remarks>
+    /// If the name is too long for the mark, the folder leaves a photo's tombstone. Devices that ignore a trailing slash still see the removal.
+    /// </remarks>
     public static string NameOf(CollectionId folder)
     {
         var leaf = FolderTree.LeafOf(folder);
@@ -35,13 +36,13 @@ internal static class FolderTombstone
         return folder.IsValid && folder.Name.Length > 0 ? folder : null;
     }
 
-    /// <summary>The mutations before the one that deletes a folder.</summary>
+    /// <summary>Returns the mutations that leave the tombstone. They must precede the folder's deletion.</summary>
     public static IReadOnlyList<Mutation> Leave(SubscriberState state, CollectionState folder)
     {
         if (FindParent(state, folder.Id) is not { } parent)
             return [];
 
-        // In place of a photo that goes as well, so that as many photos are deleted as there were.
+        // The empty photo replaces one that is being deleted, so that the number of deleted photos stays the same.
         var (name, key) = (NameOf(folder.Id), parent.Stored.Key);
         var sink = folder.Items.After(null).FirstOrDefault()?.Name ?? name;
         return
@@ -51,12 +52,12 @@ internal static class FolderTombstone
         ];
     }
 
-    /// <summary>The same as a transition.</summary>
+    /// <summary>Adds the folder's tombstone directly to a state.</summary>
     public static SubscriberState Bury(SubscriberState state, CollectionId folder, EntryStamp stamp) => FindParent(state, folder) is { } parent
         ? state.With(parent.With(parent.Items.Bury(NameOf(folder), stamp.Sequence), stamp.Sequence))
         : state;
 
-    // A photo of that name, from before such names were refused, is worth more than a tombstone.
+    // An old photo may have the tombstone's name, from before such names were refused. The photo then stays, and no tombstone is left.
     private static CollectionState? FindParent(SubscriberState state, CollectionId folder) =>
         FolderTree.ParentOf(folder) is { } above && state.FindCollection(above) is { } parent && parent.Items.Find(NameOf(folder)) is null ? parent : null;
 }

@@ -1,6 +1,6 @@
 namespace OrleansPim.Grains.State;
 
-/// <summary>Folders of photos lie within each other by their names; other collections stand alone. Pure.</summary>
+/// <summary>Navigates photo folders, which are nested by their path names. Other collections are not nested. Pure.</summary>
 internal static class FolderTree
 {
     /// <summary>Whether a collection is another one or a folder below it.</summary>
@@ -8,11 +8,11 @@ internal static class FolderTree
         || (top.Kind == CollectionKind.Photos && id.Kind == top.Kind
             && (top.Name.Length == 0 || id.Name.StartsWith(top.Name + '/', StringComparison.Ordinal)));
 
-    /// <summary>A collection, and for a folder of photos all below it.</summary>
+    /// <summary>Returns a collection and, for a photo folder, all its descendants.</summary>
     public static IEnumerable<CollectionState> Of(SubscriberState state, CollectionId top) =>
         state.Collections.Values.Where(collection => Contains(top, collection.Id));
 
-    /// <summary>The folder that a folder lies in; <see langword="null"/> for whatever lies in none.</summary>
+    /// <summary>Returns a folder's parent; <see langword="null"/> for the root folder and for other collections.</summary>
     public static CollectionId? ParentOf(CollectionId id)
     {
         if (id is not { Kind: CollectionKind.Photos, Name.Length: > 0 })
@@ -21,10 +21,10 @@ internal static class FolderTree
         return id with { Name = slash < 0 ? string.Empty : id.Name[..slash] };
     }
 
-    /// <summary>What a folder is called where it lies.</summary>
+    /// <summary>Returns the last segment of a folder's path.</summary>
     public static string LeafOf(CollectionId id) => id.Name[(id.Name.LastIndexOf('/') + 1)..];
 
-    /// <summary>The name that a folder of a tree gets when the top of the tree gets another.</summary>
+    /// <summary>Returns a folder's new id after the top of its tree is renamed.</summary>
     public static CollectionId Renamed(CollectionId id, CollectionId top, CollectionId newTop) => newTop with { Name = newTop.Name + id.Name[top.Name.Length..] };
 
     /// <summary>The newest entry that changed or resynced a collection or, for a folder of photos, anything below it.</summary>
@@ -37,7 +37,7 @@ internal static class FolderTree
     {
         var sequences = new Dictionary<CollectionId, long>(state.Collections.Count);
 
-        // A folder comes before what is in it, so backwards all that is below it is known.
+        // A folder sorts before its descendants, so the reverse order visits them first.
         foreach (var collection in state.Collections.Values.Reverse())
         {
             var newest = Math.Max(Resyncs.SequenceOf(state, collection), sequences.GetValueOrDefault(collection.Id));
@@ -49,7 +49,7 @@ internal static class FolderTree
         return sequences;
     }
 
-    /// <summary>The folders that a folder lies in, the outermost first.</summary>
+    /// <summary>Returns a folder's ancestors without the root, outermost first.</summary>
     public static IEnumerable<CollectionId> Above(CollectionId id)
     {
         for (var slash = id.Name.IndexOf('/', StringComparison.Ordinal); slash >= 0 && id.Kind == CollectionKind.Photos;)

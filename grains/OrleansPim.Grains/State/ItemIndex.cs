@@ -7,10 +7,10 @@ namespace OrleansPim.Grains.State;
 
 /// <summary>The items of one collection by name, by UID and by the sequence that changed them, with the tombstones of the deleted ones.</summary>
 /// <remarks>Immutable; every change costs O(log n). A packed item is made whenever it is asked for, so compare items by value and never by reference.</remarks>
-/// <param name="packed">What a packed snapshot had.</param>
+/// <param name="packed">The items from a packed snapshot.</param>
 /// <param name="hidden">The positions of packed items that were replaced or deleted since.</param>
 /// <param name="packedSum">The part of <see cref="Sum"/> that the other packed items have.</param>
-/// <param name="trees">Everything else.</param>
+/// <param name="trees">The other items, and the tombstones.</param>
 internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden, ulong packedSum, ItemTrees trees)
 {
     private const int BytesPerHidden = 60;
@@ -20,7 +20,7 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
 
     public static ItemIndex Empty { get; } = new(PackedItems.None, [], 0, ItemTrees.Empty);
 
-    /// <summary>In the order of names.</summary>
+    /// <summary>The items, ordered by name.</summary>
     public IReadOnlyCollection<StoredItem> Items =>
         packed.Count == 0 ? trees.Items : new ItemList(After(null), packed.Count - hidden.Count + trees.Items.Count);
 
@@ -52,11 +52,11 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     public OrganizerLine FindOrganizerLine(string name) =>
         packed.IndexOf(name) is var position && IsVisible(position) ? packed.OrganizerLineAt(position) : OrganizerLine.Unknown;
 
-    /// <summary>Items above a name (exclusive), in order; enumerate as far as needed.</summary>
+    /// <summary>Lazily enumerates the items after a name (exclusive), in order.</summary>
     public IEnumerable<StoredItem> After(string? name) =>
         packed.Count == 0 ? trees.After(name) : Merge(packed.After(name).Where(IsVisible).Select(packed.Get), trees.After(name), ItemNameOrder.Instance);
 
-    /// <summary>What changed above a sequence (exclusive), in order; enumerate as far as needed.</summary>
+    /// <summary>Lazily enumerates the changes after a sequence (exclusive), in order.</summary>
     public IEnumerable<SequencedName> ChangedSince(long sequence) => packed.Count == 0
         ? trees.ChangedSince(sequence)
         : Merge(packed.ChangedSince(sequence).Where(IsVisible).Select(packed.ChangeAt), trees.ChangedSince(sequence), Comparer<SequencedName>.Default);
@@ -82,13 +82,13 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
             .Select(change => new ScannedItem(change.Name, Find(change.Name) is { } item ? ItemTag.Of(item) : null));
     }
 
-    /// <summary>With an item, new or in place of the one of that name.</summary>
+    /// <summary>Returns a copy with an item added or replaced.</summary>
     public ItemIndex Put(StoredItem item) => Hide(item.Name, trees.Put(item));
 
-    /// <summary>Without an item, but with its tombstone.</summary>
+    /// <summary>Returns a copy in which a tombstone replaces an item.</summary>
     public ItemIndex Bury(string name, long sequence) => Hide(name, trees.Bury(name, sequence));
 
-    /// <summary>Without the tombstones up to a sequence (inclusive).</summary>
+    /// <summary>Returns a copy without the tombstones up to a sequence (inclusive).</summary>
     public ItemIndex ForgetTombstones(long through) => new(packed, hidden, packedSum, trees.ForgetTombstones(through));
 
     private static IEnumerable<T> Merge<T>(IEnumerable<T> first, IEnumerable<T> second, IComparer<T> order)

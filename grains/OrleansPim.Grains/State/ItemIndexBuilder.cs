@@ -4,7 +4,7 @@ using OrleansPim.Grains.State.Packing;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Makes an <see cref="ItemIndex"/> from what a snapshot holds, without an index for every step.</summary>
+/// <summary>Builds an <see cref="ItemIndex"/> from a snapshot's records, without creating intermediate indexes.</summary>
 internal sealed class ItemIndexBuilder
 {
     private readonly ImmutableSortedSet<StoredItem>.Builder _items = ImmutableSortedSet.CreateBuilder<StoredItem>(ItemNameOrder.Instance);
@@ -26,7 +26,7 @@ internal sealed class ItemIndexBuilder
             throw StoredShape.Refuse("item");
         _changes.Add(new SequencedName(item.Sequence, item.Name));
 
-        // Two may have one UID for a moment, while a revert brings back one after the other: it is that of the newer one, as it was in memory.
+        // Two items may briefly share a UID while a revert restores them one by one. The UID maps to the newer item, as it did in memory.
         if (item.Uid.Length > 0 && !(_uids.TryGetValue(item.Uid, out var rival) && Find(rival).Sequence > item.Sequence))
             _uids[item.Uid] = item.Name;
     }

@@ -3,18 +3,18 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Items that no entry has room for: they come back first, and then their properties one by one. Pure.</summary>
+/// <summary>Rules for restoring an item that is too large for one entry: the item is restored first, then its properties one by one. Pure.</summary>
 internal static class ItemReturn
 {
-    /// <summary>The most bytes of an item that comes back with one entry.</summary>
+    /// <summary>The largest item that one entry can restore, in bytes.</summary>
     public const int MaximumBytes = Entry.MaximumContentLength - 1024;
 
-    /// <summary>Whether an item comes back with one entry.</summary>
+    /// <summary>Whether one entry can restore the item.</summary>
     public static bool IsWhole(StoredItem item) => item.CalculateSize() - LongContent.LengthIn(item) <= MaximumBytes;
 
-    /// <summary>Whether a restore that broke off may have left the item like this.</summary>
+    /// <summary>Whether an interrupted restore may have left the item like this.</summary>
     /// <param name="now">The item.</param>
-    /// <param name="then">What it is to become again.</param>
+    /// <param name="then">The version to restore.</param>
     public static bool IsUnfinished(StoredItem now, StoredItem then)
     {
         if (IsWhole(then) || ItemTag.OfVersion(now) != ItemTag.OfVersion(then))

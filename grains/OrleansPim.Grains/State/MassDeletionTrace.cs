@@ -3,22 +3,22 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Collects what a mass deletion took, entry by entry.</summary>
+/// <summary>Collects the items that a mass deletion removed, entry by entry.</summary>
 /// <param name="window">The deletion.</param>
 /// <param name="past">The state before its first entry.</param>
 /// <remarks>
-/// That state alone does not have it all: a phone that deletes one contact, receives thirty and wipes those as well does so within one window. So what
-/// is deleted in the window is taken as it was just before.
+/// The state before is not enough: within one window, a phone may delete one contact, receive thirty and delete those too. So each item is recorded as it was
+/// just before its own deletion.
 /// </remarks>
 internal sealed class MassDeletionTrace(StoredDeletionWindow window, SubscriberState past)
 {
-    /// <summary>The state before, with what came or changed while the deletion went on and was taken by it.</summary>
+    /// <summary>The state before the deletion, plus the items that were added or changed during the window and then deleted.</summary>
     public SubscriberState Past { get; private set; } = past;
 
     /// <summary>Where the deleted items came from: the device may have replaced the collection between two deletions.</summary>
     public ItemOrigins Origins { get; } = new();
 
-    /// <summary>Goes on to the next entry.</summary>
+    /// <summary>Processes the next entry.</summary>
     /// <param name="before">The state before it.</param>
     /// <param name="entry">The entry.</param>
     /// <returns>The state after it.</returns>
@@ -53,13 +53,13 @@ internal sealed class MassDeletionTrace(StoredDeletionWindow window, SubscriberS
             Origins.Add(collection.Stored, item);
         var known = Past.FindCollection(collection.Id) ?? new CollectionState(collection.Stored, ItemIndex.Empty);
 
-        // Unchanged parts are shared between states: most of what is deleted at once is there already.
+        // States share unchanged parts, so a collection that was deleted at once is usually recorded already.
         if (!ReferenceEquals(known.Items, collection.Items))
             known = known with { Items = items.Where(item => !item.Equals(known.Items.Find(item.Name))).Aggregate(known.Items, Take) };
         Past = Past.With(known);
     }
 
-    // Two cannot come back under one UID: the later one does.
+    // Of two items with one UID, only the later one is restored.
     private static ItemIndex Take(ItemIndex taken, StoredItem item) =>
         (item.Uid.Length > 0 && taken.FindByUid(item.Uid) is { } rival && rival != item.Name ? taken.Bury(rival, item.Sequence) : taken).Put(item);
 }

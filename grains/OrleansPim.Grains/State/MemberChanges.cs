@@ -1,13 +1,13 @@
 namespace OrleansPim.Grains.State;
 
-/// <summary>What changed in a collection: its items and, of a folder of photos, the folders in it, in the order of sequences. Pure.</summary>
+/// <summary>Lists a collection's changed items and, for a photo folder, its changed subfolders, ordered by sequence. Pure.</summary>
 /// <remarks>
-/// A folder counts as changed with whatever is below it, so that who looks at one folder learns which of those below are worth a look. When it was made
-/// and changed is told by the folder itself, in every release; only its removal has to be remembered above it (<see cref="FolderTombstone"/>).
+/// A folder counts as changed when any descendant changes, so that a client learns which subfolders to sync. In every version, a folder records its own
+/// creation and changes. Only its removal must be recorded in the parent (<see cref="FolderTombstone"/>).
 /// </remarks>
 internal static class MemberChanges
 {
-    /// <summary>Those above a sequence (exclusive); enumerate as far as needed.</summary>
+    /// <summary>Lazily enumerates the changes after a sequence (exclusive).</summary>
     public static IEnumerable<MemberChange> Since(SubscriberState state, CollectionState collection, long sequence)
     {
         var folders = new Queue<FolderChange>(FoldersIn(state, collection.Id, sequence));
@@ -30,7 +30,7 @@ internal static class MemberChanges
         var item = collection.Items.Find(change.Name);
         if (item is null && FolderTombstone.Read(collection.Id, change.Name) is { } folder)
         {
-            // One that was made again is told of as what it is now.
+            // A recreated folder is reported with its current state, not as removed.
             return state.FindCollection(folder) is null && folder != CollectionId.ImportLog
                 ? new MemberChange(change.Sequence, null, new FolderChange(folder, null, change.Sequence))
                 : null;
@@ -45,7 +45,7 @@ internal static class MemberChanges
         if (parent.Kind != CollectionKind.Photos)
             return [];
 
-        // Of all at once: one by one, each folder would look through all collections again.
+        // Compute all sequences in one pass. Otherwise each folder would scan all collections again.
         var sequences = FolderTree.Sequences(state);
         return state.Collections.Values
             .Where(folder => sequences[folder.Id] > sequence && FolderTree.ParentOf(folder.Id) == parent && folder.Id != CollectionId.ImportLog)
@@ -60,6 +60,6 @@ internal static class MemberChanges
 /// <param name="Folder">The folder, or its tombstone.</param>
 internal readonly record struct MemberChange(long Sequence, ItemChange? Item, FolderChange? Folder)
 {
-    /// <summary>Whether it tells of something that is not there any more.</summary>
+    /// <summary>Whether the item or folder was removed.</summary>
     public bool IsRemoval => Item is { Info: null } || Folder is { Info: null };
 }

@@ -3,19 +3,19 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>What one release overwrote or deleted and nobody changed after it, as it was before.</summary>
+/// <summary>Collects, for a revert, the earlier state of data that one release overwrote or deleted and that has not changed since.</summary>
 /// <param name="request">Which release, and which of its entries.</param>
 /// <remarks>
-/// Follows the history entry by entry. What was restored through the release counts as everybody else's doing: it is no damage, and what it replaced may
-/// well have been. Not thread-safe.
+/// Follows the history entry by entry. A restore that ran on the release counts as another writer's change: it is not damage, and may have repaired some. Not
+/// thread-safe.
 /// </remarks>
 internal sealed class ReleaseTrace(RevertRequest request)
 {
-    // By collection and name, the oldest past; null for what the release added, so that its first version is not taken for the past of its second.
+    // The oldest earlier version, by collection and name. It is null for an item that the release added, so that none of its versions is restored.
     private readonly Dictionary<CollectionId, Dictionary<string, StoredItem?>> _items = [];
     private readonly Dictionary<CollectionId, StoredCollection?> _collections = [];
 
-    // As they were when the release deleted them, also those that it had made itself: others may have put something into them.
+    // The collections as they were when the release deleted them. This includes those that it created, because other writers may have added items.
     private readonly Dictionary<CollectionId, StoredCollection> _deleted = [];
 
     /// <summary>The collections that the release deleted, or whose properties it changed.</summary>
@@ -24,11 +24,11 @@ internal sealed class ReleaseTrace(RevertRequest request)
     /// <summary>Where the items came from: the release may have replaced a collection by another one of the same name.</summary>
     public ItemOrigins Origins { get; } = new();
 
-    /// <summary>Whether an entry is one of those that are to be taken back.</summary>
+    /// <summary>Whether the request selects this entry for the revert.</summary>
     public bool IsMeant(Entry entry) => entry.WentThrough(request.Release)
         && (request.Since is not { } since || entry.Time >= since) && (request.Until is not { } until || entry.Time < until);
 
-    /// <summary>Takes the next entry.</summary>
+    /// <summary>Processes the next entry.</summary>
     /// <param name="before">The state before it.</param>
     /// <param name="after">The state after it.</param>
     /// <param name="entry">The entry.</param>
@@ -52,7 +52,7 @@ internal sealed class ReleaseTrace(RevertRequest request)
         }
     }
 
-    /// <summary>All that has to come back, as a state that holds nothing else.</summary>
+    /// <summary>Returns a state with only the data to restore.</summary>
     /// <param name="now">The state after the last entry that was followed.</param>
     public SubscriberState ToPast(SubscriberState now)
     {
@@ -68,7 +68,7 @@ internal sealed class ReleaseTrace(RevertRequest request)
                 past = past.With(new CollectionState(stored, items.Aggregate(ItemIndex.Empty, (index, item) => index.Put(item))));
         }
 
-        // A folder is nowhere to be found while one of those that it lies in is missing, also where the release had made that one itself.
+        // A folder is unreachable while an ancestor is missing, so ancestors are restored even if the release created them.
         foreach (var above in past.Collections.Keys.SelectMany(FolderTree.Above).ToHashSet())
         {
             if (past.FindCollection(above) is null && now.FindCollection(above) is null && _deleted.TryGetValue(above, out var stored))
@@ -80,7 +80,7 @@ internal sealed class ReleaseTrace(RevertRequest request)
 
     private void Follow(CollectionId id, CollectionState? then, CollectionState? now, bool isItsOwn, bool isRestore, long sequence)
     {
-        // Items that come with a collection from elsewhere say nothing of this entry, so all names count there.
+        // The items of a moved or copied collection keep their old sequences, so all its names count as changed.
         var isAnother = then?.Stored.CreatedSequence != now?.Stored.CreatedSequence;
         var isChanged = isAnother || !Equals(then?.Stored.Properties, now?.Stored.Properties);
         if (isChanged && !(isRestore && IsOnItsWayBack(id, then, now)))
@@ -92,7 +92,7 @@ internal sealed class ReleaseTrace(RevertRequest request)
         if (!_items.TryGetValue(id, out var noted))
             _items.Add(id, noted = new Dictionary<string, StoredItem?>(StringComparer.Ordinal));
 
-        // A restore puts the items into a collection that it makes again little by little, and may have broken off: the others are still missing.
+        // A restore fills a recreated collection in several entries, and may be interrupted. The items that it has not reached stay noted.
         var isEveryName = isAnother && !(isRestore && then is null);
         var names = isEveryName
             ? (then?.Items.Items ?? []).Concat(now?.Items.Items ?? []).Select(item => item.Name).Concat(noted.Keys)
@@ -102,13 +102,13 @@ internal sealed class ReleaseTrace(RevertRequest request)
             if (isItsOwn && then?.Items.Find(name) is { } replaced)
                 Origins.Add(then.Stored, replaced);
 
-            // Nor may it have brought back all properties of an item that is there again.
+            // An item also stays noted while a restore has written only some of its properties.
             if (!isRestore || noted.GetValueOrDefault(name) is not { } past || now?.Items.Find(name) is not { } back || !ItemReturn.IsUnfinished(back, past))
                 Note(noted, name, then?.Items.Find(name), isItsOwn);
         }
     }
 
-    // More properties than one entry has room for come back little by little as well.
+    // Whether the entry is a step in restoring a collection's properties, which may need several entries.
     private bool IsOnItsWayBack(CollectionId id, CollectionState? then, CollectionState? now)
     {
         if (_collections.GetValueOrDefault(id) is not { } noted)
@@ -120,7 +120,7 @@ internal sealed class ReleaseTrace(RevertRequest request)
         static IReadOnlyDictionary<string, string> ToDictionary(StoredCollection? collection) => PropertyList.ToDictionary(collection?.Properties);
     }
 
-    // Whoever deletes or moves a folder means what was in it as well.
+    // Another writer's deletion or move of a folder also applies to its former contents, so these are not restored.
     private void ForgetBelow(CollectionId top)
     {
         foreach (var id in _items.Keys.Concat(_collections.Keys).Concat(_deleted.Keys).Where(id => FolderTree.Contains(top, id)).ToHashSet())
@@ -131,15 +131,15 @@ internal sealed class ReleaseTrace(RevertRequest request)
         }
     }
 
-    /// <summary>Finds a name for each past, since a UID is one item's in a collection.</summary>
+    /// <summary>Chooses the name under which each item is restored, since a UID is unique in a collection.</summary>
     /// <remarks>
-    /// An item goes back under its own name if whatever has its UID now gets another one back itself. Otherwise it goes where its UID is, if that is the
-    /// release's doing: it was renamed, and one contact must not become two. What somebody else has under that UID stays. Ends, since an item that went
-    /// where its UID is stays there.
+    /// An item keeps its name if its UID is free, or if the UID's current holder is itself replaced. Otherwise it replaces the holder, if the release wrote
+    /// that: the item was renamed, and one contact must not become two. Another writer's item with that UID stays. The loop terminates because an item that has
+    /// taken the holder's name never moves again.
     /// </remarks>
     private static List<StoredItem> Place(Dictionary<string, StoredItem?> noted, CollectionState? present)
     {
-        // Of two pasts that had a UID one after the other, the newer one counts.
+        // Of two old versions with the same UID, the newer one is restored.
         var places = noted.Values.OfType<StoredItem>()
             .GroupBy(item => (item.Uid, item.Uid.Length > 0 ? null : item.Name), (_, rivals) => rivals.MaxBy(item => item.Sequence)!)
             .ToDictionary(item => item.Name, StringComparer.Ordinal);
@@ -170,7 +170,7 @@ internal sealed class ReleaseTrace(RevertRequest request)
         return renamed;
     }
 
-    // The oldest past counts as long as nobody else wrote over it.
+    // Keeps the oldest earlier version until another writer overwrites the value.
     private static void Note<TKey, TValue>(Dictionary<TKey, TValue?> notes, TKey key, TValue? before, bool isItsOwn)
         where TKey : notnull
         where TValue : class

@@ -5,10 +5,10 @@ using OrleansPim.Grains.State.Packing;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>The newest <see cref="RequestId.Remembered"/> requests and what they were answered. Immutable.</summary>
+/// <summary>The newest <see cref="RequestId.Remembered"/> requests and their results, which make retries idempotent. Immutable.</summary>
 /// <remarks>
-/// Kept as the records that a snapshot takes: with the fields of newer releases, and made once for each request rather than for each snapshot, of which
-/// a small subscriber who is busy has one every 60 changes or so. Those that came from a snapshot are packed; a later answer hides a packed one.
+/// Requests are kept as serialized snapshot records. This preserves the fields of newer versions, and avoids serializing them for each snapshot, which a small,
+/// busy subscriber writes about every 60 changes. Requests read from a snapshot are packed; a later result hides a packed one.
 /// </remarks>
 internal sealed record RequestMemory
 {
@@ -43,7 +43,7 @@ internal sealed record RequestMemory
 
     private long AnswerBytes { get; init; }
 
-    /// <summary>What the request was answered, and in which entry; <see langword="null"/> if it is not remembered.</summary>
+    /// <summary>Finds a request's entry and result; <see langword="null"/> if the request is not remembered.</summary>
     public (long Sequence, RequestResult Result)? Find(RequestId id)
     {
         if (Answers.TryGetValue(id, out var answer))
@@ -52,10 +52,10 @@ internal sealed record RequestMemory
         return position >= Forgotten ? (Packed.Get(position).Sequence, Read(Packed.Get(position).Record)) : null;
     }
 
-    /// <summary>What requests were answered after an entry.</summary>
+    /// <summary>Returns the results of the requests after an entry.</summary>
     public IEnumerable<RequestResult> Since(long sequence) => All().Where(request => request.Sequence > sequence).Select(request => Read(request.Record));
 
-    /// <summary>With one more request; the oldest ones are forgotten.</summary>
+    /// <summary>Returns a copy with one more request, dropping the oldest beyond the limit.</summary>
     public RequestMemory Add(RequestId id, long sequence, RequestResult result)
     {
         var request = new StoredRequest
@@ -67,10 +67,10 @@ internal sealed record RequestMemory
         return Add(id, sequence, new StateRecord { Request = request }.ToByteArray());
     }
 
-    /// <summary>With one more request as a snapshot holds it; the oldest ones are forgotten.</summary>
-    /// <param name="id">That of the request in the record.</param>
-    /// <param name="sequence">That of the request in the record.</param>
-    /// <param name="record">A <see cref="StateRecord"/>, which nobody changes any more.</param>
+    /// <summary>Returns a copy with one more serialized request, dropping the oldest beyond the limit.</summary>
+    /// <param name="id">The request id in the record.</param>
+    /// <param name="sequence">The sequence in the record.</param>
+    /// <param name="record">A serialized <see cref="StateRecord"/>. The caller must not modify it afterwards.</param>
     public RequestMemory Add(RequestId id, long sequence, byte[] record)
     {
         var (replaced, answer) = (Answers.GetValueOrDefault(id), new Answer(sequence, record));
@@ -103,7 +103,7 @@ internal sealed record RequestMemory
             return this with { Forgotten = Forgotten + 1, PackedCount = Answers.ContainsKey(Packed.Get(Forgotten).Id) ? PackedCount : PackedCount - 1 };
         var next = this with { Order = Order.Dequeue(out var oldest), OrderLength = OrderLength - 1 };
 
-        // A request that was answered again is in the order twice.
+        // A request that was answered again is in the queue twice.
         return Answers.TryGetValue(oldest.Id, out var answer) && answer.Sequence == oldest.Answer.Sequence
             ? next with { Answers = Answers.Remove(oldest.Id), AnswerBytes = AnswerBytes - answer.Record.Length }
             : next;

@@ -5,24 +5,24 @@ using OrleansPim.Replication.Blobs;
 namespace OrleansPim.Grains.State;
 
 /// <summary>
-/// A body of up to <see cref="PutItem.MaximumInlineLength"/>: inline, or content of one chunk where the subscriber has too many of them
-/// (<see cref="SubscriberLimits.InlineBytes"/>). Whoever reads the item is given it all the same. Pure.
+/// Handles bodies of up to <see cref="PutItem.MaximumInlineLength"/> bytes. Such a body is inline, or one content chunk if the subscriber exceeds
+/// <see cref="SubscriberLimits.InlineBytes"/>. A read returns it with the item in both cases. Pure.
 /// </summary>
 internal static class ShortBody
 {
-    /// <summary>A shorter one stays inline, since the names of its content would take as much: 256 bytes.</summary>
+    /// <summary>A body under 256 bytes stays inline, since a content reference would be as large.</summary>
     public const int MinimumContentLength = 256;
 
-    /// <summary>What it adds to an answer; 0 for a longer body, which is fetched apart.</summary>
+    /// <summary>The bytes that the body adds to a response; 0 for a long body, which is fetched separately.</summary>
     public static long LengthOf(StoredItem item) => item is { Content.Chunks.Count: 1, Length: <= PutItem.MaximumInlineLength } ? item.Length : item.Body.Length;
 
-    /// <summary>Whether an answer lacks one because it is content.</summary>
+    /// <summary>Whether the item's short body is stored as content, and not loaded yet.</summary>
     public static bool IsMissing(Item? item) => item is { Body: null, Info: { Content.Chunks.Count: 1, Length: <= PutItem.MaximumInlineLength } };
 
-    /// <summary>Whether it is inline and long enough to become content.</summary>
+    /// <summary>Whether the body is inline and long enough to become content.</summary>
     public static bool MayMoveOut(StoredItem item) => item.Body.Length >= MinimumContentLength;
 
-    /// <summary>The item with its inline body as content, which has to be on a quorum before an entry says so.</summary>
+    /// <summary>Replaces the inline body by a content reference, in a copy. The content must be on a quorum before an entry references it.</summary>
     public static StoredItem ToContent(StoredItem item)
     {
         var hash = BlobHash.Of(item.Body.Span).ToByteString();

@@ -39,8 +39,8 @@ internal static class StateReads
         return items;
     }
 
-    /// <summary>Whether a token says more than the state holds: it is of another epoch, or of a later sequence.</summary>
-    /// <remarks>Of any collection, also of one that is not there: it may be what was lost.</remarks>
+    /// <summary>Whether a sync token is ahead of the state: it has another epoch, or a later sequence.</summary>
+    /// <remarks>This also applies to a missing collection, because the collection may be the lost data.</remarks>
     public static bool IsAhead(SubscriberState state, SyncRequest request) =>
         request.Epoch is { } epoch && (epoch != state.Epoch || Math.Max(request.Since, request.AtLeast) > state.Sequence);
 
@@ -51,11 +51,11 @@ internal static class StateReads
         && state.FindCollection(request.Collection) is { } collection && !collection.MayHaveChangedSince(request.Since)
         && !(state.IsOutline && FolderTree.SequenceOf(state, collection) > request.Since);
 
-    /// <summary>What changed in a collection; <see langword="null"/> if there is none.</summary>
+    /// <summary>Returns a page of a collection's changes; <see langword="null"/> if the collection does not exist.</summary>
     /// <remarks>
-    /// A page never ends inside an entry, since a token cannot say so; it may exceed the limit by the changes of one entry. Nor does the first page
-    /// of a first sync end below the tombstones that are left, or its token would be too old as soon as it is born: where that many deletions were
-    /// forgotten, it holds whatever is older.
+    /// A page never ends inside an entry, since a token cannot express that, so it may exceed the limit by one entry's changes. The first page of an initial
+    /// sync also never ends below the sync floor (the newest dropped tombstone), because its token would already be too old. It includes all older items
+    /// instead.
     /// </remarks>
     /// <param name="state">The state.</param>
     /// <param name="request">The request.</param>
@@ -83,17 +83,17 @@ internal static class StateReads
                 folders.Add(folder);
         }
 
-        // The collection's own newest, as its properties tell it: a client that compares the two would sync once more for nothing.
-        // A caller who has seen more of the ledger than that keeps what it has: a token never goes back, nor is it born too old.
+        // Use the collection's newest sequence, as its properties report it: a client that compares the two would otherwise sync again needlessly. But a token
+        // never goes below the caller's token or the sync floor.
         var newest = Math.Max(Math.Max(request.Since, collection.Stored.SyncFloor), FolderTree.SequenceOf(state, collection));
         return Resyncs.AddOwed(state, collection, request, NewPage(state, items, folders, newest, hasMore: false));
     }
 
-    /// <summary>That a token leads nowhere and the client has to begin anew; <see langword="null"/> if there is no such collection.</summary>
+    /// <summary>Returns a page that rejects the token, so that the client syncs from the start; <see langword="null"/> if the collection is missing.</summary>
     public static SyncPage? Refuse(SubscriberState state, SyncRequest request) =>
         state.FindCollection(request.Collection) is null ? null : NewRefusal(state, SyncTokenState.TooOld);
 
-    /// <summary>Figures about the subscriber.</summary>
+    /// <summary>Returns the subscriber's account details and statistics.</summary>
     public static SubscriberInfo Describe(SubscriberState state, SubscriberId id, int segments) => new()
     {
         Id = id,
@@ -141,8 +141,8 @@ internal static class StateReads
             LedgerSequence = state.Sequence,
         };
 
-    // Items of a collection that was moved are older than it, so a page of its first sync may end before it was made: what tells then is how far
-    // the ledger had come where that page was read.
+    // The items of a moved collection are older than the collection, so a page of its initial sync may end before its creation. AtLeast, the ledger's sequence
+    // when that page was read, then shows whether the token belongs to this collection.
     private static SyncTokenState Judge(SubscriberState state, CollectionState collection, SyncRequest request)
     {
         if (IsAhead(state, request))

@@ -3,7 +3,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>How much a subscriber has, or a part of it. Told from the items and collections, never stored.</summary>
+/// <summary>The size of a subscriber's data, or of a part of it. It is computed from the items and collections.</summary>
 /// <param name="Items">Items.</param>
 /// <param name="Bytes">Bytes of all bodies, wherever they are.</param>
 /// <param name="PropertyBytes">Bytes of client-settable properties.</param>
@@ -19,16 +19,16 @@ internal readonly record struct StateSize(int Items, long Bytes, long PropertyBy
     /// <summary>An upper bound of the bytes that the items and collections take in a plain snapshot.</summary>
     public long StoredLength => RecordBytes + PropertyBytes + InlineBytes;
 
-    /// <summary>Of one item; nothing if there is none.</summary>
+    /// <summary>The size of one item; zero if there is none.</summary>
     public static StateSize Of(StoredItem? item) =>
         item is null ? default : new StateSize(1, item.Length, PropertyList.LengthOf(item.Properties), item.Body.Length, RecordBytesOf(item));
 
-    /// <summary>Of a collection without its items.</summary>
+    /// <summary>The size of a collection without its items.</summary>
     public static StateSize Of(StoredCollection collection) => new(
         0, 0, PropertyList.LengthOf(collection.Properties), 0,
         RecordOverhead + collection.Key.CalculateSize() + collection.Components.Sum(component => component.Length + 2));
 
-    /// <summary>Of a collection with its items.</summary>
+    /// <summary>The size of a collection with its items.</summary>
     public static StateSize Of(CollectionState collection) =>
         collection.Items.Items.Aggregate(Of(collection.Stored), static (sum, item) => sum + Of(item));
 

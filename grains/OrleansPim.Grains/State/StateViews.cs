@@ -6,14 +6,14 @@ using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>The state as callers see it. Pure.</summary>
+/// <summary>Converts stored types to the contract types that callers see. Pure.</summary>
 internal static class StateViews
 {
     public static MassDeletion ToMassDeletion(this StoredDeletionWindow window) => new(
         new DeviceId(window.Device), window.Key.ToId(), window.BeforeSequence, ToTime(window.FirstUnixMs), window.Items, window.OutOf);
 
     /// <param name="collection">The collection.</param>
-    /// <param name="sequence">The newest entry that changed it, or what lies below it.</param>
+    /// <param name="sequence">The newest entry that changed it or a descendant.</param>
     public static CollectionInfo ToInfo(this CollectionState collection, long sequence) => new()
     {
         Id = collection.Id,
@@ -73,7 +73,7 @@ internal static class StateViews
 
     public static DateTimeOffset ToTime(long unixMilliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds);
 
-    // Bodies are never changed by who receives them, so the array in memory is handed out where it is one.
+    // Callers never modify a body, so a body that fills a whole array is returned without a copy.
     private static byte[] ToArray(StoredItem item) =>
         MemoryMarshal.TryGetArray(item.Body.Memory, out var segment) && segment.Offset == 0 && segment.Count == segment.Array!.Length
             ? segment.Array

@@ -4,10 +4,12 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>A profile as it is stored: in the ledger, and as the note of the existence record, where a search reads it without opening the ledger.</summary>
+/// <summary>
+/// Converts profiles to and from their stored form: in the ledger, and in the existence record's note, which a search reads without opening the ledger.
+/// </summary>
 internal static class StoredProfiles
 {
-    /// <summary>As it is stored; <see langword="null"/> if it says nothing.</summary>
+    /// <summary>Returns the stored form; <see langword="null"/> for an empty profile.</summary>
     public static StoredProfile? ToStored(this SubscriberProfile? profile) => profile?.Trimmed() is { } trimmed && trimmed != SubscriberProfile.Empty
         ? new StoredProfile { Name = trimmed.Name ?? "", Email = trimmed.Email ?? "", Phone = trimmed.Phone ?? "", Language = trimmed.Language ?? "", TimeZone = trimmed.TimeZone ?? "" }
         : null;
@@ -24,7 +26,7 @@ internal static class StoredProfiles
         return note.ToByteString();
     }
 
-    /// <summary>What a note says.</summary>
+    /// <summary>Parses a note.</summary>
     /// <exception cref="CorruptReplicasException">It cannot be parsed.</exception>
     public static ProfileCopy Read(ByteString note)
     {
@@ -47,7 +49,7 @@ internal static class StoredProfiles
         : new SubscriberProfile { Name = stored.Name, Email = stored.Email, Phone = stored.Phone, Language = stored.Language, TimeZone = stored.TimeZone }.Trimmed();
 }
 
-/// <summary>What the note of an existence record says.</summary>
+/// <summary>The copy of a profile in the note of an existence record.</summary>
 /// <param name="Profile">The profile.</param>
 /// <param name="IsEmailConfirmed">Whether the address was confirmed or only typed; <see langword="null"/> if an operator or an older version set it.</param>
 internal sealed record ProfileCopy(SubscriberProfile Profile, bool? IsEmailConfirmed = null)

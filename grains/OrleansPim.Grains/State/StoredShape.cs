@@ -6,17 +6,16 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Checks what was stored before it becomes part of a state, so that nothing in a state surprises who reads it later.</summary>
+/// <summary>Validates stored data before it becomes part of a state, so that readers of the state can rely on it.</summary>
 /// <remarks>
-/// A checksum proves who wrote it, not that it makes sense: a release with a fault seals its faults as well. Only what no release
-/// ever writes is refused. Pure.
+/// A checksum does not prove that data is valid: a version with a bug also writes correct checksums. Only data that no correct version writes is refused. Pure.
 /// </remarks>
 internal static class StoredShape
 {
     /// <summary>The longest record of a snapshot, in bytes: all properties that an item may have, in the longest characters, and its body.</summary>
     public const int MaximumRecordLength = (2 * 64 * 4096 * 3) + (128 * 1024);
 
-    /// <summary>More collections than any release lets a subscriber have: what a few entries could otherwise multiply without end.</summary>
+    /// <summary>More collections than any version allows. Without this bound, a few entries that copy folders could multiply them without limit.</summary>
     public const int MaximumCollections = 16 * SubscriberLimits.Collections;
 
     private const int IdLength = 16;
@@ -77,7 +76,7 @@ internal static class StoredShape
             throw Refuse("request");
         try
         {
-            // It is kept as bytes and read only when its retry comes.
+            // The result is kept as bytes until a retry needs it, so check now that it parses.
             _ = RequestResult.Parser.ParseFrom(request.Result);
             return request;
         }
@@ -87,10 +86,10 @@ internal static class StoredShape
         }
     }
 
-    /// <summary>The name of an item that an entry gives to one.</summary>
+    /// <summary>Validates the name that an entry gives to an item.</summary>
     public static string CheckName(string name) => ItemName.IsValid(name) ? name : throw Refuse("name of an item");
 
-    /// <summary>A part of a snapshot that comes where it cannot.</summary>
+    /// <summary>Creates the exception for invalid or misplaced stored data.</summary>
     public static CorruptReplicasException Refuse(string what) => new($"A stored {what} is incomplete, duplicated or out of range.");
 
     public static bool IsTime(long unixMilliseconds) => unixMilliseconds is >= Entry.EarliestTime and <= Entry.LatestTime;

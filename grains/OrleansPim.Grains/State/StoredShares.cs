@@ -3,8 +3,8 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Grants and links as they are stored, and whether a grant holds. Pure.</summary>
-/// <remarks>Both lie in the subscriber's own record, which an older release keeps without understanding it, and which no restore touches.</remarks>
+/// <summary>Reads stored grants and share mounts, and evaluates whether a grant is valid. Pure.</summary>
+/// <remarks>Both are in the account record, which an older version preserves without understanding it, and which no restore touches.</remarks>
 internal static class StoredShares
 {
     private const string DisplayName = "{DAV:}displayname";
@@ -14,11 +14,11 @@ internal static class StoredShares
         ? SharingInfo.None
         : new SharingInfo([.. state.Stored.Grants.Select(grant => grant.ToInfo(state))], [.. state.Stored.ShareLinks.Select(ToInfo)]);
 
-    /// <summary>The grant that somebody comes for; <see langword="null"/> if there is none, or it is another person's.</summary>
+    /// <summary>Finds the grant that a pass names; <see langword="null"/> if there is none, or it has another recipient.</summary>
     public static StoredGrant? Find(StoredSubscriber owner, SharePass pass) =>
         owner.Grants.FirstOrDefault(grant => ToId(grant.Id) == pass.Id && grant.With == pass.Holder.Value);
 
-    /// <summary>Whether somebody is let in.</summary>
+    /// <summary>Evaluates whether a pass gives access.</summary>
     public static ShareStanding Judge(SubscriberState state, SharePass pass)
     {
         if (state.Stored.Deletion is not null)
@@ -26,15 +26,15 @@ internal static class StoredShares
         if (Find(state.Stored, pass) is { } grant)
             return Judge(state, grant);
 
-        // Only a ledger that has had the grant can tell that it has ended.
+        // A missing grant has ended only if this ledger includes an entry at which the grant existed.
         var known = pass.Epoch == state.Epoch ? state.Sequence : FormerEpochs.LastCommon(state, pass.Epoch) ?? 0;
         return known >= pass.Sequence ? ShareStanding.Ended : ShareStanding.Paused;
     }
 
-    /// <summary>Whether a grant holds.</summary>
+    /// <summary>Evaluates whether a grant is valid.</summary>
     public static ShareStanding Judge(SubscriberState state, StoredGrant grant)
     {
-        // Its end may be among the entries that were lost with its epoch, and so may the collection.
+        // The entries that were lost with its epoch may have revoked the grant or deleted the collection.
         if (grant.Epoch != state.Stored.Epoch)
             return ShareStanding.Paused;
         return state.FindCollection(grant.Key.ToId()) is { } collection && OriginOf(collection.Stored) == grant.OriginSequence
@@ -42,7 +42,7 @@ internal static class StoredShares
             : ShareStanding.Gone;
     }
 
-    /// <summary>The grants by which somebody has a collection on their devices.</summary>
+    /// <summary>The accepted grants, whose recipients have the collection on their devices.</summary>
     public static IEnumerable<StoredGrant> InUse(SubscriberState state) =>
         state.Stored.Grants.Where(grant => grant.State == (int)ShareState.Accepted && Judge(state, grant) != ShareStanding.Gone);
 
@@ -50,15 +50,15 @@ internal static class StoredShares
     public static ShareAccess AccessOf(StoredGrant grant, SharePass pass) =>
         grant.Access == (int)ShareAccess.ReadWriteExceptPrivate && !pass.ProtectsPrivateItems ? ShareAccess.Read : AccessOf(grant.Access);
 
-    /// <summary>The entry that made a collection first, however often it was deleted and brought back since.</summary>
+    /// <summary>The entry that first created a collection, however often it was deleted and restored since.</summary>
     public static long OriginOf(StoredCollection collection) =>
         collection.ReturnedSequence == collection.CreatedSequence ? collection.OriginSequence : collection.CreatedSequence;
 
-    /// <summary>The link for a grant that is open.</summary>
-    /// <param name="state">The owner's.</param>
-    /// <param name="owner">Who that is.</param>
+    /// <summary>Creates the share mount to offer for an open grant.</summary>
+    /// <param name="state">The owner's state.</param>
+    /// <param name="owner">The owner's id.</param>
     /// <param name="grant">The grant.</param>
-    /// <param name="sequence">An entry after which the grant is there.</param>
+    /// <param name="sequence">A sequence at which the grant exists.</param>
     public static ShareLink OfferOf(SubscriberState state, SubscriberId owner, StoredGrant grant, long sequence)
     {
         var collection = state.FindCollection(grant.Key.ToId())!.Stored;
@@ -99,7 +99,7 @@ internal static class StoredShares
     /// <summary>The name under which the owner sees the recipient.</summary>
     public static string ShownName(this StoredGrant grant) => grant.HidesRecipient ? grant.Address : grant.With;
 
-    /// <summary>A name as short as it is kept, in whole characters.</summary>
+    /// <summary>Truncates a name to the stored length, at a character boundary.</summary>
     public static string Shorten(string name) => string.Concat(name.EnumerateRunes().Take(MaximumNameLength));
 
     public static ShareId ToId(ByteString id) => new(new Guid(id.Span, bigEndian: true));

@@ -18,7 +18,7 @@ internal static class SubscriberLimits
     /// <summary>Devices with an app password.</summary>
     public const int Devices = 32;
 
-    /// <summary>Tombstones of one collection; beyond it the oldest are forgotten, and devices that slept since then sync anew.</summary>
+    /// <summary>Tombstones of one collection. Beyond it the oldest are dropped, and devices with older tokens must sync from the start.</summary>
     public const int Tombstones = 10_000;
 
     /// <summary>How many tombstones are forgotten at once.</summary>

@@ -7,10 +7,10 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Everything that one subscriber's entries add up to. Immutable.</summary>
+/// <summary>The state that results from applying all of one subscriber's entries. Immutable.</summary>
 /// <remarks>
-/// Changes only by <see cref="Apply"/>, in the live grain as in a replay. Unchanged parts are shared between states, so that the
-/// state that a commit is decided against costs next to nothing, and rollback is forgetting it.
+/// Changes only by <see cref="Apply"/>, in the live grain as in a replay. States share unchanged parts, so a pending state is cheap, and a rollback only
+/// discards it.
 /// </remarks>
 internal sealed record SubscriberState : ILedgerState<SubscriberState>
 {
@@ -23,21 +23,21 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>The account record; see <see cref="AccountRecord"/>.</summary>
     public StoredSubscriber Stored { get; init; } = new();
 
-    /// <summary>In the order of kind and name.</summary>
+    /// <summary>The collections, ordered by kind and name.</summary>
     public ImmutableSortedDictionary<CollectionId, CollectionState> Collections { get; init; } =
         ImmutableSortedDictionary.Create<CollectionId, CollectionState>(CollectionOrder.Instance);
 
-    /// <summary>By id.</summary>
+    /// <summary>The devices, by id.</summary>
     public ImmutableSortedDictionary<string, StoredDevice> Devices { get; init; } =
         ImmutableSortedDictionary.Create<string, StoredDevice>(StringComparer.Ordinal);
 
     /// <summary>Recent requests and their answers.</summary>
     public RequestMemory Requests { get => IsSummary ? throw NotLoaded() : field; init; } = RequestMemory.Empty;
 
-    /// <summary>How much there is in all collections.</summary>
+    /// <summary>The size of all collections.</summary>
     public StateSize Size { get; init; }
 
-    /// <summary>How much there is in the address books and calendars; see <see cref="KindLimits"/>.</summary>
+    /// <summary>The size of the address books and calendars; see <see cref="KindLimits"/>.</summary>
     public StateSize SizeWithoutPhotos { get => IsSummary ? throw NotLoaded() : field; init; }
 
     /// <summary>Whether the account is deleted. Its collections may then be empty or incomplete.</summary>
@@ -61,7 +61,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>Bytes of the client-settable properties of all items and collections.</summary>
     public long PropertyBytes => Size.PropertyBytes;
 
-    /// <summary>What devices deleted lately, and mass deletions.</summary>
+    /// <summary>The devices' recent deletions and mass deletions.</summary>
     public DeletionWindows Deletions { get => IsSummary ? throw NotLoaded() : field; init; } = DeletionWindows.Empty;
 
     /// <summary>The outbox, the inbox and the options of scheduling. Never modify it.</summary>
@@ -108,7 +108,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     public long StoredLength => Size.StoredLength + Requests.StoredLength + Collections.Values.Sum(collection => collection.Items.TombstoneLength)
         + UploadTable.LengthOf(Uploads) + Records.Deleted.StoredLength;
 
-    /// <summary>Snapshot records of a newer release, kept for its return.</summary>
+    /// <summary>Snapshot records that only a newer version understands, preserved for when it runs again.</summary>
     public ImmutableList<ReadOnlyMemory<byte>> UnknownRecords { get; init; } = [];
 
     /// <summary>The bodies of the items that came from a packed snapshot.</summary>
@@ -172,16 +172,16 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <inheritdoc/>
     public ByteString? Summarize(int maximumLength) => StateSummary.Write(this, maximumLength);
 
-    /// <summary>The failure of code that asks a summary for more than it holds: what is not loaded must never look empty.</summary>
+    /// <summary>Creates the exception for accessing data that a summary lacks. Data that is not loaded must never look empty.</summary>
     public static InvalidOperationException NotLoaded() => new("This state was read from a summary: open the ledger for its items and history.");
 
     public CollectionState? FindCollection(CollectionId id) => Collections.GetValueOrDefault(id);
 
-    /// <summary>With one collection, new or in place of the one of that id.</summary>
+    /// <summary>Returns a copy with a collection added or replaced.</summary>
     public SubscriberState With(CollectionState collection) => this with { Collections = Collections.SetItem(collection.Id, collection) };
 }
 
-/// <summary>Orders collections by kind, then name; folders come before what is in them.</summary>
+/// <summary>Orders collections by kind, then name; a folder comes before its descendants.</summary>
 internal sealed class CollectionOrder : IComparer<CollectionId>
 {
     public static CollectionOrder Instance { get; } = new();

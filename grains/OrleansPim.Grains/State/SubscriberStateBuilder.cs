@@ -130,8 +130,8 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
     }
 }
 
-/// <summary>Lets copies of an item have one body in memory, as they had before they came from a snapshot.</summary>
-/// <remarks>Otherwise whoever copies a collection a dozen times would have a dozen times as much in memory as was ever sent.</remarks>
+/// <summary>Deduplicates equal bodies read from a snapshot, so that copies of an item share memory as they did before.</summary>
+/// <remarks>Otherwise a subscriber who copies a collection a dozen times would use a dozen times the uploaded size in memory.</remarks>
 internal sealed class SharedBodies
 {
     private readonly Dictionary<ItemTag, ByteString> _bodies = [];
@@ -152,7 +152,7 @@ internal sealed class SharedBodies
     }
 }
 
-/// <summary>Texts that most items share, so that each is in memory once.</summary>
+/// <summary>Interns the strings that most items share, so that each is in memory once.</summary>
 internal static class WellKnownText
 {
     private static readonly FrozenSet<string> Texts = FrozenSet.ToFrozenSet(
@@ -164,7 +164,7 @@ internal static class WellKnownText
         ],
         StringComparer.Ordinal);
 
-    /// <summary>Replaces texts of an item that nobody else has yet by the shared ones.</summary>
+    /// <summary>Interns an item's strings in place. The item must not be shared yet.</summary>
     public static StoredItem Share(StoredItem item)
     {
         if (Texts.TryGetValue(item.Component, out var component))

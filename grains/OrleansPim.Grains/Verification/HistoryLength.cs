@@ -5,11 +5,11 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Verification;
 
-/// <summary>Adds up, entry by entry, how much of what is stored for a subscriber is there for going back in time only.</summary>
-/// <param name="limit">How much there may be, in bytes, unless a plan of the account has ever had a higher quota.</param>
+/// <summary>Measures, entry by entry, the bytes that are stored only as a subscriber's history, and finds where to truncate it.</summary>
+/// <param name="limit">The history limit in bytes, unless a plan of the account has ever had a higher quota.</param>
 /// <remarks>
-/// Every body counts from the entry on that replaces or deletes it, beside what entries take themselves. The content of photos does not count, so that it
-/// cannot cost contacts their history: <see cref="RetainedPhotos"/> limits it. Not thread-safe.
+/// The entries themselves count, and so does each body once an entry replaces or deletes it. The content of photos does not count, so that it cannot displace
+/// the history of contacts: <see cref="RetainedPhotos"/> limits it. Not thread-safe.
 /// </remarks>
 internal sealed class HistoryLength(long limit)
 {
@@ -21,10 +21,10 @@ internal sealed class HistoryLength(long limit)
     private long _before;
     private long _put;
 
-    /// <summary>The sum.</summary>
+    /// <summary>The size of the history so far.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Whether little enough may be written before the limit is exceeded that <see cref="GarbageSchedule"/> has to check every change.</summary>
+    /// <summary>Whether the limit is so close that <see cref="GarbageSchedule"/> has to check every change.</summary>
     public bool IsNearLimit { get; private set; }
 
     /// <summary>Whether the account is deleted but still has items, because the deletion was interrupted.</summary>
@@ -43,7 +43,7 @@ internal sealed class HistoryLength(long limit)
     /// <remarks>It includes the content of photos, for which the same holds.</remarks>
     public static long GrowthBy(Entry entry) => entry.Bytes.Length + BodiesOf(entry, withPhotos: true).Sum(item => item.Length - item.Body.Length);
 
-    /// <summary>Takes the next entry.</summary>
+    /// <summary>Processes the next entry.</summary>
     /// <param name="before">The state before it.</param>
     /// <param name="entry">The entry.</param>
     public void Take(SubscriberState before, Entry entry)
@@ -57,19 +57,19 @@ internal sealed class HistoryLength(long limit)
         _last = new HistoryMark(new EntryChain(entry.Sequence, entry.Hash), entry.Time);
     }
 
-    /// <summary>The newest entry to be given up, so that half as much is left as may be; <see langword="null"/> if there is not too much.</summary>
+    /// <summary>The newest entry to drop, so that half of the allowed history remains; <see langword="null"/> if the history is within its limit.</summary>
     public HistoryMark? Beginning { get; private set; }
 
-    /// <summary>The last entries of the days before that, of the newest ones: states that are to be kept all the same.</summary>
+    /// <summary>The last entry of each of the newest days before the truncation point. Their states are kept despite the truncation.</summary>
     public IEnumerable<HistoryMark> Days => _days.Where(day => day.Entry.Sequence < Beginning?.Entry.Sequence).TakeLast(LedgerHead.MaximumMoments);
 
-    /// <summary>Accounts that were deleted before are gone for good.</summary>
+    /// <summary>Accounts that were deleted before this time are erased permanently.</summary>
     public DateTimeOffset GoneBefore { get; init; } = DateTimeOffset.MinValue;
 
-    /// <summary>Whether the account is gone for good, so that nothing of its past is kept.</summary>
+    /// <summary>Whether the account is to be erased permanently, with all its history.</summary>
     public bool IsGone { get; private set; }
 
-    /// <summary>There is no further entry.</summary>
+    /// <summary>Computes the results after the last entry.</summary>
     /// <param name="state">The state after the last one.</param>
     /// <param name="arePhotosNearLimit">See <see cref="RetainedPhotos.IsNearLimit"/>.</param>
     public void End(SubscriberState state, bool arePhotosNearLimit)
@@ -86,7 +86,7 @@ internal sealed class HistoryLength(long limit)
             return;
         }
 
-        // What the present leaves free is the past's: who deletes everything at once can have it back after the next collection.
+        // History may use the quota that current data leaves free, so that deleting everything can still be undone after the next garbage collection.
         var free = Math.Max(0, limit - BytesOf(state));
         var given = Bytes - (limit / 2) - (free / 2);
         if (Bytes - free > limit && _marks.Find(mark => mark.Bytes >= given) is { At.Entry.Sequence: > 0 } mark)
@@ -101,7 +101,7 @@ internal sealed class HistoryLength(long limit)
 
     private static long BytesOf(SubscriberState state) => state.Bytes - state.PhotoContentBytes;
 
-    // What an entry has made the past is known from the state after it.
+    // Counts the bytes that the previous entry replaced or deleted, which only the state after it shows.
     private void Complete(SubscriberState after)
     {
         limit = after.HighestQuotaOr(limit);

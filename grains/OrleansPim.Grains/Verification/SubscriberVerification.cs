@@ -5,11 +5,11 @@ using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Grains.Verification;
 
-/// <summary>Reads one subscriber whole, in every region: existence, head, history, snapshots, and the content that the state names.</summary>
-/// <remarks>Thread-safe, since every run is by itself. Touches no grain: what it finds is what lies in the stores.</remarks>
+/// <summary>Verifies all of a subscriber's data in every region: existence record, head, history, snapshots, and the state's content.</summary>
+/// <remarks>Thread-safe, since runs share no state. It reads the stores directly and calls no grain.</remarks>
 internal sealed class SubscriberVerification(LedgerSettings settings)
 {
-    /// <summary>What looks for everything that one subscriber's ledger names.</summary>
+    /// <summary>Creates a function that searches for all blobs that a subscriber's ledger references, and reports the lost ones.</summary>
     public static Func<LedgerId, CancellationToken, Task<LedgerLoss>> NewSearch(LedgerSettings settings) => new LedgerSearch<SubscriberState>(settings).FindAsync;
 
     /// <summary>Verifies one subscriber; changes nothing.</summary>
@@ -35,7 +35,7 @@ internal sealed class SubscriberVerification(LedgerSettings settings)
         return findings;
     }
 
-    // What an older head named is missed by nobody.
+    // A blob that only an older head referenced may have been garbage collected, which is no loss.
     private async Task EnsureNothingWasCollectedAsync(LedgerKeys keys, LedgerHead head, CancellationToken cancellationToken)
     {
         try
@@ -45,7 +45,7 @@ internal sealed class SubscriberVerification(LedgerSettings settings)
         }
         catch (ReplicationException)
         {
-            // The head cannot be read any more; what was found is told.
+            // The head is no longer readable, so report the findings as they are.
         }
     }
 }
