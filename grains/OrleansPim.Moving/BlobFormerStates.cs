@@ -28,7 +28,7 @@ internal sealed class BlobFormerStates(IServiceProvider services) : IFormerState
             : ListAsync(client.GetBlobContainerClient(options.ContainerName), known, cancellationToken);
     }
 
-    /// <summary>Tells whose state a blob holds.</summary>
+    /// <summary>Derives the grain and the state from a blob's name.</summary>
     internal static FormerState Read(string name, IReadOnlyList<PersistedState> known)
     {
         foreach (var state in known)

@@ -29,7 +29,7 @@ internal sealed class TableFormerStates(IServiceProvider services) : IFormerStat
         return ListAsync(client.GetTableClient(options.TableName), service, known, cancellationToken);
     }
 
-    /// <summary>Tells whose state a row holds; <see langword="null"/> if it belongs to another application.</summary>
+    /// <summary>Derives the grain and the state from a row's keys; <see langword="null"/> if the row belongs to another application.</summary>
     internal static FormerState? Read(string partition, string row, string service, IReadOnlyList<PersistedState> known)
     {
         if (!partition.StartsWith(Shorten($"{service}_"), StringComparison.Ordinal))
