@@ -1,17 +1,17 @@
 namespace OrleansPim.Replication;
 
-/// <summary>Lets one caller at a time pass, in the order in which they came.</summary>
+/// <summary>An asynchronous lock that serves callers in arrival order.</summary>
 /// <remarks>
-/// Thread-safe. Whoever waited goes on where it awaits: a <see cref="SemaphoreSlim"/> would wake it on the thread pool first, which a
-/// simulation with one thread cannot repeat.
+/// Thread-safe. A waiter resumes directly on its own scheduler. A <see cref="SemaphoreSlim"/> would wake it on the thread pool first, which a single-threaded
+/// simulation cannot reproduce.
 /// </remarks>
 internal sealed class AsyncLock
 {
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private bool _isTaken;
 
-    /// <summary>Waits for the turn; <see cref="Release"/> gives it back.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled; the turn was not taken.</exception>
+    /// <summary>Acquires the lock; <see cref="Release"/> releases it.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled; the lock was not acquired.</exception>
     public ValueTask TakeAsync(CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
@@ -32,7 +32,7 @@ internal sealed class AsyncLock
         return WaitAsync(mine, cancellationToken);
     }
 
-    /// <summary>Gives the turn to the next who still waits.</summary>
+    /// <summary>Releases the lock, and passes it to the next waiter that has not cancelled.</summary>
     public void Release()
     {
         lock (_waiting)

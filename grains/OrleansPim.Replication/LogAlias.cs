@@ -3,11 +3,10 @@ using System.Text;
 
 namespace OrleansPim.Replication;
 
-/// <summary>Stands for a subscriber where people read: in logs and in the messages of exceptions, which end there too.</summary>
+/// <summary>Creates pseudonyms for subscribers, for logs and for exception messages, which are logged too.</summary>
 /// <remarks>
-/// A keyed hash, so that lines about one subscriber can be told to belong together, and nobody can try ids until one fits. The key is
-/// of this process: another one has other aliases. Holds characters that no blob key may have, so that an alias that is taken for
-/// a key by mistake is refused at once instead of naming a blob that is not there.
+/// An alias is a keyed hash, so lines about one subscriber can be correlated, but the id cannot be found by guessing. Each process has its own key, and so its
+/// own aliases. An alias contains characters that are invalid in blob keys, so using it as a key fails at once instead of reading as a missing blob.
 /// </remarks>
 internal static class LogAlias
 {
@@ -16,7 +15,7 @@ internal static class LogAlias
 
     private static byte[] _key = RandomNumberGenerator.GetBytes(KeyLength);
 
-    /// <summary>Gives up the key of this process for one that everybody knows: for simulations, whose traces are the same everywhere.</summary>
+    /// <summary>Replaces the random key by a fixed one, so that the traces of simulations are reproducible.</summary>
     public static void UseKnownKey() => _key = new byte[KeyLength];
 
     /// <summary>The alias of a text.</summary>

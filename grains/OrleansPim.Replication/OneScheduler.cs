@@ -1,13 +1,13 @@
 namespace OrleansPim.Replication;
 
-/// <summary>Keeps code that is not thread-safe on one scheduler, as that of a grain.</summary>
+/// <summary>Keeps code that is not thread-safe on one scheduler, such as a grain's.</summary>
 internal static class OneScheduler
 {
-    /// <summary>Refuses a call that may run beside others.</summary>
-    /// <exception cref="InvalidOperationException">It came on the thread pool.</exception>
+    /// <summary>Rejects a call that could run in parallel with others.</summary>
+    /// <exception cref="InvalidOperationException">The caller runs on the thread pool.</exception>
     public static void Demand()
     {
-        // A simulation has a context instead.
+        // A simulation uses a synchronization context instead of a scheduler.
         if (TaskScheduler.Current == TaskScheduler.Default && SynchronizationContext.Current is null)
         {
             throw new InvalidOperationException(
@@ -16,7 +16,7 @@ internal static class OneScheduler
         }
     }
 
-    /// <summary>Waits for something, and goes on here also if the token may end the wait.</summary>
+    /// <summary>Waits for a task with cancellation, and resumes on the caller's scheduler without passing through the thread pool.</summary>
     public static Task<T> WaitAsync<T>(Task<T> task, CancellationToken cancellationToken) =>
         cancellationToken.CanBeCanceled ? ComeBackAsync(task).WaitAsync(cancellationToken) : task;
 
@@ -28,14 +28,14 @@ internal static class OneScheduler
         stop.CancelHere();
     }
 
-    // A wait that a token may end would be continued on the thread pool; this comes back to the caller's scheduler first.
+    // A cancellable wait would continue on the thread pool. This await returns to the caller's scheduler first.
     private static async Task<T> ComeBackAsync<T>(Task<T> task) => await task;
 }
 
-/// <summary>Cancels where the caller runs.</summary>
+/// <summary>Cancels a token source on the caller's thread.</summary>
 internal static class CancellationHere
 {
-    /// <summary>Cancels; what was registered runs before this returns, not on the thread pool as <see cref="CancellationTokenSource.CancelAsync"/> has it.</summary>
-    /// <remarks>A grain's work belongs on the grain's scheduler, and a simulation with one thread cannot repeat what the pool does.</remarks>
+    /// <summary>Cancels and runs the callbacks synchronously. <see cref="CancellationTokenSource.CancelAsync"/> would run them on the thread pool.</summary>
+    /// <remarks>A grain's work belongs on the grain's scheduler, and a single-threaded simulation cannot reproduce the pool's timing.</remarks>
     public static void CancelHere(this CancellationTokenSource source) => source.Cancel();
 }

@@ -3,20 +3,20 @@ using System.Diagnostics;
 namespace OrleansPim.Replication;
 
 /// <summary>The spans of this assembly. Their tags come from small fixed sets, never from a subscriber.</summary>
-/// <remarks>Thread-safe. Where nobody listens nothing is made: this runs inside every commit.</remarks>
+/// <remarks>Thread-safe. Without a listener it allocates nothing, because it runs inside every commit.</remarks>
 internal static class ReplicationTrace
 {
     /// <summary>The source of this assembly.</summary>
     public const string SourceName = "OrleansPim.Replication";
 
-    /// <summary>So many of the changes of one commit are linked to it at most.</summary>
+    /// <summary>The maximum number of changes that are linked to one commit's span.</summary>
     private const int MaximumLinks = 32;
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    /// <summary>A commit begins; it belongs to the first change in it, and is linked to the others.</summary>
-    /// <param name="pending">What waits for the commit.</param>
-    /// <param name="causeOf">What a change is part of; <see langword="null"/> if it is not traced.</param>
+    /// <summary>Starts a commit's span, as a child of its first traced change and with links to the others.</summary>
+    /// <param name="pending">The changes in the commit.</param>
+    /// <param name="causeOf">Returns a change's activity, or <see langword="null"/> if it is not traced.</param>
     /// <returns><see langword="null"/> if it is not traced.</returns>
     public static Activity? StartCommit<T>(List<T> pending, Func<T, Activity?> causeOf)
     {
@@ -29,9 +29,9 @@ internal static class ReplicationTrace
         return Source.StartActivity("ledger commit", ActivityKind.Internal, traced[0], links: others);
     }
 
-    /// <summary>A value is on its way to a replica.</summary>
-    /// <param name="region">Where to.</param>
-    /// <param name="cause">What the write was part of; a lane may carry it long after.</param>
+    /// <summary>Starts the span for delivering a value to a replica.</summary>
+    /// <param name="region">The target region.</param>
+    /// <param name="cause">The write's activity. A lane may deliver the value long after that has ended.</param>
     /// <returns><see langword="null"/> if it is not traced.</returns>
     public static Activity? StartDelivery(string region, Activity? cause)
     {

@@ -1,13 +1,13 @@
 namespace OrleansPim.Replication.Blobs;
 
-/// <summary>Work that nobody waits for now, kept in sight until it ends.</summary>
-/// <remarks>Thread-safe: on the thread pool, work ends beside whoever adds more. Whoever adds work makes sure that it ends by itself.</remarks>
+/// <summary>Tracks tasks that no caller awaits, until they complete.</summary>
+/// <remarks>Thread-safe, because tasks may complete on the thread pool while others are added. Every added task must end by itself.</remarks>
 internal sealed class BackgroundWork
 {
     private readonly Lock _gate = new();
     private readonly HashSet<Task> _running = [];
 
-    /// <summary>How much is under way.</summary>
+    /// <summary>The number of running tasks.</summary>
     public int Count
     {
         get
@@ -17,7 +17,7 @@ internal sealed class BackgroundWork
         }
     }
 
-    /// <summary>Watches over <paramref name="work"/>, which handles its own expected failures.</summary>
+    /// <summary>Tracks <paramref name="work"/>, which handles its own expected failures.</summary>
     public void Add(Task work)
     {
         if (work.IsCompleted)
@@ -31,8 +31,8 @@ internal sealed class BackgroundWork
         _ = ForgetAsync(work);
     }
 
-    /// <summary>Waits until nothing is under way, or the time is over.</summary>
-    /// <returns>Whether nothing is under way.</returns>
+    /// <summary>Waits until all tasks have completed, or the timeout expires.</summary>
+    /// <returns>Whether all tasks have completed.</returns>
     public async Task<bool> WhenIdleAsync(TimeSpan timeout, TimeProvider time)
     {
         using var stop = new CancellationTokenSource();
@@ -57,7 +57,7 @@ internal sealed class BackgroundWork
     {
         await Task.WhenAny(work);
 
-        // Whoever waited has seen the failure; if nobody did, it is seen here.
+        // Mark the exception as observed, in case no caller awaited the task.
         _ = work.Exception;
         lock (_gate)
             _running.Remove(work);

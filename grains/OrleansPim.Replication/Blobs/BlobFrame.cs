@@ -5,11 +5,11 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Blobs;
 
-/// <summary>The first bytes of every blob that is interpreted: what it is, and who may read it.</summary>
+/// <summary>Reads and writes the header (frame) of every structured blob, which states its kind and the reader version that it needs.</summary>
 /// <remarks>
 /// Magic (4 bytes), kind, format version, minimum reader version, codec. With a codec other than 0, the length of the decoded message follows
-/// (4 bytes, little-endian). A release refuses a blob whose minimum reader is above <see cref="ReaderVersion"/>, or whose codec it does not know,
-/// instead of guessing what it means. Content chunks have no frame: nobody interprets them.
+/// (4 bytes, little-endian). A release refuses a blob whose minimum reader is above <see cref="ReaderVersion"/>, or whose codec it does not know, instead of
+/// guessing what it means. Content chunks are opaque, and have no frame.
 /// </remarks>
 internal static class BlobFrame
 {
@@ -22,10 +22,13 @@ internal static class BlobFrame
     /// <summary>The format of blobs that need no codec and no packed record.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The oldest release that understands what this release writes. Raise it with whatever an older one would misread; what entries say it refuses by itself.</summary>
+    /// <summary>
+    /// The oldest reader of the blobs that this version writes. Raise it for any change that an older reader would misread. New kinds of entry content need no
+    /// raise, because an older reader refuses them anyway.
+    /// </summary>
     public const byte MinimumReader = 1;
 
-    /// <summary>The oldest release that knows that a condemned blob may not be named as it is.</summary>
+    /// <summary>The oldest reader that knows that a condemned blob must be written again before it is referenced.</summary>
     public const byte MinimumReaderOfCondemned = 2;
 
     /// <summary>The oldest reader of codecs and packed snapshots, and the format version of such blobs.</summary>
@@ -34,10 +37,10 @@ internal static class BlobFrame
     /// <summary>The oldest reader that ends the term which a head names before it adds entries (rule T3).</summary>
     public const byte MinimumReaderOfTerms = 4;
 
-    /// <summary>The most fields of one message: more than the shortest entries and records that fit into one blob.</summary>
+    /// <summary>The maximum number of fields in one message. It exceeds the number of entries or records that fit into one blob.</summary>
     /// <remarks>
-    /// What a field of two bytes parses to takes a hundred, so a blob of nothing else would take hundreds of megabytes. No entry is
-    /// shorter than 36 bytes, in at most 4 MiB; records of a snapshot take 8 in the mean, in chunks of 1 MiB.
+    /// A field of two bytes takes about a hundred once parsed, so a blob full of them would take hundreds of megabytes. An entry has at least 36 bytes, in a
+    /// blob of at most 4 MiB; snapshot records average 8 bytes, in chunks of 1 MiB.
     /// </remarks>
     public const int MaximumFields = 128 * 1024;
 
@@ -177,7 +180,7 @@ internal static class BlobFrame
 
     private static void EnsureFewFields(BlobKind kind, ReadOnlySpan<byte> payload)
     {
-        // Fewer bytes than that cannot hold more fields.
+        // A field takes at least two bytes, so a short payload cannot exceed the limit.
         if (payload.Length / 2 <= MaximumFields)
             return;
         var count = 0;

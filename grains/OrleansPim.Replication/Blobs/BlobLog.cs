@@ -4,7 +4,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Blobs;
 
-/// <summary>What <see cref="ImmutableBlobs"/> reports. Event ids 2000 to 2019.</summary>
+/// <summary>The log messages of <see cref="ImmutableBlobs"/>. Event ids 2000 to 2019.</summary>
 internal static partial class BlobLog
 {
     [LoggerMessage(2000, LogLevel.Warning, "Region {Region} has a damaged copy of {Key}; replacing it")]

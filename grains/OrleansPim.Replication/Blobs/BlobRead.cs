@@ -5,10 +5,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Blobs;
 
-/// <summary>One read of one immutable blob: asks region after region until one gives a copy that its name proves.</summary>
+/// <summary>One read of an immutable blob. It asks region after region until a copy matches the hash in the blob's name.</summary>
 /// <remarks>
 /// The next region is asked as soon as one fails, or is slow: a hedged request as in Dean, Barroso, "The Tail at Scale" (2013).
-/// Regions without a vote are asked last; what they hold is proven by its name as well.
+/// Regions without a vote are asked last; the hash verifies their copies too.
 /// </remarks>
 internal sealed class BlobRead(RegionSet regions, LedgerOptions options, TimeProvider time, BlobKey key, BlobHash hash)
 {
@@ -19,7 +19,7 @@ internal sealed class BlobRead(RegionSet regions, LedgerOptions options, TimePro
     /// <summary>Regions with a vote that lack the blob or hold it damaged, as far as they were asked.</summary>
     public IReadOnlyList<BlobHole> Holes => _holes;
 
-    /// <summary>Regions that could not tell.</summary>
+    /// <summary>The regions that failed or timed out.</summary>
     public IReadOnlyList<RegionAnswer> Unavailable => _unavailable;
 
     /// <summary>Asks until a good copy is found or every region was asked.</summary>

@@ -2,20 +2,20 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Blobs;
 
-/// <summary>Copies of blobs that a quorum has already, on their way to slower regions. Each holds its blob in memory, so there are few.</summary>
+/// <summary>Limits the writes to slower regions that continue after a quorum has stored a blob. Each such write holds its blob in memory.</summary>
 /// <remarks>Not thread-safe: all calls and continuations on one scheduler.</remarks>
 internal sealed class LateCopies(TimeProvider time)
 {
-    /// <summary>How many one region may owe: 8, which are 8 MiB of a photo.</summary>
+    /// <summary>The maximum number of pending copies per region: 8, which are 8 MiB of a photo.</summary>
     public const int Maximum = 8;
 
-    /// <summary>How long a writer waits for a region that owes as many, before it goes on without it: half a second.</summary>
+    /// <summary>How long a writer waits for a region at that limit before it continues without the region.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<RegionName, List<Task<RegionAnswer>>> _owed = [];
     private readonly HashSet<RegionName> _slow = [];
 
-    /// <summary>Watches over a copy that nobody waits for any more.</summary>
+    /// <summary>Tracks a copy that its writer no longer awaits.</summary>
     public void Add(RegionName region, Task<RegionAnswer> copy)
     {
         if (!_owed.TryGetValue(region, out var owed))
@@ -23,8 +23,8 @@ internal sealed class LateCopies(TimeProvider time)
         owed.Add(copy);
     }
 
-    /// <summary>Waits until no region owes too many, for a bounded time.</summary>
-    /// <returns>Those that still do.</returns>
+    /// <summary>Waits, for a bounded time, until no region has too many pending copies.</summary>
+    /// <returns>The regions that still have too many.</returns>
     public async Task<IReadOnlyCollection<RegionName>> WaitAsync(CancellationToken cancellationToken)
     {
         var behind = await FindBehindAsync();
@@ -49,7 +49,7 @@ internal sealed class LateCopies(TimeProvider time)
     {
         foreach (var (region, owed) in _owed)
         {
-            // Whoever has completed is not waited for here, so nothing changes meanwhile.
+            // Only completed tasks are awaited, so the loop never yields and the lists cannot change.
             foreach (var copy in owed)
             {
                 if (copy.IsCompletedSuccessfully && await copy is { Failure: null })
@@ -58,7 +58,7 @@ internal sealed class LateCopies(TimeProvider time)
             owed.RemoveAll(copy => copy.IsCompleted);
         }
 
-        // Whoever was waited for in vain gets one blob at a time, until it takes one.
+        // After a wait for a region has timed out, the region gets one blob at a time until a write succeeds.
         return [.. _owed.Where(region => region.Value.Count >= (_slow.Contains(region.Key) ? 1 : Maximum)).Select(region => region.Key)];
     }
 }

@@ -2,13 +2,13 @@ using Google.Protobuf;
 
 namespace OrleansPim.Replication.Blobs;
 
-/// <summary>How long a field is, without reading it.</summary>
-/// <remarks>As protobuf.dev/programming-guides/encoding describes; groups are written by nobody here.</remarks>
+/// <summary>Measures an encoded protobuf field without parsing its value.</summary>
+/// <remarks>Follows protobuf.dev/programming-guides/encoding. Groups are not supported, because the service never writes them.</remarks>
 internal static class WireLength
 {
     private const int LongestNumber = 10;
 
-    /// <summary>The length of the field at the beginning of <paramref name="bytes"/>; all of them if it does not end, which the parser then says.</summary>
+    /// <summary>The length of the first field in <paramref name="bytes"/>. A truncated field takes all bytes, and the parser then reports it.</summary>
     public static int OfField(ReadOnlySpan<byte> bytes)
     {
         var (tag, at) = ReadNumber(bytes);

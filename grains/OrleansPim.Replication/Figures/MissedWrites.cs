@@ -52,7 +52,7 @@ public sealed class MissedWrites
         }
     }
 
-    /// <summary>Those of which the same blob has been missing since before a time.</summary>
+    /// <summary>Returns the ledgers with a blob that has been missing since before a time.</summary>
     /// <param name="timestamp">The time.</param>
     internal IReadOnlySet<string> LedgersBefore(long timestamp)
     {
@@ -60,7 +60,7 @@ public sealed class MissedWrites
             return _since.Where(missing => missing.Value < timestamp).Select(missing => LedgerOf(missing.Key)).Where(ledger => ledger.Length > 0).ToHashSet(StringComparer.Ordinal);
     }
 
-    /// <summary>A blob did not arrive; one that is missing already stays missing since then.</summary>
+    /// <summary>Records a missed write. A blob that is already missing keeps its earlier timestamp.</summary>
     internal void Add(BlobKey key, long now)
     {
         lock (_gate)
@@ -71,7 +71,7 @@ public sealed class MissedWrites
         }
     }
 
-    /// <summary>A blob is there now.</summary>
+    /// <summary>Records that the region now has the blob.</summary>
     internal void Remove(BlobKey key)
     {
         // This runs with every delivery, and nearly always nothing is missing.
@@ -84,7 +84,7 @@ public sealed class MissedWrites
         }
     }
 
-    /// <summary>Everything was compared, or brought, by somebody who began at <paramref name="timestamp"/>.</summary>
+    /// <summary>Drops the misses up to <paramref name="timestamp"/>, at which a completed scrub or rebuild began.</summary>
     internal void ForgetUntil(long timestamp)
     {
         lock (_gate)

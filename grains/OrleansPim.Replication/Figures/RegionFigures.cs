@@ -37,26 +37,26 @@ public sealed class RegionFigures
     /// </summary>
     public DateTimeOffset? LastDeepScrub => ToTime(ref _lastDeepScrubMilliseconds);
 
-    /// <summary>How fast reads are answered.</summary>
+    /// <summary>Whether the region answers reads in time.</summary>
     internal Promptness Reads { get; } = new();
 
     /// <summary>How long reads take.</summary>
     internal ReadLatency Latency { get; } = new();
 
-    /// <summary>How fast promises are given.</summary>
+    /// <summary>Whether the region answers requests for promises in time.</summary>
     internal Promptness Promises { get; } = new();
 
-    /// <summary>Every key here was compared, and nothing was left missing.</summary>
+    /// <summary>Records that every key here was compared, and nothing was left missing.</summary>
     internal void CompleteScrub(DateTimeOffset since) => Interlocked.Exchange(ref _lastScrubMilliseconds, since.ToUnixTimeMilliseconds());
 
-    /// <summary>Every blob here was read, and proven or repaired.</summary>
+    /// <summary>Records that every blob here was read, and verified or repaired.</summary>
     internal void CompleteDeepScrub(DateTimeOffset since) => Interlocked.Exchange(ref _lastDeepScrubMilliseconds, since.ToUnixTimeMilliseconds());
 
     private static DateTimeOffset? ToTime(ref long milliseconds) =>
         Interlocked.Read(ref milliseconds) is > 0 and var time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
 }
 
-/// <summary>Whether a region answered in time when it was asked last: one that did not is not waited for until it does.</summary>
+/// <summary>Tracks whether a region answered its last request in time. Callers do not wait for a late region until it is prompt again.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class Promptness
 {
@@ -65,7 +65,7 @@ internal sealed class Promptness
     /// <summary>Whether the last answer was late, or is still to come.</summary>
     public bool IsLate => _isLate;
 
-    /// <summary>It answered, or somebody gave up waiting for it.</summary>
+    /// <summary>Records that the region answered, or that a wait for it timed out.</summary>
     public void Learn(bool isLate)
     {
         if (_isLate != isLate)

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace OrleansPim.Replication.Files;
 
-/// <summary>Gives a written file its name, and never another file's.</summary>
-/// <remarks>On Unix .NET's move looks whether the name is free, and then replaces what came in between. A hard link is made in one step.</remarks>
+/// <summary>Gives a written file its final name without replacing an existing file.</summary>
+/// <remarks>On Unix, .NET's move checks that the name is free, and then replaces any file created in between. A hard link is atomic.</remarks>
 internal static partial class FileName
 {
     private const int IsTaken = 17;
@@ -11,7 +11,7 @@ internal static partial class FileName
     // Where the file system has no hard links, at least the threads of this process take turns.
     private static readonly Lock Moving = new();
 
-    /// <summary>Gives a file a name; the former one may be left.</summary>
+    /// <summary>Gives a file a new name. The old name may remain too.</summary>
     /// <returns><see langword="false"/> if another file has it.</returns>
     /// <exception cref="IOException">It failed.</exception>
     public static bool TryGive(string file, string name)

@@ -8,7 +8,7 @@ namespace OrleansPim.Replication.Ledger;
 /// <summary>One committed, or at least decided, change with the exact bytes that are stored for it.</summary>
 internal sealed class Entry
 {
-    /// <summary>The longest ordinary entry, in stored bytes: with room to spare for what else a head names.</summary>
+    /// <summary>The longest ordinary entry, in stored bytes. It leaves space for the other fields of a head.</summary>
     public const int MaximumLength = 48 * 1024;
 
     /// <summary>The longest content of an entry, in bytes: leaves 1 KiB for the entry's other fields.</summary>
@@ -17,7 +17,7 @@ internal sealed class Entry
     /// <summary>The longest entry of all, in stored bytes. Only reader 6 accepts one beyond <see cref="MaximumLength"/>, and a head has at most one.</summary>
     public const int MaximumLongLength = 192 * 1024;
 
-    /// <summary>The first and the last time that a <see cref="DateTimeOffset"/> can tell, in milliseconds since 1970.</summary>
+    /// <summary>The range of a <see cref="DateTimeOffset"/>, in milliseconds since 1970.</summary>
     public const long EarliestTime = -62_135_596_800_000, LatestTime = 253_402_300_799_999;
 
     private readonly EntryRecord _record;
@@ -40,10 +40,10 @@ internal sealed class Entry
 
     public string WriterRelease => _record.WriterRelease;
 
-    /// <summary>The release of whoever asked for it, such as a gateway; empty where that is the writer's, or not known.</summary>
+    /// <summary>The version of the requesting process, such as a gateway; empty if it equals the writer's or is unknown.</summary>
     public string SenderRelease => _record.SenderRelease;
 
-    /// <summary>Whether it went through a release: that of the writer, or of the sender.</summary>
+    /// <summary>Whether the entry's writer or sender ran this version.</summary>
     public bool WentThrough(string release) => WriterRelease == release || SenderRelease == release;
 
     public ByteString Content => _record.Content;
@@ -53,13 +53,13 @@ internal sealed class Entry
     /// <summary>The SHA-256 of <see cref="Bytes"/>.</summary>
     public BlobHash Hash { get; }
 
-    /// <summary>The place in the chain that it makes.</summary>
+    /// <summary>The entry's position in the hash chain.</summary>
     public EntryChain Chain => new(Sequence, Hash);
 
-    /// <summary>Exactly what is stored: an older release that moves an entry about does not drop what it does not know.</summary>
+    /// <summary>The exact stored bytes, so that an older version that copies the entry preserves unknown fields.</summary>
     public ByteString Bytes { get; }
 
-    /// <summary>What the first entry of a ledger names as the hash before it: no ledger's history fits another.</summary>
+    /// <summary>The previous hash of a ledger's first entry. It depends on the id, so one ledger's history is invalid in another.</summary>
     public static BlobHash Origin(LedgerId ledger) => BlobHash.Of(System.Text.Encoding.UTF8.GetBytes(ledger.Value));
 
     public static Entry Create(EntryDraft draft, long sequence, BlobHash previousHash, string writerRelease)
@@ -78,10 +78,10 @@ internal sealed class Entry
         return new Entry(record, record.ToByteString());
     }
 
-    /// <exception cref="CorruptReplicasException">The bytes are no entry.</exception>
+    /// <exception cref="CorruptReplicasException">The bytes are not a valid entry.</exception>
     public static Entry Read(ByteString bytes)
     {
-        // Nobody ever wrote a longer one, and what a long one parses to could be very much longer.
+        // No version writes a longer entry, and parsing one could take far more memory than its length.
         if (bytes.Length > MaximumLongLength)
             throw new CorruptReplicasException($"An entry of {bytes.Length} bytes exceeds the maximum entry length.");
         try
@@ -98,11 +98,11 @@ internal sealed class Entry
     }
 }
 
-/// <summary>What a caller knows of an entry before the ledger gives it a sequence.</summary>
-/// <param name="Time">When it was decided: a label, never an order.</param>
-/// <param name="Device">Who caused it.</param>
-/// <param name="RequestId">The caller's name for the intention.</param>
-/// <param name="Content">What changed, in the words of the application; not to be changed afterwards.</param>
+/// <summary>An entry before the ledger assigns its sequence.</summary>
+/// <param name="Time">When it was decided. Times never order entries.</param>
+/// <param name="Device">Its author.</param>
+/// <param name="RequestId">The caller's idempotency key.</param>
+/// <param name="Content">The change, as the application encodes it. It must not be modified afterwards.</param>
 internal sealed record EntryDraft(DateTimeOffset Time, string Device, Guid RequestId, ReadOnlyMemory<byte> Content)
 {
     /// <summary>
@@ -111,19 +111,19 @@ internal sealed record EntryDraft(DateTimeOffset Time, string Device, Guid Reque
     /// </summary>
     public long? CondemnationsSeen { get; init; }
 
-    /// <summary>The release of whoever asked for it; empty if it is not known. 64 characters at most.</summary>
+    /// <summary>The version of the requesting process; empty if it is unknown. 64 characters at most.</summary>
     public string SenderRelease { get; init; } = string.Empty;
 }
 
-/// <summary>A place in the chain of entries, and the check that what follows really follows.</summary>
+/// <summary>A position in the hash chain of entries, against which the next entry is verified.</summary>
 /// <param name="Sequence">The newest entry so far; 0 before the first.</param>
 /// <param name="Hash">Its hash.</param>
 internal readonly record struct EntryChain(long Sequence, BlobHash Hash)
 {
     public static EntryChain Start(LedgerId ledger) => new(0, Entry.Origin(ledger));
 
-    /// <summary>Takes the next entry.</summary>
-    /// <exception cref="CorruptReplicasException">A gap, or a past that was rewritten.</exception>
+    /// <summary>Verifies the next entry, and returns its position.</summary>
+    /// <exception cref="CorruptReplicasException">The history has a gap, or was rewritten.</exception>
     public EntryChain Next(Entry entry)
     {
         if (entry.Sequence != Sequence + 1)
@@ -134,13 +134,13 @@ internal readonly record struct EntryChain(long Sequence, BlobHash Hash)
     }
 }
 
-/// <summary>What a stored entry says of its place, read past everything else in it.</summary>
-/// <remarks>For folds, which a busy node makes hundreds of a second: parsing and hashing whole entries costs it as much as the seals of its records.</remarks>
+/// <summary>The sequence and time of a stored entry, read without parsing its other fields.</summary>
+/// <remarks>A busy node folds hundreds of tails a second. Parsing and hashing whole entries would cost as much as the MACs of its records.</remarks>
 /// <param name="Sequence">The entry's sequence.</param>
-/// <param name="TimeUnixMs">A label for people, never an order.</param>
+/// <param name="TimeUnixMs">The entry's time, which does not order entries.</param>
 internal readonly record struct EntryLabel(long Sequence, long TimeUnixMs)
 {
-    /// <exception cref="CorruptReplicasException">The bytes are no entry.</exception>
+    /// <exception cref="CorruptReplicasException">The bytes are not a valid entry.</exception>
     public static EntryLabel Read(ByteString entry)
     {
         try

@@ -3,19 +3,19 @@ using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>What the entries of a ledger add up to. Immutable.</summary>
+/// <summary>The state that results from applying a ledger's entries. Immutable.</summary>
 /// <typeparam name="TSelf">The type itself.</typeparam>
 internal interface ILedgerState<TSelf>
     where TSelf : class, ILedgerState<TSelf>
 {
-    /// <summary>Before the first entry.</summary>
+    /// <summary>The state before the first entry.</summary>
     static abstract TSelf Empty { get; }
 
     /// <summary>Begins to read a snapshot.</summary>
     static abstract ILedgerStateBuilder<TSelf> NewBuilder();
 
     /// <summary>The state after <paramref name="entry"/>: a function of the two and of nothing else, no clock and no configuration.</summary>
-    /// <exception cref="Errors.CorruptReplicasException">The entry says what this release cannot understand.</exception>
+    /// <exception cref="Errors.CorruptReplicasException">This version cannot understand the entry.</exception>
     TSelf Apply(Entry entry);
 
     /// <summary>The content that the state names.</summary>

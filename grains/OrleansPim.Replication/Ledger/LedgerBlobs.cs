@@ -5,16 +5,16 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>The immutable blobs of one ledger, as what they mean.</summary>
+/// <summary>Reads and writes one ledger's immutable blobs as segments and indexes.</summary>
 internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
 {
     /// <summary>How many blobs are read at a time.</summary>
     public const int ReadConcurrency = 8;
 
-    /// <summary>No index is longer, in bytes: what it names was in a head before, and this is twice as long as any head.</summary>
+    /// <summary>The maximum length of an index, in bytes: twice that of a head, from which all its references came.</summary>
     private const int MaximumIndexLength = 2 * LedgerHead.MaximumLength;
 
-    /// <summary>Where they lie.</summary>
+    /// <summary>The keys of the blobs.</summary>
     public LedgerKeys Keys { get; } = new(ledger);
 
     /// <summary>The blobs as bytes.</summary>
@@ -94,8 +94,8 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
         return found;
     }
 
-    /// <summary>Reads what an index says.</summary>
-    /// <exception cref="CorruptReplicasException">It is none.</exception>
+    /// <summary>Parses an index.</summary>
+    /// <exception cref="CorruptReplicasException">The blob is not a valid index.</exception>
     public static SegmentIndexRecord ParseIndex(ReadOnlyMemory<byte> blob) => blob.Length <= MaximumIndexLength
         ? BlobFrame.Read(BlobKind.SegmentIndex, SegmentIndexRecord.Parser, blob)
         : throw new CorruptReplicasException($"An index of {blob.Length} bytes exceeds the maximum index length.");

@@ -9,14 +9,14 @@ internal static class LedgerHistory
     /// <summary>How many bytes of entries are read or applied before other work of the scheduler gets its turn.</summary>
     public const int SliceLength = 64 * 1024;
 
-    /// <summary>Adds up the entries above a sequence.</summary>
+    /// <summary>Aggregates the entries after a sequence.</summary>
     /// <param name="blobs">The ledger's blobs.</param>
     /// <param name="head">Where the history ends.</param>
-    /// <param name="after">Entries up to this sequence (inclusive) are left out, as are those that were given up; 0 for none.</param>
+    /// <param name="after">Entries up to this sequence (inclusive) are skipped, as are truncated ones; 0 for none.</param>
     /// <param name="since">
-    /// Segments whose last entry is older are not read. Times are labels that the clocks of the writers gave; entries that are older may still come.
+    /// Leading segments that end before this time are skipped. Times come from the writers' clocks, and older entries may still be included.
     /// </param>
-    /// <param name="seed">What it begins with.</param>
+    /// <param name="seed">The initial value.</param>
     /// <param name="next">Adds one entry.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">The history cannot be read, or cannot be trusted.</exception>
@@ -47,7 +47,7 @@ internal static class LedgerHistory
                 if (chain is null && since == DateTimeOffset.MinValue && entry.Sequence > after + 1)
                     throw new CorruptReplicasException($"The history of ledger {blobs.Keys.Id} starts at entry {entry.Sequence} instead of {after + 1}.");
 
-                // The first one says itself what it follows; the head proves it together with all others.
+                // The first entry's previous hash is taken on trust here. The final comparison with the head verifies the whole chain.
                 chain = (chain ?? new EntryChain(entry.Sequence - 1, entry.PreviousHash)).Next(entry);
                 if (entry.Sequence > after)
                     sum = next(sum, entry);

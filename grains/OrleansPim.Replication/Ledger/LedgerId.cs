@@ -27,10 +27,10 @@ internal readonly record struct LedgerId(string Value)
         }
     }
 
-    /// <summary>Whether a ledger may have this id: in the name of a blob that was listed, anything may stand.</summary>
+    /// <summary>Whether the text is a valid ledger id. The name of a listed blob may contain anything.</summary>
     public static bool IsValid(ReadOnlySpan<char> text) =>
         text.Length is > 0 and <= MaximumLength && char.IsAsciiLetterOrDigit(text[0]) && !text.ContainsAnyExcept(Characters);
 
-    /// <summary>What people may read: an alias, since the value may be a phone number. Only <see cref="Value"/> names anything.</summary>
+    /// <summary>Returns an alias for logs and messages, since the id may be a phone number. Use <see cref="Value"/> for keys.</summary>
     public override string ToString() => LogAlias.Of(Value);
 }

@@ -5,9 +5,9 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>Where the blobs of one ledger lie in every region store: the one place that makes these keys.</summary>
+/// <summary>Builds the keys of one ledger's blobs, which are the same in every region store. No other code builds them.</summary>
 /// <remarks>
-/// Kind first, ledger second: that a subscriber exists lies apart from the subscriber's data, so that no deletion of one prefix takes both.
+/// The kind precedes the ledger id, so that deleting one prefix cannot remove both a subscriber's existence record and its data.
 /// </remarks>
 internal readonly record struct LedgerKeys(LedgerId Id)
 {
@@ -18,7 +18,7 @@ internal readonly record struct LedgerKeys(LedgerId Id)
     public const string SnapshotPrefix = "snapshots/";
     public const string ContentPrefix = "content/";
 
-    /// <summary>Where records are kept that nobody can read; no subscriber has such an id.</summary>
+    /// <summary>The prefix under which unreadable records are preserved. No subscriber has such an id.</summary>
     public const string UnreadablePrefix = "content/-unreadable/";
 
     private static readonly string[] ImmutablePrefixes = [SegmentPrefix, IndexPrefix, SnapshotPrefix, ContentPrefix];
@@ -37,7 +37,7 @@ internal readonly record struct LedgerKeys(LedgerId Id)
 
     public BlobKey Content(BlobHash hash) => Named(ContentPrefix, hash);
 
-    /// <summary>Whether it names a blob that never changes: its kind, a ledger's id, and the SHA-256 of what is in it.</summary>
+    /// <summary>Whether the key names an immutable blob: it consists of a kind, a ledger id and the content's SHA-256.</summary>
     public static bool IsImmutable(BlobKey key)
     {
         if (!Array.Exists(ImmutablePrefixes, prefix => key.Value.StartsWith(prefix, StringComparison.Ordinal)))
@@ -47,7 +47,7 @@ internal readonly record struct LedgerKeys(LedgerId Id)
             && (LedgerId.IsValid(FolderOf(key)) || key.Value.StartsWith(UnreadablePrefix, StringComparison.Ordinal));
     }
 
-    /// <summary>What stands between the kind and the last part; more than one part is no ledger's id.</summary>
+    /// <summary>Returns the text between a key's first and last slash. If that contains a slash, it is not a ledger id.</summary>
     public static ReadOnlySpan<char> FolderOf(BlobKey key)
     {
         var (start, end) = (key.Value.IndexOf('/') + 1, key.Value.LastIndexOf('/'));

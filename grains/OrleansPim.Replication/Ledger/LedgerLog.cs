@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>What a ledger reports. Event ids 2020 to 2039.</summary>
+/// <summary>The log messages of a ledger. Event ids 2020 to 2039.</summary>
 internal static partial class LedgerLog
 {
     /// <summary>The id of <see cref="Contradicted"/>.</summary>

@@ -3,8 +3,8 @@ using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>How a ledger is opened.</summary>
-/// <typeparam name="TState">What the entries add up to.</typeparam>
+/// <summary>The options for opening a ledger.</summary>
+/// <typeparam name="TState">The ledger's state.</typeparam>
 internal sealed record LedgerOpening<TState>
 {
     /// <summary>

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>Brings back the state at any sequence of a ledger: a snapshot, and the entries after it.</summary>
+/// <summary>Rebuilds the state at any sequence of a ledger from a snapshot and the entries after it.</summary>
 /// <remarks>
 /// Every entry is checked against the one before, and the last one against the head, so that neither a gap nor a rewritten past
 /// goes unseen. The state must have the digests in its snapshot's reference and in the head (rule D1). A lost or wrong snapshot costs time, not data:
@@ -27,7 +27,7 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
     /// <exception cref="QuorumUnavailableException">Something that the head names cannot be read now.</exception>
     public Task<TState> RunAsync(CancellationToken cancellationToken) => RunAsync(head.Sequence, cancellationToken);
 
-    /// <summary>The state at the head, from what was known before: only what came since is read.</summary>
+    /// <summary>Returns the state at the head, reading only the entries after a known state if possible.</summary>
     /// <inheritdoc cref="RunAsync(CancellationToken)"/>
     public async Task<TState> RunAsync(LedgerMemory<TState> known, CancellationToken cancellationToken)
     {
@@ -45,7 +45,7 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
         }
     }
 
-    /// <summary>The state at a later entry, from what is known of an earlier one.</summary>
+    /// <summary>Advances a known state to a later entry.</summary>
     /// <inheritdoc cref="RunAsync(CancellationToken)"/>
     public Task<TState> ContinueAsync(LedgerMemory<TState> known, long sequence, CancellationToken cancellationToken) =>
         ReplayAsync(known.State, known.Chain, sequence, cancellationToken);
@@ -103,7 +103,7 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
     private Task<TState> ReplayAsync(TState state, EntryChain chain, long until, CancellationToken cancellationToken) =>
         ReplayAsync(Task.FromResult(state), chain, until, cancellationToken);
 
-    // The first segments are read beside the snapshot, which saves a round trip.
+    // The first segments are read in parallel with the snapshot, which saves a round trip.
     private async Task<TState> ReplayAsync(Task<TState> reading, EntryChain chain, long until, CancellationToken cancellationToken)
     {
         var start = chain.Sequence;
@@ -161,11 +161,11 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
     }
 }
 
-/// <summary>What a ledger added up to when its memory was superseded: where to go on from, instead of from the beginning.</summary>
-/// <remarks>It was committed, so whatever head is read later leads on from it; that is checked, entry by entry.</remarks>
-/// <typeparam name="TState">What the entries add up to.</typeparam>
+/// <summary>The last committed state of a superseded ledger, from which the next opening continues instead of replaying everything.</summary>
+/// <remarks>The state was committed, so every later head descends from it. The replay verifies that entry by entry.</remarks>
+/// <typeparam name="TState">The ledger's state.</typeparam>
 /// <param name="State">The state.</param>
-/// <param name="Chain">After which entry.</param>
+/// <param name="Chain">The last entry in the state.</param>
 internal sealed record LedgerMemory<TState>(TState State, EntryChain Chain)
 {
     /// <summary>The fencing that ended the ledger in memory; <see langword="null"/> if something else did.</summary>

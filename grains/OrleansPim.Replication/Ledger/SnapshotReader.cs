@@ -5,7 +5,7 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>Reads the whole state at a sequence.</summary>
+/// <summary>Reads a ledger's state from a snapshot.</summary>
 internal static class SnapshotReader
 {
     /// <summary>Reads the snapshot that a head names.</summary>
@@ -13,7 +13,7 @@ internal static class SnapshotReader
     public static Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState> => ReadAsync<TState>(blobs, reference, mayBePartial: false, cancellationToken);
 
-    /// <summary>The same, on request without its deferred records.</summary>
+    /// <summary>Reads the snapshot that a head names, optionally without its deferred records.</summary>
     /// <exception cref="CorruptReplicasException">Lost, or not what the reference names.</exception>
     public static Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, bool mayBePartial, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState> =>

@@ -5,14 +5,14 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>Brings an immutable blob to every store that takes part in a recovery, from any that holds it intact.</summary>
-/// <param name="members">Those stores.</param>
+/// <summary>Copies an immutable blob to every store that takes part in a recovery, from any store with an intact copy.</summary>
+/// <param name="members">The participating stores.</param>
 /// <param name="context">What the parts of repair share.</param>
-/// <remarks>What all of them hold is not read: damage in one of them is found and mended by the scrub, as at any time.</remarks>
+/// <remarks>A blob that all stores have is not read. The scrub finds and repairs damaged copies, as usual.</remarks>
 internal sealed class BlobUnion(IReadOnlyList<Region> members, RepairContext context)
 {
-    /// <summary>Does it for one blob.</summary>
-    /// <param name="key">Which one.</param>
+    /// <summary>Copies one blob to the stores that lack it.</summary>
+    /// <param name="key">The blob's key.</param>
     /// <param name="holders">The stores that list it.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="RegionUnavailableException">A store does not answer, or takes no writes.</exception>
@@ -22,7 +22,7 @@ internal sealed class BlobUnion(IReadOnlyList<Region> members, RepairContext con
         if (lacking.Count == 0 || await ReadIntactAsync(key, holders, cancellationToken) is not { } content)
             return;
 
-        // One that lost the race has it now: whoever writes here writes what the name says.
+        // Losing a write race is harmless: the key is the content's hash, so the winner wrote the same content.
         await Task.WhenAll(lacking.Select(member => member.Store.TryWriteAsync(key, content, null, cancellationToken).AsTask()));
     }
 

@@ -4,14 +4,14 @@ using OrleansPim.Replication.Repair.Standing;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>Puts the newest configuration that is left into the stores of a recovery, as it was, so that it can be read and changed as always.</summary>
+/// <summary>Writes the newest surviving configuration unchanged to the stores of a recovery, so that its register works normally again.</summary>
 /// <remarks>
-/// It names incarnations that are over, so nobody gets a vote by it. Its version is above all that anybody may remember: to those it is no step back. A record of
-/// the new incarnation is left alone: another process was faster, and may have changed it already.
+/// It names only obsolete incarnations, so it gives no store a vote. Its version exceeds any that a process may remember, so it does not look like a rollback.
+/// A record of the new incarnation is left alone: another process wrote it first, and may have changed it already.
 /// </remarks>
 internal sealed class ConfigurationRegisterRenewal(RepairContext context)
 {
-    /// <summary>Writes it where it is not yet.</summary>
+    /// <summary>Writes the configuration to the stores that do not have it yet.</summary>
     /// <exception cref="Errors.QuorumUnavailableException">Another process wrote there at the same time.</exception>
     /// <exception cref="Stores.RegionUnavailableException">A store does not answer.</exception>
     public async Task RunAsync(IReadOnlyList<Region> members, Survivors survivors, CancellationToken cancellationToken)

@@ -6,7 +6,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>What a recovery tells the operator; event ids 1150 to 1169.</summary>
+/// <summary>The log messages of a recovery; event ids 1150 to 1169.</summary>
 internal static partial class RecoveryLog
 {
     [LoggerMessage(1150, LogLevel.Error,

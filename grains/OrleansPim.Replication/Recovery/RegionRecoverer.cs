@@ -127,7 +127,7 @@ public sealed class RegionRecoverer
     /// </param>
     /// <param name="back">How many subscribers are served.</param>
     /// <param name="total">How many are to be restored.</param>
-    /// <param name="outlook">The remaining figures.</param>
+    /// <param name="outlook">The other progress statistics.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">It was not recorded, or the outcome is unknown.</exception>
     internal Task ReportRestoreAsync(Guid id, Guid? servedUnder, long back, long total, RestoreOutlook outlook, CancellationToken cancellationToken) =>
@@ -193,7 +193,7 @@ public sealed class RegionRecoverer
         return null;
     }
 
-    // One that is stopped has broken off as well: nothing votes until it is ordered again.
+    // A cancelled merge is reported as interrupted too: no region votes until an operator starts it again.
     private Task<bool> RunAsync(RegionRecovery recovery, Survivors survivors, CancellationToken cancellationToken) =>
         _order.TryAsync(GoOnAsync(recovery, survivors, cancellationToken), reason => RecoveryLog.BrokeOff(_context.Logger, reason), CancellationToken.None);
 
@@ -202,7 +202,7 @@ public sealed class RegionRecoverer
         var chosen = await recovery.RunAsync(survivors, New(RecoveryCause.GoneOn), cancellationToken);
         RecoveryLog.GoneOn(_context.Logger, string.Join(", ", NamesOf(survivors, isEmpty: false)), recovery.Done, chosen.Recovery?.Id ?? Guid.Empty);
 
-        // Here they vote with the next inspection: who watches the work would be told in between that nobody does.
+        // The stores get their votes at this process's next inspection. Wait for it, or the status would show a finished merge without a quorum.
         for (var look = 1; look <= LooksForVotes && !_supervisor.HasQuorum; look++)
             await _context.Clock.DelayAsync(LookInterval, cancellationToken);
     }

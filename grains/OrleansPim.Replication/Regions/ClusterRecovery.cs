@@ -11,8 +11,8 @@ namespace OrleansPim.Replication.Regions;
 public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCause Cause)
 {
     /// <summary>
-    /// By how much a recovery raises the version of the configuration: above every version that anybody may still know or have noted down, so
-    /// that what was seen before it proves nothing against it.
+    /// How much a recovery raises the configuration's version. The new version exceeds any that a process may know or have recorded, so that earlier high-water
+    /// marks do not make it look like a rollback.
     /// </summary>
     internal const long VersionMargin = 1_000;
 
@@ -40,7 +40,7 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
     /// <summary>The further progress of a full restore; <see langword="null"/> for other recoveries, and for a restore by a version before 0.4.0.</summary>
     internal RestoreOutlook? Outlook { get; init; }
 
-    /// <summary>Whether a full restore has yet to bring back the operators and the audit log, before which no silo may start.</summary>
+    /// <summary>Whether a full restore has yet to restore the operators and the audit log, before which no silo may start.</summary>
     internal bool IsPreparing => Cause == RecoveryCause.Restored && Total == 0;
 
     internal void WriteTo(ConfigurationMessage message)
@@ -53,7 +53,7 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
         message.RecoveryOutlook = Outlook?.ToMessage();
     }
 
-    /// <exception cref="CorruptReplicasException">What is said of a recovery makes no sense.</exception>
+    /// <exception cref="CorruptReplicasException">The recovery's fields are invalid.</exception>
     internal static ClusterRecovery? ReadFrom(ConfigurationMessage message)
     {
         if (message.RecoveryId.IsEmpty)

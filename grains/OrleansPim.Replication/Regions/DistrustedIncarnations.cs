@@ -1,9 +1,9 @@
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>The incarnations of one store that this process does not trust any more, and everybody here who asks the store for its vote.</summary>
+/// <summary>The incarnations of one store that this process no longer trusts, shared by all its views of that store.</summary>
 /// <remarks>
-/// An incarnation is remembered although nobody here has learnt of it yet: its admission may be learnt later. Thread-safe; standings change
-/// under <see cref="Gate"/> only, so that no vote is given to an incarnation in the moment in which it is distrusted.
+/// An incarnation is recorded even if no view knows it yet, because its admission may become known later. Thread-safe. Standings change only under
+/// <see cref="Gate"/>, so an incarnation cannot get a vote while it is being distrusted.
 /// </remarks>
 internal sealed class DistrustedIncarnations
 {
@@ -14,28 +14,28 @@ internal sealed class DistrustedIncarnations
     /// <summary>Held while a standing changes.</summary>
     public Lock Gate { get; } = new();
 
-    /// <summary>Somebody begins to ask the store.</summary>
+    /// <summary>Registers a view of the store, so that its standing is kept up to date.</summary>
     public void Join(Region view)
     {
         lock (Gate)
             _views.Add(view);
     }
 
-    /// <summary>Whether an incarnation was seen to forget.</summary>
+    /// <summary>Whether an incarnation is distrusted.</summary>
     public bool Contains(StoreIncarnation incarnation)
     {
         lock (Gate)
             return _reasons.ContainsKey(incarnation);
     }
 
-    /// <summary>Whether an incarnation was seen to go back in time, which other processes have to be told.</summary>
+    /// <summary>Whether a rollback of an incarnation was detected. Other processes must be informed of that.</summary>
     public bool HasGoneBack(StoreIncarnation incarnation)
     {
         lock (Gate)
             return _goneBack.Contains(incarnation);
     }
 
-    /// <summary>An incarnation was seen to go back in time.</summary>
+    /// <summary>Distrusts an incarnation, and records that it was rolled back.</summary>
     public void AddGoneBack(StoreIncarnation incarnation, string reason)
     {
         lock (Gate)
@@ -45,7 +45,7 @@ internal sealed class DistrustedIncarnations
         }
     }
 
-    /// <summary>An incarnation was seen to forget: it loses every vote at once.</summary>
+    /// <summary>Distrusts an incarnation that has lost data. It loses its vote in every view at once.</summary>
     public void Add(StoreIncarnation incarnation, string reason)
     {
         lock (Gate)
@@ -56,7 +56,7 @@ internal sealed class DistrustedIncarnations
         }
     }
 
-    /// <summary>The standing, without the vote if its incarnation is not trusted; under <see cref="Gate"/>.</summary>
+    /// <summary>Returns the standing, quarantined if it votes under a distrusted incarnation. Call it under <see cref="Gate"/>.</summary>
     public RegionStanding Correct(RegionStanding standing) => standing.HasVote && _reasons.TryGetValue(standing.Incarnation, out var reason)
         ? standing with { HasVote = false, IsQuarantined = true, Reason = reason }
         : standing;

@@ -59,10 +59,10 @@ public sealed class Region
     /// <summary>The reads of the store's marker that confirm an absence or a first write.</summary>
     internal MarkerReads MarkerReads { get; }
 
-    /// <summary>Since when the store has failed whatever was asked of it, in every view.</summary>
+    /// <summary>Tracks since when all requests to the store have failed, across all views.</summary>
     internal Silence Silence { get; }
 
-    /// <summary>Whether a write may be missing here that lies on a quorum of others, and the scrubber has yet to check it.</summary>
+    /// <summary>Whether this region may lack a write that a quorum of others has, and the scrubber has yet to check it.</summary>
     internal bool HasMissedWrites => !Repairs.IsEmpty;
 
     /// <summary>Whether the store votes after a rebuild that has not copied all content yet.</summary>
@@ -80,28 +80,28 @@ public sealed class Region
     public void Quarantine(StoreIncarnation incarnation, string reason) => _distrusted.Add(incarnation, reason);
 
     /// <summary>
-    /// The same for an incarnation of which it is proven that it went back in time: it is noted down in the other stores, so that every process
-    /// learns it, and those that start later.
+    /// Quarantines an incarnation whose rollback is proven. The rollback is also recorded in the other stores, so that all running and future processes learn
+    /// of it.
     /// </summary>
     internal void QuarantineForGoingBack(StoreIncarnation incarnation, string reason) => _distrusted.AddGoneBack(incarnation, reason);
 
-    /// <summary>Whether an incarnation is known here to have gone back in time.</summary>
+    /// <summary>Whether this process knows that an incarnation was rolled back.</summary>
     internal bool HasGoneBack(StoreIncarnation incarnation) => _distrusted.HasGoneBack(incarnation);
 
     /// <summary>Another view of the same store, with a standing of its own, that never trusts an incarnation which this one distrusts.</summary>
     internal Region NewView() => new(Name, _ => Store, Seals, _distrusted, Figures, Silence);
 
-    /// <summary>A view for who begins the store's incarnation anew, and so judges every incarnation by itself.</summary>
+    /// <summary>Creates a view for code that starts a new incarnation of the store. It does not share the distrusted incarnations.</summary>
     internal Region NewIncarnation(IRegionStore store) => new(Name, _ => store, Seals, new DistrustedIncarnations(), Figures, Silence);
 
-    /// <summary>A view with figures of its own, for a store that wraps <see cref="Store"/>.</summary>
+    /// <summary>Creates a view with its own statistics, for a store that wraps <see cref="Store"/>.</summary>
     internal Region NewDetachedView(IRegionStore store) => new(Name, _ => store, Seals, new DistrustedIncarnations(), new RegionFigures(), new Silence());
 
     /// <summary>Whether an incarnation lost its vote for good.</summary>
     internal bool Distrusts(StoreIncarnation incarnation) => _distrusted.Contains(incarnation);
 
-    /// <summary>Remembers that a write did not arrive here and that nobody goes on trying.</summary>
-    /// <param name="key">What is missing.</param>
+    /// <summary>Records a write that missed this region and is no longer retried, and queues its repair.</summary>
+    /// <param name="key">The key of the missing blob.</param>
     /// <param name="now">The timestamp.</param>
     internal void MissWrite(BlobKey key, long now)
     {
@@ -116,22 +116,22 @@ public sealed class Region
             Repairs.Add(key);
     }
 
-    /// <summary>Sets what the configuration and the marker say.</summary>
+    /// <summary>Sets the standing that follows from the configuration and the marker.</summary>
     internal void Judge(RegionStanding standing)
     {
         lock (_distrusted.Gate)
         {
-            // A quarantine is never lifted by looking again, in no view; an operator's may be.
+            // A later inspection never lifts a quarantine, in any view. Only an operator's suspension can be lifted.
             if (standing is { IsQuarantined: true, IsWithheld: false })
                 _distrusted.Add(standing.Incarnation, standing.Reason);
             Volatile.Write(ref _standing, _distrusted.Correct(standing));
         }
     }
 
-    /// <summary>An incarnation became distrusted; under the lock of those incarnations.</summary>
+    /// <summary>Removes the vote if its incarnation is now distrusted. The caller holds the lock of the distrusted incarnations.</summary>
     internal void Correct() => Volatile.Write(ref _standing, _distrusted.Correct(_standing));
 
-    /// <summary>Sets what the configuration and the marker say, unless the standing changed since it was seen.</summary>
+    /// <summary>Sets the standing, unless it has changed since the caller read it.</summary>
     internal bool TryJudge(RegionStanding seen, RegionStanding standing)
     {
         lock (_distrusted.Gate)
@@ -144,17 +144,17 @@ public sealed class Region
     }
 }
 
-/// <summary>Since when nothing that was asked has succeeded; shared by all who ask the same.</summary>
+/// <summary>Tracks since when all requests to one target have failed. All callers of that target share it.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class Silence
 {
-    // 0 while there are answers.
+    // 0 while requests succeed.
     private long _since;
 
-    /// <summary>A request succeeded.</summary>
+    /// <summary>Records a successful request.</summary>
     public void End() => Interlocked.Exchange(ref _since, 0);
 
-    /// <summary>A request failed that began at a timestamp.</summary>
-    /// <returns>When the first of those began that have failed since the last answer.</returns>
+    /// <summary>Records a failed request with its start timestamp.</summary>
+    /// <returns>The start of the first request that failed since the last success.</returns>
     public long Extend(long beganAt) => Interlocked.CompareExchange(ref _since, Math.Max(beganAt, 1), 0) is not 0 and var since ? since : beganAt;
 }

@@ -145,7 +145,7 @@ public sealed class RegionSet
     /// <remarks>The result includes the content only if the second argument is true, because that takes a replay of the history.</remarks>
     internal Func<string, bool, CancellationToken, Task<IReadOnlySet<Stores.BlobKey>?>>? FindLiveBlobsAsync { get => field ?? _whole?.FindLiveBlobsAsync; set; }
 
-    /// <summary>Whoever chooses a version because of a loss takes a turn.</summary>
+    /// <summary>Serializes the callers that choose a new configuration version after a loss.</summary>
     internal AsyncLock Losses { get; } = new();
 
     /// <summary>Returns a set of other views of the same regions, in the same order, with the voters that this set has now.</summary>
@@ -161,7 +161,7 @@ public sealed class RegionSet
     /// <summary>Whether the settings list all voters of a configuration.</summary>
     internal bool Covers(ClusterConfiguration configuration) => Select(configuration) is not null;
 
-    /// <summary>Takes over the voters of a configuration, unless the settings lack one of them, or later voters are known.</summary>
+    /// <summary>Adopts the voters of a configuration, unless the settings lack one of them, or later voters are known.</summary>
     /// <returns>Whether the voters have changed.</returns>
     internal bool Learn(ClusterConfiguration configuration)
     {
@@ -177,10 +177,13 @@ public sealed class RegionSet
         }
     }
 
-    /// <summary>Takes over what the configuration says of recoveries. The parameters are those of <see cref="Replication.Regions.Recoveries"/>.</summary>
+    /// <summary>Adopts the configuration's recoveries. The parameters are those of <see cref="Replication.Regions.Recoveries"/>.</summary>
     internal void Learn(ClusterRecovery? latest, ClusterRecovery? displaced = null) => _recoveries = new Recoveries(latest, displaced);
 
-    /// <summary>Takes over which version of the configuration there is. Only one that follows a loss becomes <see cref="Outranking"/>, or every change would end all leaderships.</summary>
+    /// <summary>
+    /// Adopts a configuration version. Only the first, or one that follows a loss, becomes <see cref="Outranking"/>; otherwise every change would end all
+    /// leaderships.
+    /// </summary>
     internal void Learn(long version)
     {
         lock (_learning)

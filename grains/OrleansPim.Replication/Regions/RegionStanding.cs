@@ -14,8 +14,8 @@ public sealed record RegionStanding(bool HasVote, bool IsQuarantined, StoreIncar
     public bool IsWithheld { get; init; }
 
     /// <summary>
-    /// Whether records of the store's other incarnations are holes to fill. Only for who asks it under the incarnation that its own marker
-    /// names; to everybody else such a record may be the vote of somebody who knows more.
+    /// Whether records of the store's other incarnations are holes to fill. This is true only for a caller that uses the incarnation in the store's own marker.
+    /// For other callers, such a record may be a valid vote under an incarnation that they do not know yet.
     /// </summary>
     internal bool IsRenewed { get; init; }
 
@@ -35,6 +35,6 @@ public sealed record RegionStanding(bool HasVote, bool IsQuarantined, StoreIncar
     public static RegionStanding Withheld(StoreIncarnation incarnation) =>
         new(false, true, incarnation, "An operator suspended its vote.") { IsWithheld = true };
 
-    /// <summary>Whether what was asked under this standing counts under <paramref name="now"/>: the same incarnation, voting then and now.</summary>
+    /// <summary>Whether a request sent under this standing counts under <paramref name="now"/>: the same incarnation votes in both.</summary>
     internal bool IsSameVote(RegionStanding now) => HasVote && now.HasVote && Incarnation == now.Incarnation;
 }

@@ -43,7 +43,7 @@ public sealed class ReplicationFigures(RegionSet regions)
     private int CountBelowQuorum(Func<MissedWrites, IReadOnlySet<string>> ledgersOf) =>
         MissingRegions(ledgersOf).Values.Count(missing => regions.Quorum.Replicas - missing < regions.Quorum.Size);
 
-    // A store without a vote counts as one that lacks the ledger: what it holds is not believed.
+    // A quarantined store counts as missing the ledger, because its data is not trusted.
     private Dictionary<string, int> MissingRegions(Func<MissedWrites, IReadOnlySet<string>> ledgersOf)
     {
         var missing = new Dictionary<string, int>(StringComparer.Ordinal);

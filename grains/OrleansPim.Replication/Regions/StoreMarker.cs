@@ -57,25 +57,25 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     /// <summary>Creates a value for <see cref="Secret"/>.</summary>
     internal static ByteString NewSecret() => ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SecretLength));
 
-    /// <summary>Whether this is no incarnation that was over when a configuration was chosen.</summary>
+    /// <summary>Whether this incarnation may be current: it had not already ended when the configuration was chosen.</summary>
     /// <remarks>
-    /// An incarnation is begun under the version that names the incarnation which it replaces, and admitted only while that one is still named. So
-    /// if another incarnation is named now, and none that this one replaces, this one was begun before the naming (and is over, or was
-    /// never admitted and never will be) or after it. A process that missed some incarnations of a store tells by the version which it is. A region
-    /// that is not named took another's place later, or left: its version was raised to the one that named it.
+    /// An incarnation starts under the version that names its predecessor, and is admitted only while the predecessor is still named. If the configuration
+    /// names neither of them, this incarnation started either earlier (it has ended, or will never be admitted) or later. A process that missed some
+    /// incarnations distinguishes these cases by the version. A region that is not named either replaced another later, or has left; its marker's version was
+    /// raised to the one that named it.
     /// </remarks>
     internal bool MayLiveUnder(ClusterConfiguration configuration) =>
         Deployment == configuration.Deployment
         && (configuration.Incarnations.TryGetValue(Region, out var named) ? MayFollow(named, configuration.Version) : Since > configuration.Version);
 
-    /// <summary>Whether this is no incarnation that was over when a version of the configuration named another.</summary>
+    /// <summary>Whether this incarnation is the one that a configuration version names, or may be a later one.</summary>
     internal bool MayFollow(StoreIncarnation named, long version) => Incarnation == named || Replaces == named || Since > version;
 
     /// <summary>Serializes the marker without a MAC.</summary>
     public byte[] ToBytes() => ToBytes(null);
 
     /// <summary>The marker's bytes.</summary>
-    /// <param name="sealer">Seals it; <see langword="null"/> where nothing is sealed.</param>
+    /// <param name="sealer">Adds the MAC; <see langword="null"/> in a deployment without MACs.</param>
     internal byte[] ToBytes(RecordSealer? sealer)
     {
         var format = Secret is not null && sealer is not null ? FormatWithSecret
@@ -109,11 +109,11 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     /// <returns>The marker, or <see langword="null"/> if the bytes are not a valid marker.</returns>
     public static StoreMarker? TryRead(ReadOnlySpan<byte> bytes) => IsWhole(bytes) ? ReadWhole(bytes) : null;
 
-    /// <summary>Reads a marker, and believes it only if somebody wrote it who may.</summary>
+    /// <summary>Parses and authenticates a marker. Returns <see langword="null"/> if either fails.</summary>
     internal static StoreMarker? TryRead(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
         IsWhole(bytes) && JudgeSeal(bytes, seals) == SealFinding.Good ? ReadWhole(bytes) : null;
 
-    /// <summary>Judges the seal of a marker; <see cref="SealFinding.Good"/> of what is no marker.</summary>
+    /// <summary>Verifies a marker's MAC. Returns <see cref="SealFinding.Good"/> if the bytes are not a marker at all.</summary>
     internal static SealFinding JudgeSeal(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
         !IsWhole(bytes) ? SealFinding.Good : IsSealed(bytes[4]) ? seals.Judge(bytes[..^ChecksumLength]) : seals.JudgeUnsealed();
 

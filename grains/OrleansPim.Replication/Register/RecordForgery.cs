@@ -4,7 +4,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>What somebody can write who may write one region and has no record key: drills and simulations do.</summary>
+/// <summary>Forges blobs as an attacker could who can write one region but has no integrity key. Drills and simulations use it.</summary>
 internal static class RecordForgery
 {
     private const int Lead = 1_000;
@@ -17,7 +17,7 @@ internal static class RecordForgery
             ? Of(key, content)
             : Of(key, stored);
 
-    /// <summary>A blob with other contents that look whole: a record that is newer than all others, or else a changed copy.</summary>
+    /// <summary>Forges a blob: a well-formed record that outranks all others or, for any other blob, a copy with one bit flipped.</summary>
     public static byte[] Of(BlobKey key, ReadOnlyMemory<byte> content)
     {
         if (RegisterRecordCodec.TryRead(content, new RegisterName(key), out var record) == RecordDamage.None)
@@ -27,7 +27,7 @@ internal static class RecordForgery
         return changed;
     }
 
-    /// <summary>A record above all others, which says something else.</summary>
+    /// <summary>Returns a record with a much higher ballot and version, and a different payload.</summary>
     public static RegisterRecord Exceed(RegisterRecord record)
     {
         var ballot = new Ballot(record.Promised.Round + Lead, record.Promised.Proposer);

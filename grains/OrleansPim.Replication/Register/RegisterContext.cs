@@ -3,7 +3,7 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>What the parts of one register share.</summary>
+/// <summary>The dependencies that the parts of one register share.</summary>
 internal sealed record RegisterContext(
     RegisterName Name, RegionSet Regions, IIdSource Ids, ReplicaClock Clock, RegisterOptions Options, ILogger Logger)
 {
@@ -13,7 +13,7 @@ internal sealed record RegisterContext(
     /// <summary>Whether a response shows that the register has moved to later voters, which the next operation will use (rule V4).</summary>
     public bool IsSupersededBy(ReplicaAnswer answer) => answer.LaterConfigurationId > 0 && Voters?.TryAdvance(answer.LaterConfigurationId) == true;
 
-    /// <summary>Leaders begin above it (rule B6).</summary>
+    /// <summary>The ballot above which leaders start (rule B6).</summary>
     public Ballot Floor => Ballot.FloorOf(Regions.Outranking);
 
     /// <summary>Pauses before another attempt. The jitter keeps two proposers from fencing each other in lockstep; a simulation can replay it.</summary>

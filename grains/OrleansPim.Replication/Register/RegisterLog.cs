@@ -3,7 +3,7 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>What a register tells the operator; event ids 1000 to 1099.</summary>
+/// <summary>The log messages of a register; event ids 1000 to 1099.</summary>
 internal static partial class RegisterLog
 {
     [LoggerMessage(1000, LogLevel.Error, "A replication lane of register {Register} failed with an unexpected error; the leadership ends.")]

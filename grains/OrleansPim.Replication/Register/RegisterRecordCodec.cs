@@ -11,9 +11,9 @@ namespace OrleansPim.Replication.Register;
 /// Little-endian: magic <c>PIMR</c>, format (2), minimum reader (2), name length (2), name (UTF-8), configuration id (8),
 /// incarnation (16), promised round (8) and proposer (16), accepted round (8) and proposer (16), version (8), write id (16),
 /// payload length (4), payload, and last the XxHash128 of all that came before (16). A fixed layout rather than Protobuf,
-/// since it is written three times for each commit and holds nothing that an older release might have to pass on. Format 2 has a seal before the
-/// checksum (<see cref="RecordSealer"/>), of which the payload is the body; a release that does not know it takes the record for too new. So it does
-/// with an undecided blank, which is in either format and asks for reader 3: to such a release it is no vote, no hole, and nothing to write over.
+/// since it is written three times for each commit and has no fields that an older version must preserve. Format 2 has a MAC before the checksum
+/// (<see cref="RecordSealer"/>), with the payload as its body; a version without MACs treats such a record as too new. An undecided blank, in either format,
+/// requires reader 3, so an older version counts it as neither a vote nor a hole, and does not overwrite it.
 /// </remarks>
 internal static class RegisterRecordCodec
 {
@@ -43,7 +43,7 @@ internal static class RegisterRecordCodec
     /// <summary>Writes a record.</summary>
     /// <param name="record">What to write.</param>
     /// <param name="destination">At least <see cref="Measure"/> bytes.</param>
-    /// <param name="sealer">Seals it; <see langword="null"/> where nothing is sealed.</param>
+    /// <param name="sealer">Adds the MAC; <see langword="null"/> in a deployment without MACs.</param>
     /// <param name="digest">The payload's SHA-256, if it is known already.</param>
     /// <returns>How many bytes were written.</returns>
     /// <exception cref="ArgumentException">The payload is over its limit.</exception>
@@ -77,15 +77,15 @@ internal static class RegisterRecordCodec
         return checksumAt + ChecksumLength;
     }
 
-    /// <summary>Reads a record and checks that it is whole and lies where it belongs; whoever wrote it is believed.</summary>
+    /// <summary>Reads a record and verifies its checksum and name, but not its MAC.</summary>
     /// <inheritdoc cref="TryRead(ReadOnlyMemory{byte}, RegisterName, RecordSeals?, out RegisterRecord?)"/>
     public static RecordDamage TryRead(ReadOnlyMemory<byte> bytes, RegisterName name, out RegisterRecord? record) => TryRead(bytes, name, null, out record);
 
-    /// <summary>Reads a record and checks that it is whole, lies where it belongs, and was written by somebody who may.</summary>
+    /// <summary>Reads a record and verifies its checksum, name and MAC.</summary>
     /// <param name="bytes">The blob; the record's payload refers to it.</param>
     /// <param name="name">The register whose key it was found under.</param>
-    /// <param name="seals">Judges its seal; <see langword="null"/> to believe whatever is whole.</param>
-    /// <param name="record">The record, if it is whole.</param>
+    /// <param name="seals">Verifies the MAC; <see langword="null"/> to trust any intact record.</param>
+    /// <param name="record">The record, if it is intact.</param>
     /// <returns>What is wrong with it; <see cref="RecordDamage.None"/> if nothing is.</returns>
     public static RecordDamage TryRead(ReadOnlyMemory<byte> bytes, RegisterName name, RecordSeals? seals, out RegisterRecord? record)
     {
@@ -94,14 +94,14 @@ internal static class RegisterRecordCodec
         if (span.Length < FixedLength || !span[..4].SequenceEqual(Magic))
             return RecordDamage.NotARecord;
 
-        // The checksum first: nothing else of a damaged blob can be believed, not even its format.
+        // Verify the checksum first: no field of a damaged blob can be trusted, not even its format.
         var checksumAt = span.Length - ChecksumLength;
         Span<byte> checksum = stackalloc byte[ChecksumLength];
         XxHash128.Hash(span[..checksumAt], checksum);
         if (!checksum.SequenceEqual(span[checksumAt..]))
             return RecordDamage.Checksum;
 
-        // Then the seal, before anything that only somebody with the key may say: also that a newer release wrote it.
+        // Verify the MAC next, so that a forged record cannot claim to be from a newer version.
         var isSealed = BinaryPrimitives.ReadUInt16LittleEndian(span[FormatAt..]) >= Sealed;
         if (seals is not null && JudgeSeal(span[..checksumAt], isSealed, seals) is var damage and not RecordDamage.None)
             return damage;
@@ -111,12 +111,12 @@ internal static class RegisterRecordCodec
         return bodyAt < FixedLength - ChecksumLength ? RecordDamage.NotARecord : TryReadBody(bytes[..bodyAt], name, out record);
     }
 
-    /// <summary>Whether a whole record is sealed with the key that seals now.</summary>
+    /// <summary>Whether an intact record names the integrity key that currently creates MACs.</summary>
     public static bool IsSealedNow(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
         BinaryPrimitives.ReadUInt16LittleEndian(bytes[FormatAt..]) >= Sealed
         && KeyOf(bytes) == seals.Keys.Sealing;
 
-    /// <summary>Which key a whole and sealed record names.</summary>
+    /// <summary>Returns the id of the integrity key in an intact record with a MAC.</summary>
     public static RecordKeyId KeyOf(ReadOnlySpan<byte> bytes) => RecordSealer.KeyOf(bytes[..^ChecksumLength]);
 
     private static RecordDamage JudgeSeal(ReadOnlySpan<byte> blob, bool isSealed, RecordSeals seals) =>

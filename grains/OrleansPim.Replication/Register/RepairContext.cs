@@ -2,5 +2,5 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>What the parts of repair share.</summary>
+/// <summary>The dependencies that all repair components share.</summary>
 internal sealed record RepairContext(IIdSource Ids, TimeProvider Time, RegisterOptions Options, ReplicaClock Clock, ILogger Logger);

@@ -1,15 +1,18 @@
 namespace OrleansPim.Replication.Register;
 
-/// <summary>The time and the replica timeout, together.</summary>
+/// <summary>Combines the clock with the timeouts for replicas.</summary>
 internal sealed class ReplicaClock(TimeProvider time, TimeSpan replicaTimeout)
 {
     /// <summary>How long one replica may take.</summary>
     public TimeSpan ReplicaTimeout { get; } = replicaTimeout;
 
-    /// <summary>How long a replica is waited for that is not needed for a quorum, unless it is known to be late.</summary>
+    /// <summary>How long to wait for a replica that the quorum does not need, unless it is known to be late.</summary>
     public TimeSpan Patience { get; } = replicaTimeout / 4;
 
-    /// <summary>How fast a replica has to answer that was late before it is waited for again: one that always takes just as long as <see cref="Patience"/> would be waited for in vain every other time.</summary>
+    /// <summary>
+    /// How fast a late replica must answer before callers wait for it again. This is below <see cref="Patience"/>, or a replica that always takes about that
+    /// long would cause a useless wait every other time.
+    /// </summary>
     public TimeSpan Promptly { get; } = replicaTimeout / 5;
 
     /// <summary>The clock.</summary>
@@ -24,20 +27,20 @@ internal sealed class ReplicaClock(TimeProvider time, TimeSpan replicaTimeout)
     /// <summary>Whether a replica timeout has passed since a timestamp.</summary>
     public bool HasTimedOutSince(long timestamp) => time.GetElapsedTime(timestamp) >= ReplicaTimeout;
 
-    /// <summary>Starts one replica's time.</summary>
+    /// <summary>Starts the timeout of one request to a replica.</summary>
     public ReplicaDeadline StartDeadline(CancellationToken cancellationToken) => new(time, ReplicaTimeout, cancellationToken);
 
     /// <summary>Waits.</summary>
     public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => Task.Delay(delay, time, cancellationToken);
 
-    /// <summary>Waits for a task, but not for ever; look at the task to see what came first.</summary>
+    /// <summary>Waits for a task until a timeout, without throwing. The task's status shows whether it completed.</summary>
     /// <remarks>Not <c>Task.WhenAny</c> with a delay: a cancelled delay would complete that on the thread pool.</remarks>
     public async Task TryWaitAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken) =>
         await task.WaitAsync(timeout, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 }
 
-/// <summary>Stops the wait for one replica when its time is over or the caller gives up.</summary>
+/// <summary>Cancels the wait for one replica when it times out or the caller cancels.</summary>
 internal sealed class ReplicaDeadline : IDisposable
 {
     private readonly CancellationTokenSource _timeout;

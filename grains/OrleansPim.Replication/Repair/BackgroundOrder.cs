@@ -4,9 +4,9 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>An operator's order that goes on after it was answered: one at a time in a process, and it remembers why it failed.</summary>
-/// <typeparam name="TWork">What does it, and knows how far it is.</typeparam>
-/// <param name="stopping">Stops what runs, with the process.</param>
+/// <summary>Runs an admin action (order) in the background after its request has returned. It runs one at a time, and keeps the last failure.</summary>
+/// <typeparam name="TWork">The object that does the work and reports its progress.</typeparam>
+/// <param name="stopping">Cancels the work when the process stops.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class BackgroundOrder<TWork>(CancellationToken stopping)
     where TWork : class
@@ -17,7 +17,7 @@ internal sealed class BackgroundOrder<TWork>(CancellationToken stopping)
     private Task _running = Task.CompletedTask;
     private Action? _stop;
 
-    /// <summary>The newest work, if there was any; whether it runs; and why it failed last, for people.</summary>
+    /// <summary>The latest work, if any; whether it is running; and the message of its last failure.</summary>
     public (TWork? Work, bool IsRunning, string? Failure) State
     {
         get
@@ -27,11 +27,11 @@ internal sealed class BackgroundOrder<TWork>(CancellationToken stopping)
         }
     }
 
-    /// <summary>Begins work, unless some runs.</summary>
-    /// <param name="make">Makes it.</param>
-    /// <param name="runAsync">Does it, in one or more calls of <see cref="TryAsync"/>.</param>
-    /// <param name="broke">Reports a fault of ours: nobody awaits the work.</param>
-    /// <returns>The work that runs instead; <see langword="null"/> if it was begun.</returns>
+    /// <summary>Starts work, unless other work is running.</summary>
+    /// <param name="make">Creates the work.</param>
+    /// <param name="runAsync">Runs the work, in one or more calls of <see cref="TryAsync"/>.</param>
+    /// <param name="broke">Reports an unexpected exception, because no caller awaits the work.</param>
+    /// <returns>The work that is already running; <see langword="null"/> if the new work was started.</returns>
     public TWork? Begin(Func<TWork> make, Func<TWork, CancellationToken, Task> runAsync, Action<Exception> broke)
     {
         lock (_gate)
@@ -45,10 +45,10 @@ internal sealed class BackgroundOrder<TWork>(CancellationToken stopping)
         }
     }
 
-    /// <summary>Waits for one attempt of the work, which the regions may not suffice for.</summary>
-    /// <param name="attempt">Under way.</param>
+    /// <summary>Awaits one attempt of the work, and records its failure if regions were unavailable or replication failed.</summary>
+    /// <param name="attempt">The running attempt.</param>
     /// <param name="brokeOff">Reports why it failed.</param>
-    /// <param name="cancellationToken">Once this is cancelled, an attempt that ends for it has not failed.</param>
+    /// <param name="cancellationToken">Cancellation by this token is rethrown, and not recorded as a failed attempt.</param>
     /// <returns>Whether it succeeded.</returns>
     public async Task<bool> TryAsync(Task attempt, Action<string> brokeOff, CancellationToken cancellationToken)
     {
@@ -84,7 +84,7 @@ internal sealed class BackgroundOrder<TWork>(CancellationToken stopping)
             _work = _running.IsCompleted ? null : _work;
     }
 
-    // Begins under the lock.
+    // The caller holds the lock until this method first yields.
     private async Task RunAsync(TWork work, Func<TWork, CancellationToken, Task> runAsync, Action<Exception> broke)
     {
         RegionTraffic.AttributeTo(TrafficCause.Repair);

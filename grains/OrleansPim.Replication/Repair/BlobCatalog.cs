@@ -6,11 +6,11 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Knows every name that a release gives to a blob, and tells from it what lies there: the one place that does, for all who list a region.</summary>
+/// <summary>Classifies blobs by their keys. It is the only list of the names that the service uses, for all code that lists a region.</summary>
 /// <remarks>
-/// A listing shows whatever somebody put into a region. What has none of these names is a <em>stray</em>: it is left alone and told of, and keeps nobody from
-/// anything. But a newer release, or an application with registers of its own, may know other names, and a register proves itself by its record:
-/// whoever repairs asks <see cref="Listing.StraySearch"/>, which looks.
+/// A listing may contain anything. A blob with none of these names is a <em>stray</em>: it is reported and left alone, and blocks nothing. But a newer version,
+/// or an application with its own registers, may use other names. Repair code therefore asks <see cref="Listing.StraySearch"/>, which recognizes a register by
+/// reading its record.
 /// </remarks>
 internal static class BlobCatalog
 {
@@ -20,7 +20,7 @@ internal static class BlobCatalog
     /// <summary>The longest part of a name that an application chooses, in characters.</summary>
     private const int MaximumPartLength = 120;
 
-    /// <summary>Where registers lie that are no ledger's, and how many parts a name has behind it at most.</summary>
+    /// <summary>The prefixes of registers that belong to no ledger, each with the maximum number of name parts after it.</summary>
     private static readonly (string Prefix, int Parts)[] Documents =
         [("states/", 4), ("moves/", 2), ("membership/", 1), ("heartbeats/", 2), ("reminders/", 2), ("trust/", 3), ("restore/", 1), (RebuildPrefix, 1)];
 
@@ -30,11 +30,11 @@ internal static class BlobCatalog
     /// <summary>The register in which the silos of a large deployment share their census.</summary>
     public static BlobKey Census { get; } = new("cluster/census");
 
-    /// <summary>How a blob is repaired, if it is no stray.</summary>
+    /// <summary>Returns how a blob is repaired, assuming that it is not a stray.</summary>
     public static RepairMethod MethodOf(BlobKey key) =>
         StoreBlobs.Contains(key) ? RepairMethod.OfTheStore : LedgerKeys.IsImmutable(key) ? RepairMethod.Immutable : RepairMethod.Register;
 
-    /// <summary>Whether a release gives such a name to a blob.</summary>
+    /// <summary>Whether the service uses keys of this form.</summary>
     public static bool IsKnown(BlobKey key) =>
         MethodOf(key) != RepairMethod.Register
         || key == MissedWrites.ScrubProgress || key == Census
@@ -50,19 +50,19 @@ internal static class BlobCatalog
     public static bool IsAwaitedBy(Region region, BlobKey key) =>
         region.LacksContent && key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal);
 
-    /// <summary>Whose register it is.</summary>
-    /// <param name="key">What a listing shows.</param>
+    /// <summary>Returns the ledger that owns a register.</summary>
+    /// <param name="key">A key from a listing.</param>
     /// <param name="prefix"><see cref="LedgerKeys.HeadPrefix"/> or <see cref="LedgerKeys.ExistencePrefix"/>.</param>
-    /// <returns><see langword="null"/> if it lies elsewhere, or no ledger has such an id.</returns>
+    /// <returns><see langword="null"/> if the key has another prefix, or no valid ledger id.</returns>
     public static LedgerId? LedgerOf(BlobKey key, string prefix) =>
         key.Value.StartsWith(prefix, StringComparison.Ordinal) && LedgerId.IsValid(key.Value.AsSpan(prefix.Length)) ? new LedgerId(key.Value[prefix.Length..]) : null;
 
-    /// <summary>Whose immutable blob it is.</summary>
-    /// <returns><see langword="null"/> if it is none, or of no ledger.</returns>
+    /// <summary>Returns the ledger that owns an immutable blob.</summary>
+    /// <returns><see langword="null"/> if the blob is not immutable, or belongs to no ledger.</returns>
     public static LedgerId? OwnerOf(BlobKey key) =>
         LedgerKeys.IsImmutable(key) && LedgerKeys.FolderOf(key) is var folder && LedgerId.IsValid(folder) ? new LedgerId(folder.ToString()) : null;
 
-    /// <summary>The name for people: that of a subscriber is an alias, anything else is as somebody wrote it, so that it can be found.</summary>
+    /// <summary>Formats a key for display. A subscriber id becomes an alias; any other key is shown verbatim, so that an operator can find the blob.</summary>
     public static string Describe(BlobKey key)
     {
         var parts = key.Value.Split('/', 3);

@@ -78,14 +78,14 @@ public sealed class RegionReplacer
             return stranger;
         await NewReplacement(change).GiveUpAsync(cancellationToken);
 
-        // One that goes on in another process finds it out by the configuration.
+        // If the replacement runs in another process, that process learns of this from the configuration.
         await _order.ForgetAsync();
         return null;
     }
 
     private RegionReplacement NewReplacement(RegionChange change) => new(change, Standby!.NewIncarnation(Standby.Store), _regions, _context, _supervisor.Host);
 
-    // Every silo that knows the standby store helps to fill it, and copies its content even if the process that got the order is gone.
+    // Every silo that knows the standby store helps to fill it, and copies its content even if the process that got the request is gone.
     private Task HelpAsync(ClusterConfiguration known, CancellationToken cancellationToken)
     {
         var change = known.Change ?? (known.LacksContent(Standby!.Name) && known.Former is [.., var old] ? new RegionChange(old, Standby.Name) : null);
@@ -97,7 +97,7 @@ public sealed class RegionReplacer
     private bool IsUnderWay(RegionChange change) =>
         _supervisor.Configuration is { } known && (known.Change == change || known.Incarnations.ContainsKey(change.New));
 
-    // Once it is begun it goes on by itself, as a rebuild does: one region less may fail until it is done.
+    // A started replacement retries by itself, like a rebuild, because the deployment tolerates one failure fewer until it is done.
     private async Task RunAsync(RegionReplacement replacement, RegionChange change, CancellationToken cancellationToken)
     {
         while (!await _order.TryAsync(replacement.RunAsync(cancellationToken), BrokeOff, cancellationToken) && replacement.IsBegun)
@@ -120,7 +120,7 @@ public sealed class RegionReplacer
         if (_supervisor.Configuration is not { } known)
             return "The configuration has not been read yet.";
 
-        // What is begun has to be finished whatever is broken now: with it no fewer regions may fail than without it.
+        // A started replacement may resume even with unhealthy regions: finishing it never lowers the fault tolerance.
         if (IsUnderWay(change))
             return null;
         return known.Change is { } other

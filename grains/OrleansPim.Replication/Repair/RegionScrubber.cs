@@ -74,7 +74,7 @@ public sealed class RegionScrubber
         _keyRing = supervisor.KeyRing;
     }
 
-    /// <summary>Looks for what is lost in every region; <see langword="null"/> where nobody knows what ledgers name.</summary>
+    /// <summary>Searches for blobs that all regions have lost; <see langword="null"/> if this process cannot interpret ledgers.</summary>
     internal LossSearch? Losses { get; }
 
     /// <summary>The time since the contents of the oldest key range were verified, by any silo.</summary>
@@ -143,7 +143,7 @@ public sealed class RegionScrubber
             }
             catch (Exception exception)
             {
-                // The comparison must outlive any fault of its own, or replicas would drift apart unseen.
+                // The loop must survive its own bugs, or replicas would diverge unnoticed.
                 RepairLog.ScrubBroke(_context.Logger, exception);
                 await Task.Delay(_options.InspectionInterval, _context.Time, CancellationToken.None);
             }

@@ -85,10 +85,10 @@ public sealed class RegionSupervisor
     /// <summary>Changes the key ring.</summary>
     internal KeyRingKeeper KeyRing { get; }
 
-    /// <summary>The region lists that the single stores show while the configuration is not known.</summary>
+    /// <summary>The region lists found in the individual stores while the configuration is unknown.</summary>
     internal IReadOnlyList<IReadOnlyCollection<RegionName>> ShownRegions => _configurationRegister.Evidence.Shown;
 
-    /// <summary>How far the stores are known to have come.</summary>
+    /// <summary>The high-water marks of the stores, for rollback detection.</summary>
     internal WitnessBook Book => _configurationRegister.Witness.Book;
 
     /// <summary>
@@ -100,7 +100,7 @@ public sealed class RegionSupervisor
     /// <summary>Why nothing is served although a quorum is intact, and the ways out (rule V3a); <see langword="null"/> if there is no such hold.</summary>
     internal string? KeyHold => DescribeHold(_underUnknownKeys);
 
-    /// <summary>The record key that this process would need; <see langword="null"/> unless <see cref="KeyObstacle"/> says so.</summary>
+    /// <summary>The integrity key that this process lacks; <see langword="null"/> unless <see cref="KeyObstacle"/> reports it.</summary>
     internal RecordKeyId? MissingKey => HasQuorum ? null : _lackedKey?.Id;
 
     /// <summary>Gets a value indicating whether enough stores have a vote for reads and writes.</summary>
@@ -123,7 +123,7 @@ public sealed class RegionSupervisor
     /// <exception cref="ReplicationException">The configuration cannot be written, or the stores do not belong to the same deployment.</exception>
     public Task FormAsync(CancellationToken cancellationToken) => FormAsync(restored: null, recovery: null, cancellationToken);
 
-    /// <summary>The same for a deployment whose stores are all gone, and which is brought back into new ones: it keeps its name, and serves nobody before the recovery ends.</summary>
+    /// <summary>Initializes the stores, optionally for a full restore. A restored deployment keeps its id, and starts with its subscribers on hold.</summary>
     /// <inheritdoc cref="FormAsync(CancellationToken)"/>
     internal async Task FormAsync(Guid? restored, ClusterRecovery? recovery, CancellationToken cancellationToken)
     {
@@ -154,7 +154,7 @@ public sealed class RegionSupervisor
             }
             catch (Exception exception)
             {
-                // The watch must outlive any fault of its own: without it a wiped store would keep its vote.
+                // The loop must survive its own bugs: without it a wiped store would keep its vote.
                 RepairLog.InspectionBroke(_context.Logger, exception);
                 await Task.Delay(_options.InspectionInterval, _context.Time, CancellationToken.None);
             }
@@ -261,8 +261,8 @@ public sealed class RegionSupervisor
     /// <summary>Returns a task that completes when no rebuild is running.</summary>
     public Task WaitForRebuildAsync() => _rebuilds.Running;
 
-    // A store is judged by a look that is younger than the configuration: only then is an incarnation that is named and not found over. By
-    // an older look, one that was admitted in between would be taken for one that forgot.
+    // The markers must be read after the configuration: only then has a named incarnation that is not found really ended. With older markers, an incarnation
+    // that was admitted in between would look like one that lost its data.
     private async Task<(ClusterConfiguration? Known, IReadOnlyList<MarkerFinding> Findings)> LookAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -270,7 +270,7 @@ public sealed class RegionSupervisor
             var known = Configuration;
             var findings = await _configurationRegister.LookAsync(cancellationToken);
 
-            // Where no store is, nothing can be read: no fault of a deployment that is new, or about to come back from its vault.
+            // Without stores there is no configuration to read. That is normal for a new deployment, and before a full restore.
             if (known is null && findings.All(finding => finding.State == MarkerState.Missing))
                 return (known, findings);
             var areEmpty = known is null && findings.All(finding => finding.State is MarkerState.Missing or MarkerState.Absent);
@@ -302,7 +302,7 @@ public sealed class RegionSupervisor
         }
         catch (ReplicationException exception)
         {
-            // What was read before still holds: an incarnation, once replaced, never gets its vote back.
+            // The previous configuration is still safe to use: a replaced incarnation never gets its vote back.
             RepairLog.ConfigurationUnreadable(_context.Logger, failureLevel, exception.Message);
         }
 
@@ -317,7 +317,7 @@ public sealed class RegionSupervisor
         _regions.Learn(configuration.Recovery, configuration.DisplacedRestore);
     }
 
-    // Beside the inspections: a store that takes no writes must not delay the look at the others.
+    // Runs in parallel with the inspections, so that a store that accepts no writes does not delay the inspection of the others.
     private async Task RaiseAsync(IReadOnlyList<MarkerFinding> findings, ClusterConfiguration known, CancellationToken cancellationToken)
     {
         try
@@ -329,11 +329,11 @@ public sealed class RegionSupervisor
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // Stopped with the watch.
+            // The supervisor is stopping.
         }
         catch (Exception exception)
         {
-            // Nobody waits for it, so a fault of ours in it is reported here; the next inspection tries again.
+            // No caller awaits this task, so a bug is logged here. The next inspection tries again.
             RepairLog.InspectionBroke(_context.Logger, exception);
         }
     }
@@ -366,7 +366,7 @@ public sealed class RegionSupervisor
         _statuses = statuses;
     }
 
-    // Before the configuration was read no region was judged; what its marker says may be why it cannot be read.
+    // No region has a standing before the configuration is read. Its marker may explain why the configuration is unreadable.
     private static string ReasonOf(MarkerFinding finding, Region region) =>
         finding is { State: MarkerState.Found, Marker.Role: MarkerRole.Newcomer } ? NewcomerPromotion.NotNamed
         : finding.Reason.Length > 0 ? finding.Reason

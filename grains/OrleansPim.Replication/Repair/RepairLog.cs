@@ -6,7 +6,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>What supervision and repair tell the operator; event ids 1100 to 1199.</summary>
+/// <summary>The log messages of supervision and repair; event ids 1100 to 1199.</summary>
 internal static partial class RepairLog
 {
     /// <summary>The id of <see cref="WentBack"/>, which a checker of the simulation listens to.</summary>

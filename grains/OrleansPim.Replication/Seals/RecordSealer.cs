@@ -3,13 +3,13 @@ using System.Security.Cryptography;
 
 namespace OrleansPim.Replication.Seals;
 
-/// <summary>Puts a seal behind a blob's bytes, and tells whether one is right.</summary>
-/// <param name="key">Seals.</param>
-/// <param name="isDemanded">Whether the deployment demands seals; each seal says so, so that whoever sees one knows.</param>
+/// <summary>Appends a MAC (seal) to a blob, and verifies such MACs.</summary>
+/// <param name="key">The integrity key.</param>
+/// <param name="isDemanded">Whether the deployment requires MACs. Each seal records this, so that any reader learns it.</param>
 /// <remarks>
 /// A seal is: the length of the body (4, little endian), 1 if seals are demanded (1), the key's id (8), and the HMAC-SHA256 (32) over the blob before the
-/// body, the body's SHA-256, and the seal so far. The body is what three regions hold alike, so it is hashed once for all of them. Where the
-/// seal lies does not depend on the blob's format: also one of a newer release can be proven. Thread-safe.
+/// body, the body's SHA-256, and the seal so far. The body is identical in all regions, so it is hashed only once. The seal's position does not depend on the
+/// blob's format, so a newer version's blob can be verified too. Thread-safe.
 /// </remarks>
 internal sealed class RecordSealer(RecordKey key, bool isDemanded)
 {
@@ -24,7 +24,7 @@ internal sealed class RecordSealer(RecordKey key, bool isDemanded)
     private const int HeaderLength = 13;
 
     /// <summary>Seals a blob.</summary>
-    /// <param name="blob">What is sealed, with <see cref="Length"/> bytes behind it for the seal.</param>
+    /// <param name="blob">The bytes to authenticate, followed by <see cref="Length"/> bytes for the seal.</param>
     /// <param name="bodyLength">How many of the last sealed bytes are the body.</param>
     /// <param name="digest">The body's SHA-256, if it is known already; otherwise empty.</param>
     public void Seal(Span<byte> blob, int bodyLength, ReadOnlySpan<byte> digest)
@@ -39,7 +39,7 @@ internal sealed class RecordSealer(RecordKey key, bool isDemanded)
     /// <summary>Which key a sealed blob names.</summary>
     public static RecordKeyId KeyOf(ReadOnlySpan<byte> blob) => new(BinaryPrimitives.ReadUInt64LittleEndian(blob[^Length..][KeyAt..]));
 
-    /// <summary>Whether a sealed blob says that seals are demanded; believe it only once the seal is proven.</summary>
+    /// <summary>Whether a seal states that MACs are required. Trust the result only after the MAC is verified.</summary>
     public static bool SaysDemanded(ReadOnlySpan<byte> blob) => blob[^Length..][DemandedAt] != 0;
 
     /// <summary>Whether a blob was sealed with a key.</summary>
@@ -69,18 +69,18 @@ internal sealed class RecordSealer(RecordKey key, bool isDemanded)
     }
 }
 
-/// <summary>What the seal of a whole blob tells this process.</summary>
+/// <summary>The result of verifying the MAC of an intact blob.</summary>
 internal enum SealFinding
 {
-    /// <summary>The blob counts.</summary>
+    /// <summary>The blob is accepted.</summary>
     Good,
 
-    /// <summary>It has no seal, and this deployment demands one: somebody without the key wrote it.</summary>
+    /// <summary>The blob has no MAC although the deployment requires one: its writer had no key.</summary>
     Missing,
 
-    /// <summary>It names a key of this process and is not sealed with it: forged.</summary>
+    /// <summary>The blob names a key of this process, but its MAC does not match.</summary>
     Forged,
 
-    /// <summary>It names a key that this process does not have, or a retired one: nothing can be told.</summary>
+    /// <summary>The blob names a key that this process lacks, or a retired one, so it cannot be verified.</summary>
     UnknownKey,
 }

@@ -50,17 +50,17 @@ public sealed class RecordSeals
     /// <summary>Reads the keys again when the regions name one that the process lacks, if another process may have added it.</summary>
     internal Func<IReadOnlyList<RecordKey>>? ReadKeys { get; init; }
 
-    /// <summary>Whether this process needs no key, so that it goes on without any as soon as it meets a seal that none of its own proves.</summary>
-    /// <remarks>It is then what it would have been had it started without one: it writes nothing, and believes no more than such a process does.</remarks>
+    /// <summary>Whether this process continues without keys once it meets a MAC under a key that it lacks.</summary>
+    /// <remarks>It then behaves like a process that started without keys: it writes nothing, and trusts only what such a process trusts.</remarks>
     internal bool CanDoWithoutKeys { get; init; }
 
     /// <summary>Gets the level of authentication that the deployment requires, as known to this process.</summary>
     public SealStage Stage => (SealStage)Volatile.Read(ref _stage);
 
-    /// <summary>Whether this process may write records: not without a key where they are sealed.</summary>
+    /// <summary>Whether this process may write records. In a deployment with MACs, that needs a key.</summary>
     internal bool MayWrite => Stage == SealStage.Unsealed || Sealers.Count > 0;
 
-    /// <summary>What seals that which is written now; <see langword="null"/> if nothing has to be sealed.</summary>
+    /// <summary>The sealer for new writes; <see langword="null"/> if the deployment uses no MACs.</summary>
     /// <exception cref="QuorumUnavailableException">This process has no key, so it may not write.</exception>
     internal RecordSealer? Sealer => (Stage, Sealers) switch
     {
@@ -70,20 +70,20 @@ public sealed class RecordSeals
         _ => throw new QuorumUnavailableException(NoKey),
     };
 
-    /// <summary>Why nothing is written, for people.</summary>
+    /// <summary>The error message for a write without a key.</summary>
     internal static string NoKey =>
         "The records of this deployment are authenticated (sealed), and this process has no integrity key: it can read records but cannot write them.";
 
     private IReadOnlyList<RecordSealer> Sealers => _isKeyless ? [] : Keys.Sealers;
 
-    /// <summary>Puts keys in front of the others. That alone does not make one of them seal.</summary>
+    /// <summary>Adds keys before the existing ones. That alone does not change which key creates MACs.</summary>
     internal void Add(IReadOnlyList<RecordKey> keys)
     {
         DataKeys.Add(keys);
         Keys.Prepend(keys);
     }
 
-    /// <summary>Takes over the ring of a configuration.</summary>
+    /// <summary>Adopts the key ring of a configuration.</summary>
     /// <inheritdoc cref="DataKeys.Learn"/>
     internal void Learn(DeploymentKeys chosen)
     {
@@ -97,7 +97,7 @@ public sealed class RecordSeals
     /// <summary>Whether the settings declare a key as permanently lost.</summary>
     internal bool IsLost(RecordKeyId key) => _lost.Contains(key);
 
-    /// <summary>The deployment asks for so much at least.</summary>
+    /// <summary>Raises the required level of authentication to at least this stage.</summary>
     internal void Raise(SealStage stage)
     {
         for (var known = Volatile.Read(ref _stage); known < (int)stage;)
@@ -109,11 +109,11 @@ public sealed class RecordSeals
         }
     }
 
-    /// <summary>Judges a blob that has no seal.</summary>
+    /// <summary>Evaluates a blob that has no MAC.</summary>
     internal SealFinding JudgeUnsealed() => Stage == SealStage.Demanded && !_isKeyless ? SealFinding.Missing : SealFinding.Good;
 
-    /// <summary>Judges a sealed blob whose checksum is right.</summary>
-    /// <param name="blob">All of it, up to and with the seal.</param>
+    /// <summary>Verifies the MAC of a blob with a valid checksum.</summary>
+    /// <param name="blob">The blob up to and including the seal.</param>
     internal SealFinding Judge(ReadOnlySpan<byte> blob)
     {
         if (blob.Length < RecordSealer.Length)

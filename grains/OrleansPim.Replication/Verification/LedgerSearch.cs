@@ -6,21 +6,21 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Verification;
 
-/// <summary>Looks for everything that one ledger names: segments, indexes, snapshots with their chunks, and the content of its present state.</summary>
+/// <summary>Checks that all blobs that a ledger references exist: segments, indexes, snapshots with their chunks, and its current content.</summary>
 /// <remarks>
-/// Regions that are compared with each other agree on what all of them lack, so somebody has to begin with the names. The ledger is opened as for a phone,
-/// and what it names is held against a listing, whole contents are not read: most ledgers name nothing beside their head, and cost one read.
+/// Comparing regions cannot reveal a blob that all of them lack, so this search starts from the references. It loads the state as usual, and compares its
+/// references with a listing, without reading content. Most ledgers have only a head, and cost one read.
 /// Thread-safe.
 /// </remarks>
 internal sealed class LedgerSearch<TState>(LedgerSettings settings)
     where TState : class, ILedgerState<TState>
 {
-    /// <summary>States from this length on are opened one at a time, in bytes as they are stored.</summary>
+    /// <summary>States of at least this many stored bytes are opened one at a time.</summary>
     private const long LargeState = 8 * 1024 * 1024;
 
     private readonly AsyncLock _large = new();
 
-    /// <summary>Finds what is in no region.</summary>
+    /// <summary>Finds the referenced blobs that no region has.</summary>
     /// <exception cref="QuorumUnavailableException">A region does not answer or has no vote, and may hold what the others lack.</exception>
     public async Task<LedgerLoss> FindAsync(LedgerId id, CancellationToken cancellationToken)
     {
@@ -28,7 +28,7 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
         if (await FindAbsentAsync(id, before, cancellationToken) is not { Count: > 0 } absent)
             return LedgerLoss.None;
 
-        // It may have been collected since it was named.
+        // Read the references again: an absent blob may have been garbage collected meanwhile.
         var after = await ReadNamesAsync(id, cancellationToken);
         return new LedgerLoss([.. absent.Where(after.Needed.Contains).Order()], [.. absent.Where(after.Past.Contains).Order()]);
     }
@@ -43,7 +43,7 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
         var keys = new LedgerKeys(id);
         if (await settings.ReadHeadAsync(id, cancellationToken) is not { } head)
         {
-            // That it exists is said last of all, so a head that was not there before that may be by now.
+            // Provisioning activates the existence record last, so the head may have been created since the first read.
             return await new LedgerExistence(settings, id).ReadAsync(cancellationToken) == ExistenceStage.Active
                 && await settings.ReadHeadAsync(id, cancellationToken) is null
                 ? ([keys.Head.Key], [])
@@ -61,7 +61,7 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
             : (history, []);
     }
 
-    // One after the other where they are large: memory has room for one that nobody asked for.
+    // Large states are opened one at a time, because there is memory for only one that no request needs.
     private async Task<TState?> TryOpenAsync(LedgerBlobs blobs, LedgerHead head, CancellationToken cancellationToken)
     {
         var isLarge = head.ReplayLength + (head.Snapshots.Count > 0 ? head.Snapshots[^1].Length : 0) >= LargeState;
@@ -113,7 +113,7 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
         }
         catch (CorruptReplicasException)
         {
-            // Damaged everywhere, which the deep scrub tells.
+            // The blob is damaged in all regions, which the deep scrub reports.
             return null;
         }
     }
@@ -139,9 +139,9 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
     }
 }
 
-/// <summary>What one ledger names and no region holds.</summary>
-/// <param name="Needed">What its present state needs.</param>
-/// <param name="Past">What only the way back in time needs.</param>
+/// <summary>The blobs that one ledger references and no region has.</summary>
+/// <param name="Needed">The blobs that its current state needs.</param>
+/// <param name="Past">The blobs that only its history needs.</param>
 internal sealed record LedgerLoss(IReadOnlyList<BlobKey> Needed, IReadOnlyList<BlobKey> Past)
 {
     /// <summary>Nothing is missing.</summary>

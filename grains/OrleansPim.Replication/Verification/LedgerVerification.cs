@@ -6,10 +6,10 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Replication.Verification;
 
-/// <summary>Reads a whole ledger in every region: that it exists, its head, and every segment, index and snapshot that the head leads to.</summary>
+/// <summary>Verifies a whole ledger in every region: its existence record, its head, and every segment, index and snapshot.</summary>
 /// <remarks>
-/// Walks the history from its first entry and never takes a snapshot's word for it, as an opening does. Changes nothing. Reads
-/// one blob after the other, so it runs beside a ledger that is in use; what that writes meanwhile is not looked at.
+/// Unlike an opening, it replays the whole history instead of trusting a later snapshot. Changes nothing. It reads one blob at a time, so it can run while the
+/// ledger is in use; changes made meanwhile are not verified.
 /// </remarks>
 internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindings findings, ReplicaVerification replicas)
     where TState : class, ILedgerState<TState>
@@ -18,7 +18,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
     private readonly Dictionary<long, BlobHash> _hashes = [];
     private readonly Dictionary<long, LedgerDigest?> _digests = [];
 
-    /// <summary>Hears of every entry, from the first: the state before it, and the entry.</summary>
+    /// <summary>Called for every entry in order, with the state before that entry.</summary>
     public Action<TState, Entry>? Watcher { get; init; }
 
     /// <summary>Whether the ledger is recorded to exist.</summary>
@@ -28,7 +28,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
     public LedgerHead? Head { get; private set; }
 
     /// <summary>Verifies everything that the head leads to.</summary>
-    /// <returns>What the whole history adds up to; <see langword="null"/> if it cannot be read to its end.</returns>
+    /// <returns>The state after the whole history; <see langword="null"/> if the history cannot be read to its end.</returns>
     public async Task<TState?> RunAsync(CancellationToken cancellationToken)
     {
         Exists = await replicas.ReadAsync("existence", _keys.Existence, cancellationToken) is not null;
@@ -136,7 +136,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
         return segments;
     }
 
-    // The history before it is gone, so here its word is taken.
+    // The history before this snapshot was truncated, so the snapshot has to be trusted.
     private async Task<TState> ReadAsync(SnapshotReference beginning, CancellationToken cancellationToken)
     {
         var builder = TState.NewBuilder();

@@ -7,10 +7,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Verification;
 
-/// <summary>Reads every replica of single blobs and notes what it is. Changes nothing.</summary>
+/// <summary>Reads every replica of a blob, and records the condition of each. Changes nothing.</summary>
 internal sealed class ReplicaVerification(LedgerSettings settings, VerificationFindings findings)
 {
-    /// <summary>How many blobs in a row a region may leave without an answer before it is not asked for the others.</summary>
+    /// <summary>After this many consecutive unanswered reads, a region is skipped for the remaining blobs.</summary>
     private const int MaximumUnanswered = 3;
 
     private readonly ReplicaClock _clock = new(settings.Time, settings.RegisterOptions.ReplicaTimeout);
@@ -20,14 +20,14 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
     /// <summary>Whether only the contents matter: a blob is read until one copy matches its hash, and a register's replicas are not compared.</summary>
     public bool ReadsOneCopy { get; init; }
 
-    /// <summary>The immutable blobs that were named so far.</summary>
+    /// <summary>The immutable blobs that were requested so far.</summary>
     public IReadOnlySet<BlobKey> Named => _seen;
 
-    /// <summary>Whether a blob that was named was found intact nowhere: what it would name in turn is not known.</summary>
+    /// <summary>Whether a requested blob has no intact copy. The blobs that it references are then unknown.</summary>
     public bool HasLost { get; private set; }
 
-    /// <summary>Reads all replicas of an immutable blob that something names.</summary>
-    /// <returns>The blob, proven by its name; <see langword="null"/> if no region that answered holds it so, or if it was read before.</returns>
+    /// <summary>Reads all replicas of a referenced immutable blob.</summary>
+    /// <returns>The blob, verified by its hash; <see langword="null"/> if no region returned an intact copy, or if it was read before.</returns>
     public async Task<ReadOnlyMemory<byte>?> ReadAsync(string kind, BlobKey key, BlobHash hash, CancellationToken cancellationToken)
     {
         if (!_seen.Add(key))
@@ -51,7 +51,7 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
     }
 
     /// <summary>Compares all replicas of a register with its chosen value.</summary>
-    /// <returns>The chosen value; <see langword="null"/> if there is none, or none can be told.</returns>
+    /// <returns>The chosen value; <see langword="null"/> if there is none, or it cannot be determined.</returns>
     public async Task<RegisterValue?> ReadAsync(string kind, RegisterName name, CancellationToken cancellationToken)
     {
         RegisterValue? chosen = null;
@@ -75,7 +75,7 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         {
             var answer = await ReplicaReader.ReadAsync(region, name, settings.Regions.ConfigurationId, _clock, cancellationToken);
 
-            // Where it is proven that nothing was ever written, nothing is missing.
+            // If the register was never written, an absent record is not a fault.
             if (!isNothing || answer.Kind is not (AnswerKind.Absent or AnswerKind.Blank))
                 Note(kind, region, name.Key, Judge(answer, chosen));
         }
@@ -83,7 +83,7 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         return chosen;
     }
 
-    // A writer may be at work: what is newer than the chosen value was read later.
+    // A record above the chosen version is intact: a writer may have committed since the chosen value was read.
     private static ReplicaFinding Judge(ReplicaAnswer answer, RegisterValue? chosen) => answer.Kind switch
     {
         AnswerKind.Record => answer.Record!.Accepted.Version >= (chosen?.Version ?? 0) ? ReplicaFinding.Intact : ReplicaFinding.Behind,
@@ -124,7 +124,7 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
             if (await settings.NewStore(region).ReadAsync(key, cancellationToken) is not { } blob)
                 return (region, ReplicaFinding.Missing, null);
 
-            // Not as one expression: a null beside a memory is taken for an empty array, and a damaged replica would count as a good empty one.
+            // A conditional expression would convert null to an empty memory, and a damaged replica would count as an intact empty one.
             if (BlobHash.Of(blob.Content.Span) != hash)
                 return (region, ReplicaFinding.Damaged, null);
             return (region, ReplicaFinding.Intact, blob.Content);

@@ -6,7 +6,7 @@ namespace OrleansPim.Replication.Verification;
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class VerificationFindings
 {
-    /// <summary>So many problems are told; more are only counted.</summary>
+    /// <summary>The maximum number of problems that are listed. Further ones are only counted.</summary>
     public const int MaximumProblems = 100;
 
     private readonly SortedDictionary<(string Kind, string Region, ReplicaFinding Finding), long> _replicas = [];
@@ -19,30 +19,30 @@ internal sealed class VerificationFindings
     /// <summary>How many blobs of each kind there are, and their bytes.</summary>
     public IReadOnlyDictionary<string, (long Blobs, long Bytes)> Blobs => _blobs;
 
-    /// <summary>The first problems, for people.</summary>
+    /// <summary>The descriptions of the first problems.</summary>
     public IReadOnlyList<string> Problems => _problems;
 
     /// <summary>How many problems there are.</summary>
     public long ProblemCount { get; private set; }
 
-    /// <summary>How many entries follow from each other, from the first.</summary>
+    /// <summary>The sequence up to which the hash chain is verified.</summary>
     public long Entries { get; set; }
 
-    /// <summary>One more blob.</summary>
+    /// <summary>Counts a blob.</summary>
     public void Count(string kind, long bytes)
     {
         var before = _blobs.GetValueOrDefault(kind);
         _blobs[kind] = (before.Blobs + 1, before.Bytes + bytes);
     }
 
-    /// <summary>One more replica.</summary>
+    /// <summary>Counts a replica.</summary>
     public void Count(string kind, RegionName region, ReplicaFinding finding)
     {
         var key = (kind, region.Value, finding);
         _replicas[key] = _replicas.GetValueOrDefault(key) + 1;
     }
 
-    /// <summary>Something is wrong.</summary>
+    /// <summary>Records a problem.</summary>
     public void Report(string problem)
     {
         ProblemCount++;
@@ -51,21 +51,21 @@ internal sealed class VerificationFindings
     }
 }
 
-/// <summary>What one region holds of one blob.</summary>
+/// <summary>The condition of one blob in one region.</summary>
 internal enum ReplicaFinding
 {
-    /// <summary>The blob, proven; of a register, the chosen value.</summary>
+    /// <summary>The blob matches its hash, or the record has at least the chosen version.</summary>
     Intact,
 
-    /// <summary>Nothing.</summary>
+    /// <summary>The region has no copy.</summary>
     Missing,
 
-    /// <summary>Something that its name or checksum does not prove.</summary>
+    /// <summary>The copy is unreadable, or fails verification.</summary>
     Damaged,
 
-    /// <summary>Of a register, an older value than the chosen one.</summary>
+    /// <summary>The register's record is older than the chosen value.</summary>
     Behind,
 
-    /// <summary>It did not answer, or has no vote.</summary>
+    /// <summary>The region did not answer, or has no vote.</summary>
     Unavailable,
 }

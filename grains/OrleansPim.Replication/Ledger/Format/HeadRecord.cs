@@ -2,11 +2,11 @@ using Google.Protobuf;
 
 namespace OrleansPim.Replication.Ledger.Format;
 
-/// <summary>What the generated part lacks.</summary>
+/// <summary>Adds a shallow copy to the generated protobuf class.</summary>
 internal sealed partial class HeadRecord
 {
-    /// <summary>A copy with lists of its own, whose references are those of this head: nobody changes a reference once it is in a head.</summary>
-    /// <remarks>For every commit: a whole copy makes some forty objects that are the same as before.</remarks>
+    /// <summary>Returns a copy with its own lists but shared elements. This is safe because a reference in a head is never modified.</summary>
+    /// <remarks>Every commit copies the head, and a deep copy would allocate about forty unchanged objects.</remarks>
     public HeadRecord Share()
     {
         var copy = new HeadRecord

@@ -3,23 +3,23 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Replication.Ledger.Salvage;
 
-/// <summary>Finds out how far a ledger can be proven to have come whose head is lost in every region.</summary>
+/// <summary>Finds the newest verifiable state of a ledger whose head is lost in every region.</summary>
 /// <remarks>
-/// Snapshots and segments are written only of what is committed, name their sequences, and are chained by hash, so a listing suffices to find the newest whole
-/// snapshot and what follows it. What was in the lost head alone is gone: at most a tail, which of a small ledger is everything.
+/// Snapshots and segments contain only committed entries, state their sequences, and are chained by hash. So a listing suffices to find the newest intact
+/// snapshot and the entries after it. Entries that were only in the head's tail are lost; in a small ledger, that is all of them.
 /// </remarks>
 internal static class HeadSalvage
 {
-    /// <summary>So many histories a person can choose from, those that lead furthest.</summary>
+    /// <summary>How many of the longest histories an operator can choose from.</summary>
     private const int MaximumChoices = 5;
 
     /// <summary>Finds the newest state that is left.</summary>
     /// <param name="settings">What all ledgers share.</param>
     /// <param name="id">Which ledger.</param>
-    /// <param name="name">The history that a person has chosen; <see langword="null"/> for the longest that a quorum of regions holds alike.</param>
+    /// <param name="name">The history that an operator chose; <see langword="null"/> for the longest that is identical in a quorum of regions.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The state, and after which entry; <see langword="null"/> if nothing is left.</returns>
-    /// <exception cref="CorruptReplicasException">There is no such history: a person has to choose another.</exception>
+    /// <returns>The state and its last entry; <see langword="null"/> if nothing is left.</returns>
+    /// <exception cref="CorruptReplicasException">There is no such history: an operator has to choose another.</exception>
     /// <exception cref="QuorumUnavailableException">A region cannot be listed now, or has no vote: the head may be there.</exception>
     public static async Task<(EntryChain Chain, TState State)?> FindAsync<TState>(
         LedgerSettings settings, LedgerId id, string? name, CancellationToken cancellationToken)
@@ -38,7 +38,7 @@ internal static class HeadSalvage
         return null;
     }
 
-    /// <summary>The histories that a person can choose from, the one that leads furthest first; all that a quorum holds alike are among them.</summary>
+    /// <summary>Lists the longest histories, and the longest of those that are identical in a quorum, for an operator to choose from.</summary>
     /// <inheritdoc cref="FindAsync"/>
     public static async Task<IReadOnlyList<(LeftHistory History, TState State)>> ListAsync<TState>(
         LedgerSettings settings, LedgerId id, CancellationToken cancellationToken)
@@ -62,7 +62,7 @@ internal static class HeadSalvage
         }
     }
 
-    /// <summary>A head that begins where what is left ends: its history has one entry, which changes nothing.</summary>
+    /// <summary>Creates a head at the end of the remaining history. Its own history is one entry that changes nothing.</summary>
     public static async Task<LedgerHead> WriteAsync(LedgerSettings settings, LedgerBlobs blobs, EntryChain chain, CancellationToken cancellationToken)
     {
         var draft = new EntryDraft(settings.Time.GetUtcNow(), string.Empty, settings.Ids.NextId(), default);
@@ -70,7 +70,7 @@ internal static class HeadSalvage
         return LedgerHead.After(blobs.Keys.Id, index: null, [await blobs.WriteSegmentAsync([], [entry.Bytes], entry.Chain, cancellationToken)]);
     }
 
-    // What only one region has must not come to the others by being looked at: it would be alike in a quorum the next time.
+    // Read repair is off: it would copy a blob that only one region has, and the next search would then find that blob on a quorum.
     private static LedgerBlobs NewBlobs(LedgerSettings settings, LedgerId id) =>
         new(id, new ImmutableBlobs(settings.Regions, settings.Options, settings.Time, settings.Logger) { FillsHoles = false });
 
@@ -86,7 +86,7 @@ internal static class HeadSalvage
             }
             catch (CorruptReplicasException exception) when (!exception.IsTooNew)
             {
-                // One of its chunks is lost as well: an older one.
+                // A chunk of this snapshot is lost too, so try an older snapshot.
                 left.Remove(snapshot);
                 return null;
             }

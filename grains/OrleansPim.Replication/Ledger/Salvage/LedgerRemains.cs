@@ -7,23 +7,23 @@ namespace OrleansPim.Replication.Ledger.Salvage;
 
 /// <summary>Reads what is left of a history that has lost some of its blobs in every region.</summary>
 /// <remarks>
-/// Only what every region says that it lacks, or has damaged, counts as lost: while one of them does not answer, nothing is given up. What is read is as good as
-/// in a whole history, since the head names each segment by its hash.
+/// A blob counts as lost only if it is absent or damaged in every region, so nothing is given up while a region does not answer. The remaining entries are as
+/// trustworthy as those of a complete history, since the head names each segment by its hash.
 /// </remarks>
 internal sealed class LedgerRemains(LedgerBlobs blobs, LedgerHead head)
 {
     private readonly List<LostEntries> _lost = [];
 
-    /// <summary>What was found to be lost so far, oldest first.</summary>
+    /// <summary>The gaps found so far, oldest first.</summary>
     public IReadOnlyList<LostEntries> Lost => _lost;
 
-    /// <summary>Adds up the entries above a sequence that are left, oldest first.</summary>
+    /// <summary>Aggregates the remaining entries after a sequence, oldest first.</summary>
     /// <param name="after">Where to begin: entries up to it (inclusive) are left out.</param>
-    /// <param name="seed">What it begins with.</param>
+    /// <param name="seed">The initial value.</param>
     /// <param name="next">Adds one entry.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="CorruptReplicasException">What is left contradicts itself, or is too new for this release.</exception>
-    /// <exception cref="QuorumUnavailableException">A region does not answer, which may hold what the others lack.</exception>
+    /// <exception cref="QuorumUnavailableException">A region that may have a missing blob does not answer.</exception>
     public async Task<T> AggregateAsync<T>(EntryChain after, T seed, Func<T, Entry, T> next, CancellationToken cancellationToken)
     {
         var (sum, chain) = (seed, after);
@@ -39,7 +39,7 @@ internal sealed class LedgerRemains(LedgerBlobs blobs, LedgerHead head)
         {
             foreach (var entry in entries.Select(Entry.Read).SkipWhile(entry => entry.Sequence <= chain.Sequence))
             {
-                // After a gap the first one says itself what it follows.
+                // After a gap, the chain restarts from the entry's own previous hash.
                 var follows = entry.Sequence == chain.Sequence + 1;
                 Lose(entry.Sequence);
                 chain = (follows ? chain : new EntryChain(entry.Sequence - 1, entry.PreviousHash)).Next(entry);
@@ -62,7 +62,7 @@ internal sealed class LedgerRemains(LedgerBlobs blobs, LedgerHead head)
             : [];
     }
 
-    // Without an index nobody knows which segments it named.
+    // The search ends at a lost index, because the segments that it referenced are unknown.
     private async Task<List<SegmentReference>> FindSegmentsAsync(long after, CancellationToken cancellationToken)
     {
         var found = head.Segments.Where(segment => segment.LastSequence > after).ToList();
@@ -98,7 +98,7 @@ internal sealed class LedgerRemains(LedgerBlobs blobs, LedgerHead head)
 /// <param name="Last">The last of them.</param>
 internal readonly record struct LostEntries(long First, long Last)
 {
-    /// <summary>How many they are.</summary>
+    /// <summary>The number of lost entries.</summary>
     public long Count => Last - First + 1;
 
     /// <inheritdoc/>

@@ -5,10 +5,10 @@ using OrleansPim.Replication.Ledger.Upkeep;
 
 namespace OrleansPim.Replication.Ledger.Salvage;
 
-/// <summary>Goes on with a ledger of which something is lost in every region: from the newest whole snapshot, and all entries after it that are left.</summary>
+/// <summary>Resumes a ledger that has lost blobs in every region, from the newest intact snapshot and all remaining entries after it.</summary>
 /// <remarks>
-/// Entries behind a gap are applied as well: most of them say all of what they change. One that needs what was lost is left out. The result is written as a
-/// snapshot at the head, which the next commit names: from then on every release opens the ledger without what is lost, and only the way back in time has a gap.
+/// Entries after a gap are applied too, because most are self-contained. An entry that depends on a lost one is skipped. The result is written as a snapshot
+/// that the next commit references. From then on every version opens the ledger without the lost blobs, and only the history has a gap.
 /// </remarks>
 internal static class LedgerSalvage
 {
@@ -24,11 +24,11 @@ internal static class LedgerSalvage
         where TState : class, ILedgerState<TState> =>
         OpenAsync(settings, id, newborn, history: null, cancellationToken);
 
-    /// <summary>The same from the history that a person has chosen, if the head is lost.</summary>
+    /// <summary>Opens the ledger with its remaining data, using the history that an operator chose if the head is lost.</summary>
     /// <param name="settings">What all ledgers share.</param>
     /// <param name="id">Which ledger.</param>
     /// <param name="newborn">The state to begin with where the first entries are lost and no snapshot is left.</param>
-    /// <param name="history">The name of one that <see cref="ListAsync"/> finds; <see langword="null"/> for the longest that a quorum of regions holds alike.</param>
+    /// <param name="history">A name from <see cref="ListAsync"/>; <see langword="null"/> for the longest history that is identical in a quorum.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <inheritdoc cref="OpenAsync{TState}(LedgerSettings, LedgerId, TState, CancellationToken)"/>
     public static async Task<(Ledger<TState> Ledger, SalvagedState<TState> Left)?> OpenAsync<TState>(
@@ -60,8 +60,8 @@ internal static class LedgerSalvage
         }
     }
 
-    /// <summary>Finds out what is left; changes nothing.</summary>
-    /// <returns>What is left; <see langword="null"/> if nothing is.</returns>
+    /// <summary>Computes the state that a salvage would produce; changes nothing.</summary>
+    /// <returns>The state; <see langword="null"/> if no data remains.</returns>
     /// <inheritdoc cref="OpenAsync{TState}(LedgerSettings, LedgerId, TState, CancellationToken)"/>
     public static async Task<SalvagedState<TState>?> FindAsync<TState>(
         LedgerSettings settings, LedgerId id, TState newborn, CancellationToken cancellationToken)
@@ -72,8 +72,8 @@ internal static class LedgerSalvage
         return (await FindAsync(settings, blobs, head, newborn, history: null, cancellationToken))?.Left is { } left ? left with { IsHeadUndecided = isUndecided } : null;
     }
 
-    /// <summary>What a ledger without a head can go on from, the history that leads furthest first, each with its state; nothing if there is a head.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Lists the histories from which a ledger without a head can resume, longest first, with their states. Empty if there is a head.</summary>
+    /// <exception cref="ReplicationException">The regions cannot be read now.</exception>
     public static async Task<IReadOnlyList<(LeftHistory History, TState State)>> ListAsync<TState>(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState> =>
         (await ReadHeadAsync(settings, new LedgerKeys(id), cancellationToken)).Head is null ? await HeadSalvage.ListAsync<TState>(settings, id, cancellationToken) : [];
@@ -85,7 +85,7 @@ internal static class LedgerSalvage
         return (value is null ? null : LedgerHead.Read(keys.Id, value.Payload), isUndecided);
     }
 
-    // Where all regions answer and cannot tell which head is the newest, the newest that is left may lack what was acknowledged after it.
+    // If all regions answer but the head is undecided, this takes the newest remaining head, which may lack acknowledged changes.
     private static async Task<(T? Head, bool IsUndecided)> ReadAsync<T>(Func<Task<T?>> read, Func<Task<T?>> readAfterLoss)
         where T : class
     {
@@ -168,7 +168,7 @@ internal static class LedgerSalvage
             }
             catch (CorruptReplicasException)
             {
-                // It, or one of its chunks, is lost as well: an older one.
+                // The snapshot or one of its chunks is lost too, so try an older snapshot.
             }
         }
 
@@ -177,22 +177,22 @@ internal static class LedgerSalvage
 }
 
 /// <summary>The newest state that can be proven from what is left of a ledger.</summary>
-/// <typeparam name="TState">What the entries add up to.</typeparam>
+/// <typeparam name="TState">The ledger's state.</typeparam>
 /// <param name="State">The state, at the sequence of the head.</param>
-/// <param name="Lost">The entries that it lacks since they are lost, oldest first.</param>
-/// <param name="Skipped">How many entries are there and could not be applied, since they change what only lost ones had made.</param>
+/// <param name="Lost">The ranges of lost entries, oldest first.</param>
+/// <param name="Skipped">How many remaining entries could not be applied, because they depend on lost ones.</param>
 /// <param name="LastCommon">The last entry before the first that it lacks.</param>
 internal sealed record SalvagedState<TState>(TState State, IReadOnlyList<LostEntries> Lost, long Skipped, long LastCommon)
 {
-    /// <summary>Whether the head is lost, so that nobody knows how many entries came after <see cref="LastCommon"/>.</summary>
+    /// <summary>Whether the head is lost, so that the number of entries after <see cref="LastCommon"/> is unknown.</summary>
     public bool IsHeadLost { get; init; }
 
-    /// <summary>Whether the regions cannot tell which head is the newest: this one is the newest that is left, and nobody knows what came after it.</summary>
+    /// <summary>Whether the head is undecided. The newest remaining head was used, and later changes are unknown.</summary>
     public bool IsHeadUndecided { get; init; }
 
     /// <summary>Whether no entry is lost, but the head has the digest of another state.</summary>
     public bool ContradictsHead { get; init; }
 
-    /// <summary>How many changes it lacks; <see langword="null"/> if nobody can tell.</summary>
+    /// <summary>The number of missing changes; <see langword="null"/> if it is unknown.</summary>
     public long? Missing => IsHeadLost || IsHeadUndecided ? null : Lost.Sum(run => run.Count) + Skipped;
 }

@@ -7,10 +7,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger.Salvage;
 
-/// <summary>The snapshots and segments that are left of a ledger without a head, and the histories that they make.</summary>
+/// <summary>The remaining snapshots and segments of a ledger without a head, and the histories that they form.</summary>
 /// <remarks>
-/// Entries are chained by hash, so a segment says itself what it follows. But nothing here has a seal, and whoever may write one region may put a history of his own
-/// there, or go on with the true one: what a quorum holds alike is all that can be believed without a person.
+/// Entries are chained by hash, so each segment identifies its predecessor. But these blobs have no MAC, so an attacker who can write one region can forge a
+/// history or extend the true one. Without an operator's decision, only a history that is identical in a quorum is trusted.
 /// </remarks>
 internal sealed class LeftBlobs
 {
@@ -22,7 +22,7 @@ internal sealed class LeftBlobs
 
     private LeftBlobs(LedgerKeys keys, RegionSet regions) => (_keys, _regions) = (keys, regions);
 
-    /// <summary>Reads all that any region lists.</summary>
+    /// <summary>Reads all snapshots and segments that any region lists.</summary>
     /// <exception cref="QuorumUnavailableException">A region cannot be listed now, or has no vote: the head may be there.</exception>
     public static async Task<LeftBlobs> ReadAsync(LedgerSettings settings, LedgerBlobs blobs, CancellationToken cancellationToken)
     {
@@ -44,7 +44,7 @@ internal sealed class LeftBlobs
         return left;
     }
 
-    /// <summary>The histories that end where nothing follows, the one that leads furthest first.</summary>
+    /// <summary>Finds the histories that no segment continues, longest first.</summary>
     public IReadOnlyList<LeftHistory> FindHistories()
     {
         var shared = Walk(key => _holders[key].Count >= _regions.Quorum.Size);
@@ -61,15 +61,15 @@ internal sealed class LeftBlobs
         ];
     }
 
-    /// <summary>A part of this snapshot is lost.</summary>
+    /// <summary>Excludes a snapshot that has lost a chunk.</summary>
     public void Remove(SnapshotReference snapshot) => _snapshots.Remove(snapshot);
 
     /// <summary>Reads the entries of one segment.</summary>
-    /// <returns>None if it is lost, or no segment.</returns>
+    /// <returns>No entries if the blob is lost or is not a segment.</returns>
     public static async Task<IReadOnlyList<Entry>> ReadEntriesAsync(LedgerBlobs blobs, BlobKey key, CancellationToken cancellationToken) =>
         await TryReadAsync(blobs, key, BlobKind.Segment, SegmentRecord.Parser, cancellationToken) is { } record ? [.. record.Entries.Select(Entry.Read)] : [];
 
-    // What is no snapshot is a chunk of one.
+    // Chunks have the same prefix as snapshots, and are skipped.
     private async Task AddSnapshotAsync(LedgerBlobs blobs, BlobKey key, CancellationToken cancellationToken)
     {
         if (await TryReadAsync(blobs, key, BlobKind.Snapshot, SnapshotRecord.Parser, cancellationToken) is { Sequence: > 0, LastHash.Length: BlobHash.Length } record)
@@ -87,11 +87,11 @@ internal sealed class LeftBlobs
         }
         catch (CorruptReplicasException exception) when (!exception.IsTooNew)
         {
-            // Entries that do not follow from each other are nobody's history.
+            // A segment with a broken hash chain belongs to no history.
         }
     }
 
-    // Each place that can be reached, and how. The newest snapshots go first, so that little is left to add up.
+    // Finds each reachable chain position and the step to it. The newest snapshots go first, so that few entries need replaying.
     private Dictionary<EntryChain, Step> Walk(Func<BlobKey, bool> isThere)
     {
         var reached = new Dictionary<EntryChain, Step>();
@@ -145,12 +145,12 @@ internal sealed class LeftBlobs
         }
     }
 
-    /// <summary>How a place was reached: by a snapshot, by a segment from another place, or as the very beginning.</summary>
+    /// <summary>How a position was reached: by a snapshot, by a segment from another position, or as the start of the ledger.</summary>
     private readonly record struct Step(SnapshotReference? Start, BlobKey? By, EntryChain From);
 
     /// <summary>The entries of one segment.</summary>
-    /// <param name="Key">Where it lies.</param>
-    /// <param name="Hashes">That of the entry before them, and of each.</param>
+    /// <param name="Key">The segment's key.</param>
+    /// <param name="Hashes">The hash of the preceding entry, followed by the hash of each entry.</param>
     /// <param name="End">The last of them.</param>
     private sealed record Run(BlobKey Key, BlobHash[] Hashes, EntryChain End)
     {
@@ -162,20 +162,20 @@ internal sealed class LeftBlobs
     }
 }
 
-/// <summary>One way in which a ledger without a head may have gone, as far as its snapshots and segments lead.</summary>
+/// <summary>A candidate history of a ledger without a head, assembled from its remaining snapshots and segments.</summary>
 /// <param name="End">The last entry.</param>
-/// <param name="Start">The newest snapshot that leads there; <see langword="null"/> where the first entries do.</param>
-/// <param name="Segments">What follows it, oldest first.</param>
+/// <param name="Start">The newest snapshot in this history; <see langword="null"/> if the history is replayed from the first entry.</param>
+/// <param name="Segments">The segments after the start, oldest first.</param>
 internal sealed record LeftHistory(EntryChain End, SnapshotReference? Start, IReadOnlyList<BlobKey> Segments)
 {
     private const int NameLength = 12;
 
-    /// <summary>By what a person chooses it: the same in every region, and whenever somebody looks.</summary>
+    /// <summary>The name by which an operator chooses the history. It is the same in every region and every search.</summary>
     public string Name => End.Hash.ToString()[..NameLength];
 
-    /// <summary>Whether a quorum of regions holds alike all that leads there.</summary>
+    /// <summary>Whether a quorum of regions has each snapshot and segment of this history.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>The regions that each hold all that leads there; none if it takes several together.</summary>
+    /// <summary>The regions that have the whole history; empty if it needs blobs from several regions.</summary>
     public IReadOnlyList<RegionName> Regions { get; init; } = [];
 }

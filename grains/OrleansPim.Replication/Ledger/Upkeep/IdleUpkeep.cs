@@ -43,7 +43,7 @@ internal sealed class IdleUpkeep(LedgerSettings settings, Func<bool> isDue, Func
 
     private TimeSpan TimeLeft => (settings.Options.IdleDelay / (_commitsInRow > BusyCommits || _followsBurst ? 1 : ShortDelayDivisor)) - SinceCommit;
 
-    /// <summary>Entries were committed.</summary>
+    /// <summary>Records a commit of entries, and starts the timer if upkeep is due.</summary>
     public void NoteCommit()
     {
         var isInRow = _commits++ > 0 && SinceCommit < settings.Options.IdleDelay;

@@ -3,11 +3,11 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Replication.Ledger.Upkeep;
 
-/// <summary>Moves the tail of a head into a segment. Off the commit path: what it writes means nothing until a head names it.</summary>
+/// <summary>Moves a head's tail into a segment (a fold). It runs off the commit path: its blobs have no effect until a head references them.</summary>
 internal static class SegmentFolding
 {
     /// <summary>How many segments that a snapshot covers gather in the head before an index takes them over.</summary>
-    /// <remarks>Few, since each commit writes their references again; not one by one, since each index is a blob.</remarks>
+    /// <remarks>The number is small because each commit rewrites these references, and above one because each index is a blob.</remarks>
     public const int IndexRun = 8;
 
     /// <summary>Folds the whole tail of <paramref name="head"/>, which may grow meanwhile.</summary>
@@ -19,7 +19,7 @@ internal static class SegmentFolding
     /// <inheritdoc cref="FoldAsync(LedgerBlobs, LedgerHead, CancellationToken)"/>
     public static async Task<Fold> FoldAsync(LedgerBlobs blobs, LedgerHead head, bool mergesEagerly, CancellationToken cancellationToken)
     {
-        // Only what a snapshot covers goes to an index: an opening must not need one.
+        // Only segments that a snapshot covers go to an index, so that opening a ledger never needs an index.
         var covered = head.Snapshots.Count > 0 ? head.Snapshots[^1].Sequence : 0;
         var indexed = head.Segments.TakeWhile(segment => segment.LastSequence <= covered).ToArray();
         var fresh = head.Segments.Skip(indexed.Length).ToArray();
@@ -44,7 +44,7 @@ internal static class SegmentFolding
     }
 }
 
-/// <summary>What the next head says once entries were moved out of the tail; every blob it names is on a quorum.</summary>
+/// <summary>The result of a fold, to be applied to the next head. Every blob that it references is on a quorum.</summary>
 /// <param name="Segment">The segment that ends with the newest moved entry.</param>
 /// <param name="MergedSegments">How many of the newest segments it takes the place of.</param>
 /// <param name="Index">Names segments that the head drops; <see langword="null"/> if it drops none.</param>
@@ -54,9 +54,9 @@ internal sealed record Fold(SegmentReference Segment, int MergedSegments, Segmen
 /// <summary>Decides which of the newest segments are merged with a run of entries that leaves the tail. Pure.</summary>
 /// <remarks>
 /// Size-tiered, as log-structured merge trees do it (O'Neil et al., "The Log-Structured Merge-Tree", 1996): a segment is merged
-/// once enough of its size have gathered, so an entry is rewritten O(log n) times and O(log n) small segments remain. Only what no
-/// snapshot covers is merged, and small segments gather for longer than it takes to the next snapshot of a small state: of most
-/// busy subscribers no entry is ever rewritten, which is what bounds the commits of a busy node (the disk).
+/// once enough of its size have gathered, so an entry is rewritten O(log n) times and O(log n) small segments remain. Only segments that no snapshot covers are
+/// merged, and a small state gets its next snapshot before enough small segments have gathered. So most busy subscribers never have an entry rewritten. That
+/// matters because the disk limits a busy node's commit rate.
 /// </remarks>
 internal static class SegmentMerge
 {

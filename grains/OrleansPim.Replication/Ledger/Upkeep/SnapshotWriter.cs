@@ -5,7 +5,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger.Upkeep;
 
-/// <summary>Writes the whole state at a sequence. Off the commit path, in slices: the state is immutable, so nobody has to wait.</summary>
+/// <summary>Writes a snapshot of a ledger's state. It runs off the commit path, in slices; the state is immutable, so commits need not wait.</summary>
 internal sealed class SnapshotWriter
 {
     /// <summary>Records beyond this many bytes go to chunks of about this length.</summary>
@@ -25,7 +25,7 @@ internal sealed class SnapshotWriter
     private SnapshotWriter(bool isPacked, Func<byte[], byte[]> compress, Func<BlobHash, byte[], CancellationToken, Task> writeAsync) =>
         (_isPacked, _compress, _writeAsync) = (isPacked, compress, writeAsync);
 
-    /// <summary>Writes <paramref name="state"/>, which the entries up to <paramref name="chain"/> add up to, and reads it back.</summary>
+    /// <summary>Writes <paramref name="state"/>, which includes the entries up to <paramref name="chain"/>, and reads it back.</summary>
     /// <exception cref="Errors.ReplicationException">Nothing changed; try again.</exception>
     public static async Task<WrittenSnapshot> WriteAsync<TState>(
         LedgerBlobs blobs, TState state, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
@@ -88,7 +88,7 @@ internal sealed class SnapshotWriter
     {
         var snapshot = new SnapshotRecord { Sequence = chain.Sequence, LastHash = chain.Hash.ToByteString() };
 
-        // What fits into one blob needs no chunk.
+        // Records that fit into the snapshot's own blob need no chunk.
         if (_immediate.Names.Count == 0)
             snapshot.Records.AddRange(_immediate.Open.Records);
         else
@@ -143,6 +143,6 @@ internal sealed class SnapshotWriter
 }
 
 /// <summary>A snapshot that the next head may name.</summary>
-/// <param name="Reference">What the head says of it.</param>
-/// <param name="Blobs">It and its chunks.</param>
+/// <param name="Reference">The reference for the head.</param>
+/// <param name="Blobs">The keys of the snapshot and its chunks.</param>
 internal sealed record WrittenSnapshot(SnapshotReference Reference, IReadOnlyList<BlobKey> Blobs);

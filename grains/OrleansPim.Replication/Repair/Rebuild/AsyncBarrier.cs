@@ -1,15 +1,15 @@
 namespace OrleansPim.Replication.Repair.Rebuild;
 
-/// <summary>Lets some that go the same way wait for one another at one point of it, so that they share what comes next.</summary>
-/// <param name="members">How many; each of them joins, and leaves whatever happens.</param>
-/// <remarks>Thread-safe. Ends as soon as each of them has arrived or left, so nobody waits longer than the slowest takes for its own part of the way.</remarks>
+/// <summary>Lets concurrent operations wait for each other at one point, so that their next requests can be batched.</summary>
+/// <param name="members">The number of operations. Each must join, and must leave even if it fails.</param>
+/// <remarks>Thread-safe. The barrier opens when every member has arrived or left, so no member waits longer than the slowest takes.</remarks>
 internal sealed class AsyncBarrier(int members)
 {
-    // What they do next begins here, one right after the other: sent at once, it is in the store together.
+    // Continuations run synchronously, one right after the other, so that their requests reach the store together.
     private readonly TaskCompletionSource _complete = new();
     private int _awaited = members;
 
-    /// <summary>One of them sets out.</summary>
+    /// <summary>Creates the handle of one member.</summary>
     public Member Join() => new(this);
 
     private void Arrive()
@@ -18,19 +18,19 @@ internal sealed class AsyncBarrier(int members)
             _complete.SetResult();
     }
 
-    /// <summary>One of them. For one caller at a time.</summary>
+    /// <summary>One member's handle. Not thread-safe.</summary>
     internal sealed class Member(AsyncBarrier barrier)
     {
         private bool _hasArrived;
 
-        /// <summary>Waits for the others; who comes by again does not.</summary>
+        /// <summary>Waits for the other members. Once the barrier is open, it returns at once.</summary>
         public Task ArriveAsync()
         {
             Leave();
             return barrier._complete.Task;
         }
 
-        /// <summary>Has nobody wait for it any more.</summary>
+        /// <summary>Stops the other members from waiting for this one. Idempotent.</summary>
         public void Leave()
         {
             if (_hasArrived)

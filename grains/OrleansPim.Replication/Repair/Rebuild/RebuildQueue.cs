@@ -35,13 +35,13 @@ internal sealed class RebuildQueue(
     public RebuildProgress? ProgressOf(Region region) =>
         _jobs.TryGetValue(region, out var job) && (!job.Task.IsCompleted || IsCopyDue(region)) ? job.Rebuild.Progress : null;
 
-    /// <summary>Why the last rebuild of a region broke off, to be put behind another sentence; <see langword="null"/> if it did not.</summary>
+    /// <summary>Why a region's last rebuild was interrupted, as text to append to a sentence; <see langword="null"/> if it was not.</summary>
     public string? FailureOf(Region region) =>
         _brokeOff.TryGetValue(region, out var failure) ? $" {Interrupted} {failure.Reason}" : null;
 
     /// <summary>Starts the work that is due and not running; only while a quorum votes.</summary>
-    /// <param name="findings">From the last look.</param>
-    /// <param name="byItself">Whether a rebuild needs no order.</param>
+    /// <param name="findings">The findings of the last inspection.</param>
+    /// <param name="byItself">Whether a rebuild may start without an operator's request.</param>
     /// <param name="cancellationToken">Stops the work; a later start continues it.</param>
     public void Start(IReadOnlyList<MarkerFinding> findings, bool byItself, CancellationToken cancellationToken)
     {
@@ -68,7 +68,7 @@ internal sealed class RebuildQueue(
     {
         for (var step = 1; step <= findings.Count; step++)
         {
-            // From the one after the last: a store that cannot be made again now would otherwise keep the others from it for ever.
+            // Round robin: a store that cannot be recreated now would otherwise block the other rebuilds forever.
             var index = (_lastRebuilt + step) % findings.Count;
             var region = regions.Regions[index];
             if (!region.Standing.IsQuarantined
@@ -79,7 +79,7 @@ internal sealed class RebuildQueue(
                 continue;
             _lastRebuilt = index;
 
-            // From here on it is what the others make of it.
+            // The rebuild overwrites the store, so its suspension becomes an ordinary quarantine.
             if (region.Standing is { IsWithheld: true } withheld)
                 region.Judge(withheld with { IsWithheld = false });
             var rebuild = NewRebuild(region);
@@ -128,7 +128,7 @@ internal sealed class RebuildQueue(
         RepairLog.RebuildBrokeOff(context.Logger, region.Name, reason);
     }
 
-    // An order is known only to the process that got it. The other silos learn of its passes from the shared progress. That process reports the failures.
+    // Only the process that got an operator's request knows it, and reports failures. Other silos learn of its passes from the shared progress.
     private async Task HelpAsync(ClusterConfiguration configuration, CancellationToken cancellationToken)
     {
         var failure = await TryAsync(async () =>

@@ -1,25 +1,25 @@
 namespace OrleansPim.Replication.Repair.Rebuild;
 
-/// <summary>How hard a rebuild presses on the stores: no harder than it has to for the rate that is promised.</summary>
+/// <summary>Adapts a rebuild's share of the stores' time, so that it takes no more than its target rate needs.</summary>
 /// <param name="time">The clock.</param>
 /// <remarks>
-/// Until a region is whole again, one more loss ends its subscribers' service, so a rebuild may not take as long as it likes; beyond that, commits come first.
-/// How much a store can do besides commits is not known beforehand and changes by the minute, so what the last blobs took decides about the next ones. One caller at a time.
+/// Until the region is rebuilt, one more loss stops the service, so a rebuild must keep a minimum rate. Above that rate, commits have priority. A store's spare
+/// capacity is unknown and varies, so the duration of the last batch sets the share for the next. Not thread-safe.
 /// </remarks>
 internal sealed class RebuildUrgency(TimeProvider time)
 {
-    /// <summary>Blobs a second that a rebuild is to put back: of a thousand small subscribers two thousand, and half as many again for the listings before and after it.</summary>
+    /// <summary>The target rate: 2,000 blobs a second for 1,000 small subscribers, plus half as much for the listings before and after.</summary>
     public const int BlobsPerSecond = 3_000;
 
     private const double Step = 0.1;
 
     private long _lastAt = time.GetTimestamp();
 
-    /// <summary>From 0, where commits have all the time that they need, to 1, where the rebuild has.</summary>
+    /// <summary>The rebuild's priority, from 0 (commits get all the time that they need) to 1 (the rebuild does).</summary>
     public double Share { get; private set; } = 0.5;
 
-    /// <summary>Some were put back, with all that goes with it.</summary>
-    /// <param name="blobs">How many since the last time.</param>
+    /// <summary>Adjusts the share after a batch has been completed.</summary>
+    /// <param name="blobs">The number of blobs since the last call.</param>
     public void Learn(int blobs)
     {
         var took = time.GetElapsedTime(_lastAt);

@@ -8,12 +8,12 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>What the parts of one comparison share: which stores still take part in it, what became of their blobs, and its pace.</summary>
-/// <param name="voters">Those that took part when it began.</param>
+/// <summary>The shared state of one comparison: the stores that still take part, the outcomes for their blobs, and the pace.</summary>
+/// <param name="voters">The stores that took part at the start.</param>
 /// <param name="context">The clock.</param>
 internal sealed class ComparedStores(IReadOnlyList<Region> voters, RepairContext context)
 {
-    /// <summary>How many keys are looked at in one go; between two goes others have their turn.</summary>
+    /// <summary>How many keys are processed concurrently. A pause between batches lets other work run.</summary>
     private const int BatchSize = 16;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
@@ -23,13 +23,13 @@ internal sealed class ComparedStores(IReadOnlyList<Region> voters, RepairContext
     private readonly ConcurrentDictionary<Region, BlobSample> _strays = [];
     private readonly ConcurrentDictionary<Region, BlobSample> _undecided = [];
 
-    /// <summary>Those that have not failed so far, whenever they are gone through.</summary>
+    /// <summary>The stores that have not failed so far, evaluated at each enumeration.</summary>
     public IEnumerable<Region> Answering => voters.Where(region => !_leftOut.ContainsKey(region));
 
-    /// <summary>Whether a store answered to the end and lacks nothing that it was found to lack.</summary>
+    /// <summary>Whether a store answered to the end, and no repair in it failed.</summary>
     public bool HasCompleted(Region region) => !_incomplete.ContainsKey(region);
 
-    /// <summary>Asks a store nothing more, since it failed: one that is sick must not keep the others from being compared.</summary>
+    /// <summary>Excludes a failed store, so that it does not block the comparison of the others.</summary>
     public void LeaveOut(Region region, string reason)
     {
         _incomplete[region] = true;
@@ -69,30 +69,30 @@ internal sealed class ComparedStores(IReadOnlyList<Region> voters, RepairContext
         }
         catch (CorruptReplicasException exception) when (!exception.MayBeIntact)
         {
-            // Nobody can complete it, so it makes no comparison due. Whoever names it is told that it is lost.
+            // No region has an intact copy, so another comparison would not help. Readers of the blob get an error that it is lost.
             RepairLog.NotCompleted(context.Logger, key, exception.Message);
         }
         catch (ReplicationException exception)
         {
-            // One blob that cannot be completed now must not keep the others from it.
+            // One blob that cannot be copied now must not block the others.
             Count(region, key, isCompleted: false);
             RepairLog.NotCompleted(context.Logger, key, exception.Message);
         }
     }
 
-    /// <summary>What lies in a store under the name of a register or of a blob, is none, and is nowhere else.</summary>
+    /// <summary>The blobs in a store that have a known kind of name, but are invalid and exist in no other store.</summary>
     public BlobSample StraysIn(Region region) => _strays.GetValueOrDefault(region, BlobSample.None);
 
-    /// <summary>The registers that a store lacks, and of which the others together cannot tell what was chosen.</summary>
+    /// <summary>The registers that a store lacks, and whose chosen value the other stores cannot determine.</summary>
     public BlobSample UndecidedIn(Region region) => _undecided.GetValueOrDefault(region, BlobSample.None);
 
-    /// <summary>A store holds damage where no store holds anything else: there is nothing to repair it from, and nothing that it lacks.</summary>
+    /// <summary>Records an invalid blob of which no store has a valid copy. It cannot be repaired, and does not make the store incomplete.</summary>
     public void NoteStray(Region region, BlobKey key) => Note(_strays, region, key);
 
-    /// <summary>A store lacks a record that cannot be brought to it before somebody decides what it is.</summary>
+    /// <summary>Records that a store lacks a record which cannot be repaired until its register is decided.</summary>
     public void NoteUndecided(Region region, BlobKey key) => Note(_undecided, region, key);
 
-    /// <summary>Does something for each of many keys, a few at a time.</summary>
+    /// <summary>Runs an operation for each key, in paced batches.</summary>
     public async Task ForEachAsync(IEnumerable<BlobKey> keys, Func<BlobKey, Task> work, CancellationToken cancellationToken)
     {
         foreach (var batch in keys.Chunk(BatchSize))

@@ -12,8 +12,8 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 
 /// <summary>Checks the ledgers of a key range at an even pace, and remembers those that reference blobs that no region has.</summary>
 /// <remarks>
-/// What was deleted in every region (by a lifecycle rule, a retention job, a stranger) no comparison of regions shows. One call at a time; <see cref="Found"/>
-/// and the like from any thread.
+/// Comparing regions cannot reveal a blob that was deleted in all of them, for example by a lifecycle rule, a retention job or an attacker. One call at a time;
+/// results such as <see cref="Found"/> may be read from any thread.
 /// </remarks>
 /// <param name="regions">All regions.</param>
 /// <param name="context">The clock and the limits.</param>
@@ -22,13 +22,13 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 internal sealed class LossSearch(
     RegionSet regions, RepairContext context, Func<LedgerId, CancellationToken, Task<LedgerLoss>> find, QuickLossCheck? check = null)
 {
-    /// <summary>How many ledgers a second are looked at: two million in a day.</summary>
+    /// <summary>The number of ledgers checked per second: two million in a day.</summary>
     public const int Rate = 25;
 
-    /// <summary>How many ledgers are looked at together.</summary>
+    /// <summary>The number of ledgers checked concurrently.</summary>
     public const int Lanes = 4;
 
-    /// <summary>So many ledgers are remembered by name; more are only counted.</summary>
+    /// <summary>The maximum number of ledgers with a loss that are remembered. Further ones are only logged.</summary>
     public const int MaximumFound = 10_000;
 
     /// <summary>How many ledgers are listed together.</summary>
@@ -47,13 +47,13 @@ internal sealed class LossSearch(
     private int _unknown;
     private long _done;
 
-    /// <summary>The ledgers that lack something everywhere, by id.</summary>
+    /// <summary>The ledgers that reference blobs that no region has, by id.</summary>
     public IReadOnlyDictionary<LedgerId, LedgerLoss> Found => _found;
 
-    /// <summary>How many of them lack what their present state needs.</summary>
+    /// <summary>The number of found ledgers that lack a blob which their current state needs.</summary>
     public int Incomplete => _found.Count(ledger => ledger.Value.Needed.Count > 0);
 
-    /// <summary>How many ledgers were looked at in this cycle.</summary>
+    /// <summary>The number of ledgers checked in this cycle.</summary>
     public long Done => Interlocked.Read(ref _done);
 
     /// <summary>Whether the range has been searched to its end.</summary>
@@ -104,8 +104,8 @@ internal sealed class LossSearch(
         }
     }
 
-    /// <summary>Goes over all of them at once, from the beginning.</summary>
-    /// <returns>Whether each could be looked at, and lacks nothing that it needs.</returns>
+    /// <summary>Checks all ledgers from the beginning, without pacing.</summary>
+    /// <returns>Whether every ledger could be checked, and has all blobs that its current state needs.</returns>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         Begin(KeyRange.Everything);
@@ -152,7 +152,7 @@ internal sealed class LossSearch(
         }
         catch (ReplicationException exception)
         {
-            // What was found before stays true until it is known better.
+            // An earlier finding stays until a check succeeds.
             RepairLog.NotSearched(context.Logger, id, exception.Message);
             return false;
         }
@@ -173,7 +173,7 @@ internal sealed class LossSearch(
             (_found[id], _verdicts[id]) = (loss, true);
     }
 
-    // Over whole pages, too, in which somebody left nothing but strays.
+    // Skips pages that contain only unknown blobs.
     private async Task<bool> ListAsync(CancellationToken cancellationToken)
     {
         while (_next.Count == 0 && !_isOver)
@@ -185,7 +185,7 @@ internal sealed class LossSearch(
         return _next.Count > 0;
     }
 
-    // Any region that votes will do: what only some of them have is completed by the comparison, and looked at the next time.
+    // Any voting region will do: the comparison copies the records that it lacks, and the next cycle checks their ledgers.
     private async Task<bool> ListPageAsync(CancellationToken cancellationToken)
     {
         foreach (var region in ReadOrder.Of(regions, context.Time).Where(region => region.Standing.HasVote))

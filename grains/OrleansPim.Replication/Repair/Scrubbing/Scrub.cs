@@ -7,19 +7,19 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>One comparison of a key range of the voting stores, which completes what lies on a quorum only.</summary>
+/// <summary>One comparison of a key range across the voting stores. It copies data to the stores that lack it.</summary>
 /// <remarks>
-/// A process that is killed, or a store that takes no writes for a while, leaves blobs on a quorum and not everywhere: nothing is
-/// lost, but one more loss would be one too many. The keys are gone over a stretch at a time. Immutable blobs are copied after they were
-/// verified against their name; registers are the <see cref="LaggardSearch"/>'s. A store that fails in the middle is left out from there on, and
-/// the others are compared to the end: it lacks nothing that is known of, and is not complete either.
+/// A killed process, or a store that briefly accepts no writes, leaves blobs on a quorum but not in every region. Nothing is lost, but one more loss would be
+/// too many. Keys are processed one stretch at a time. Immutable blobs are verified against their hash and copied; <see cref="LaggardSearch"/> handles
+/// registers. A store that fails is excluded from then on, and the others are compared to the end. That store counts as incomplete, even if no blob is known to
+/// be missing there.
 /// </remarks>
 /// <param name="regions">All regions.</param>
-/// <param name="voters">Those to compare: they answer and have a vote.</param>
+/// <param name="voters">The stores to compare: they answer and have a vote.</param>
 /// <param name="context">The clock and the limits.</param>
 internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, RepairContext context)
 {
-    /// <summary>The lines of a page where most registers are skipped, so that the listings are the main cost.</summary>
+    /// <summary>The page size when most registers are skipped, so that the listings are the main cost.</summary>
     public const int LongPage = 4 * KeyWalk.Length;
 
     private readonly ComparedStores _stores = new(voters, context);
@@ -42,20 +42,20 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     /// <summary>The unknown blobs and undecided registers of each store that responded to the end.</summary>
     public Dictionary<Region, (BlobSample Strays, BlobSample Undecided)> Findings { get; } = [];
 
-    /// <summary>How many blobs there are in the store that holds most, of those that were listed.</summary>
+    /// <summary>The highest number of blobs listed in any one store.</summary>
     public long Blobs => _held.Values.Max();
 
     /// <summary>How many registers were listed.</summary>
     public long Registers { get; private set; }
 
-    /// <summary>Whether one region was compared to the end, and nothing is missing in it any more that was missing.</summary>
+    /// <summary>Whether a region was compared to the end, and no repair in it failed.</summary>
     public bool HasCompleted(Region region) => _stores.HasCompleted(region);
 
-    /// <summary>A register that is left in one region alone and cannot be decided; <see langword="null"/> if that region has no such.</summary>
+    /// <summary>Finds an undecided register whose only record is in this region; <see langword="null"/> if there is none.</summary>
     public BlobKey? FindLastCopy(Region region) => _lastCopies.TryGetValue(region, out var key) ? key : null;
 
-    /// <summary>Compares and completes.</summary>
-    /// <param name="cancellationToken">Stops it; what was completed stays.</param>
+    /// <summary>Compares the stores, and repairs the differences.</summary>
+    /// <param name="cancellationToken">Cancels the comparison; finished repairs remain.</param>
     /// <returns>How many blobs were missing or old somewhere.</returns>
     /// <exception cref="QuorumUnavailableException">Fewer stores than a quorum answered to the end: compare again when they do.</exception>
     public async Task<long> RunAsync(CancellationToken cancellationToken)

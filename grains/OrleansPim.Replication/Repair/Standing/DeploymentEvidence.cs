@@ -6,26 +6,26 @@ using OrleansPim.Replication.Repair.Witness;
 namespace OrleansPim.Replication.Repair.Standing;
 
 /// <summary>What the stores show of a deployment to a process that does not know its configuration, or its latest voters, yet.</summary>
-/// <param name="Shown">For each store that shows anything, which regions it says that there are.</param>
+/// <param name="Shown">The region list found in each store that has one.</param>
 /// <remarks>
 /// The configuration is a register itself, and is read and written by a quorum of the regions of the settings. With fewer regions than there are that
-/// quorum is too small: it may miss the newest value, and bring back an older one under a higher ballot. The number of regions never
-/// changes under one configuration id, so whatever a store shows of that id, however old, tells whether this process may ask at all.
+/// quorum is too small: it may miss the newest value, and revive an older one under a higher ballot. The number of regions never changes under one
+/// configuration id, so any record of that id, however old, shows whether this process may use the register.
 /// </remarks>
 internal sealed record DeploymentEvidence(IReadOnlyList<IReadOnlyCollection<RegionName>> Shown)
 {
-    /// <summary>Nothing was seen.</summary>
+    /// <summary>No evidence.</summary>
     public static DeploymentEvidence None { get; } = new([]);
 
     /// <summary>The newest configuration in any store whose id a marker confirms; <see langword="null"/> if the number of regions has never changed.</summary>
     /// <remarks>It may be unchosen or outdated, but its ids and voters are true (<see cref="RegionResize.IdAfter"/>).</remarks>
     public ClusterConfiguration? Marked { get; init; }
 
-    /// <summary>Looks into every store by itself; nothing is decided, and nothing written.</summary>
+    /// <summary>Reads each store separately, without deciding or writing anything.</summary>
     /// <param name="voters">The regions.</param>
-    /// <param name="findings">What was found in them, in the same order.</param>
-    /// <param name="deployment">The deployment that is theirs; <see langword="null"/> if no marker says.</param>
-    /// <param name="clock">Measures how long they may take.</param>
+    /// <param name="findings">Their marker findings, in the same order.</param>
+    /// <param name="deployment">The id of their deployment; <see langword="null"/> if no marker has one.</param>
+    /// <param name="clock">Provides the timeout.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public static async Task<DeploymentEvidence> GatherAsync(
         RegionSet voters, IReadOnlyList<MarkerFinding> findings, Guid? deployment, ReplicaClock clock, CancellationToken cancellationToken)
@@ -47,8 +47,8 @@ internal sealed record DeploymentEvidence(IReadOnlyList<IReadOnlyCollection<Regi
         ? new ClusterConfiguration(Guid.Empty, ClusterConfiguration.FirstId, names.ToDictionary(name => name, _ => default(StoreIncarnation)))
         : null;
 
-    /// <summary>The regions that the deployment has, if they are not as many as a process asks; <see langword="null"/> if nothing says so.</summary>
-    /// <remarks>What a single store says against a quorum of others is of that store alone.</remarks>
+    /// <summary>Returns the deployment's regions if their number differs from this process's; <see langword="null"/> without such evidence.</summary>
+    /// <remarks>A single store that contradicts a quorum of others is ignored.</remarks>
     public IReadOnlyCollection<RegionName>? FindOthers(Quorum quorum) =>
         Shown.Count(regions => regions.Count == quorum.Replicas) >= quorum.Size ? null : Shown.FirstOrDefault(regions => regions.Count != quorum.Replicas);
 
@@ -79,7 +79,7 @@ internal sealed record DeploymentEvidence(IReadOnlyList<IReadOnlyCollection<Regi
         }
         catch (CorruptReplicasException)
         {
-            // Whoever reads the register says what is wrong with it.
+            // The normal read of the register reports this damage.
             return null;
         }
     }

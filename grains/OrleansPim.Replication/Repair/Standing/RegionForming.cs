@@ -7,7 +7,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
-/// <summary>Makes the stores of a new deployment, marks them and writes the first configuration.</summary>
+/// <summary>Initializes (forms) a deployment: creates its stores, and writes their markers and the first configuration.</summary>
 internal sealed class RegionForming(RegionSet regions, ConfigurationRegister configuration, RepairContext context)
 {
     /// <summary>Whether the deployment is encrypted from its first blob. One that is not sealed is encrypted as soon as it is.</summary>
@@ -17,13 +17,13 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
     public bool IsAfterTotalLoss { get; init; }
 
     /// <inheritdoc cref="RegionSupervisor.FormAsync(CancellationToken)"/>
-    /// <param name="restored">The deployment that comes back into new stores; <see langword="null"/> for one that never was.</param>
-    /// <param name="recovery">What is under way from the first moment on; <see langword="null"/> if nothing is.</param>
+    /// <param name="restored">The deployment that is being restored into new stores; <see langword="null"/> for a new one.</param>
+    /// <param name="recovery">The recovery with which the deployment starts; <see langword="null"/> for none.</param>
     /// <param name="isFinalized">Whether the deployment writes the newest format from the start.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task RunAsync(Guid? restored, ClusterRecovery? recovery, bool isFinalized, CancellationToken cancellationToken)
     {
-        // A deployment that any store knows was formed: what is missing then was lost, and is restored or rebuilt, never made anew here.
+        // If any store knows the deployment, it exists. Missing stores were then lost, and must be restored or rebuilt, never initialized here.
         var findings = await configuration.LookAsync(cancellationToken);
         var deployments = findings.Where(finding => finding.Marker is not null).Select(finding => finding.Marker!.Deployment).Distinct().ToList();
         if (deployments.Count > 1)
@@ -38,7 +38,7 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         findings = await configuration.LookAsync(cancellationToken);
         var deployment = deployments.Count == 1 ? deployments[0] : restored ?? context.Ids.NextId();
 
-        // What is made now by a process with a key is sealed from its first record on; what was begun without goes on without.
+        // A process with a key requires MACs from the first record on. An initialization that began without MACs continues without them.
         if (findings.All(finding => finding.State == MarkerState.Absent) && regions.Seals.KeyIds.Count > 0)
             regions.Seals.Raise(SealStage.Demanded);
         if (Encrypts && regions.Seals.KeyIds.Count == 0)
@@ -48,7 +48,7 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
 
         var marked = await configuration.LookAsync(cancellationToken);
 
-        // Silos noted down how far the regions had come that are gone. Nobody knows that here, but versions are far fewer than seconds.
+        // Silos may remember the version of the lost regions. It is unknown here, but far lower than the Unix time in seconds.
         var version = recovery?.Since.ToUnixTimeSeconds() ?? 0;
         await configuration.ChangeAsync(
             before => before ?? Encrypt(Describe(deployment, marked), isNew: restored is null) with

@@ -4,7 +4,7 @@ using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
-/// <summary>Gives and takes votes by what the markers and the configuration say together (rule V3).</summary>
+/// <summary>Grants and removes the votes of regions by comparing their markers with the configuration (rule V3).</summary>
 internal sealed class RegionJudge(ConfigurationRegister configurationRegister, RegionOrders orders, RepairContext context)
 {
     /// <summary>Why a region that the configuration does not list has no vote.</summary>
@@ -13,7 +13,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
 
     private const string Spare = "The number of regions is changing, and this region is waiting to join or has left.";
 
-    /// <summary>Judges one region by a look that is younger than the configuration.</summary>
+    /// <summary>Sets one region's standing. The marker must have been read after the configuration.</summary>
     public void Judge(Region region, MarkerFinding finding, ClusterConfiguration configuration)
     {
         if (!configuration.MayVote(region.Name))
@@ -35,7 +35,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
 
         if (finding.State == MarkerState.Unavailable || !finding.IsProven)
         {
-            // Nothing is known of it now, or not enough. What it was judged before still holds; an incarnation that was replaced meanwhile does not.
+            // The store cannot be verified now. It keeps its standing, unless its vote was suspended or its incarnation replaced meanwhile.
             if (seen.HasVote && seen.Incarnation == incarnation && configuration.Withholds(region.Name))
                 Withhold(region, seen, incarnation);
             else if (seen.Incarnation != incarnation)
@@ -53,14 +53,14 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
                 return;
             }
 
-            // An order that came after this configuration was read holds.
+            // A suspension that is newer than this configuration stays in force.
             if (seen.IsWithheld && !ReferenceEquals(configuration, configurationRegister.Known))
                 return;
             if (isSpare)
                 region.TryJudge(seen, new RegionStanding(false, false, incarnation, Spare));
             else if ((!seen.HasVote || seen.Incarnation != incarnation) && region.TryJudge(seen, RegionStanding.Voting(incarnation)))
             {
-                // Another process may have rebuilt it: what was ordered here must not keep it from being rebuilt after its next loss.
+                // Another process may have rebuilt the region. Stale requests in this process must not block its next rebuild.
                 orders.Forget(region.Name);
                 RepairLog.Votes(context.Logger, region.Name);
             }
@@ -76,7 +76,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
 
     private static bool HasForgotten(RegionStanding seen, StoreIncarnation incarnation) => seen is { IsQuarantined: true, IsWithheld: false } && seen.Incarnation == incarnation;
 
-    // Only an ordered rebuild continues. Any other was due to an earlier finding, which may have been of another store in this place.
+    // Only a rebuild that an operator requested continues. Any other was due to an earlier finding, possibly of another store at this address.
     private void ExcludeUnderUnknownKey(Region region, RegionStanding seen, ClusterConfiguration configuration, UnknownKey key)
     {
         if (!(HasForgotten(seen, configuration.Incarnations[region.Name]) && configuration.Withholds(region.Name)))
@@ -89,7 +89,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
             RepairLog.Quarantined(context.Logger, region.Name, region.Standing.Reason);
     }
 
-    // The store may be intact, so this is no quarantine: only an operator's order lets a rebuild overwrite it.
+    // The store may be intact, so it is not quarantined: only an operator's request lets a rebuild overwrite it.
     private void Exclude(Region region, RegionStanding seen, ClusterConfiguration configuration, string reason)
     {
         var incarnation = configuration.Incarnations[region.Name];
@@ -111,7 +111,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         }
     }
 
-    // Its incarnation is left as it is: leaders go on without it. No quarantine, for there is nothing to rebuild.
+    // The incarnation stays unchanged, and leaders continue without the region. It is not quarantined, because there is nothing to rebuild.
     private static void Dismiss(Region region, ClusterConfiguration configuration)
     {
         var seen = region.Standing;

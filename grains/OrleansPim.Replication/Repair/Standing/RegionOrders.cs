@@ -2,8 +2,8 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
-/// <summary>What operators have asked of quarantined regions; it outranks what the supervisor would do by itself.</summary>
-/// <remarks>Thread-safe. Of this process, and for as long as it lives: whoever starts anew rebuilds by itself, which is always safe.</remarks>
+/// <summary>Operators' requests (orders) for quarantined regions. They override the supervisor's automatic behaviour.</summary>
+/// <remarks>Thread-safe. Requests are kept only in this process's memory. After a restart the automatic rebuild applies, which is always safe.</remarks>
 internal sealed class RegionOrders
 {
     private readonly Lock _gate = new();
@@ -11,7 +11,7 @@ internal sealed class RegionOrders
     private readonly Dictionary<RegionName, bool> _rebuilds = [];
     private readonly HashSet<RegionName> _verified = [];
 
-    /// <summary>The region is to be rebuilt, and to get its vote or not.</summary>
+    /// <summary>Requests a rebuild, with or without admitting the region to vote afterwards.</summary>
     public void Rebuild(RegionName region, bool admits)
     {
         lock (_gate)
@@ -23,7 +23,7 @@ internal sealed class RegionOrders
 
     /// <summary>Whether a quarantined region may be rebuilt now.</summary>
     /// <param name="region">Which region.</param>
-    /// <param name="byItself">Whether that needs no order.</param>
+    /// <param name="byItself">Whether a rebuild may start without an operator's request.</param>
     public bool MayRebuild(RegionName region, bool byItself)
     {
         lock (_gate)
@@ -37,7 +37,7 @@ internal sealed class RegionOrders
             return !_rebuilds.TryGetValue(region, out var admits) || admits;
     }
 
-    /// <summary>A rebuild that was not to admit the region has verified everything in it.</summary>
+    /// <summary>Records that a rebuild without admission has verified the whole region.</summary>
     public void Verify(RegionName region)
     {
         lock (_gate)
@@ -55,7 +55,7 @@ internal sealed class RegionOrders
             return _verified.Contains(region);
     }
 
-    /// <summary>The region votes again: nothing that was ordered matters any more.</summary>
+    /// <summary>Clears all requests for a region, once it votes again.</summary>
     public void Forget(RegionName region)
     {
         lock (_gate)

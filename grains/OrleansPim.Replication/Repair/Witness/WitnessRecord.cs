@@ -9,17 +9,17 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Witness;
 
-/// <summary>What one store holds as a witness: its own counter, and how far the others were seen.</summary>
+/// <summary>A store's record for rollback detection: its own counter, and the high-water marks of the other stores.</summary>
 /// <param name="Deployment">As in the store's marker.</param>
-/// <param name="Region">Whose counter it is.</param>
+/// <param name="Region">The region that owns the counter.</param>
 /// <param name="Incarnation">The incarnation in which it was counted.</param>
-/// <param name="Counter">From 1.</param>
+/// <param name="Counter">The counter, starting at 1.</param>
 /// <param name="Version">The <see cref="ClusterConfiguration.Version"/> that the writer knew; it names <paramref name="Incarnation"/>.</param>
-/// <param name="Sightings">How far the other stores were seen, by region.</param>
-/// <param name="RaiseId">Random, of this very raise; <see cref="Guid.Empty"/> from older releases.</param>
+/// <param name="Sightings">The high-water marks of the other stores, by region.</param>
+/// <param name="RaiseId">A random id of this increment; <see cref="Guid.Empty"/> from older versions.</param>
 /// <remarks>
 /// Bytes: magic <c>PIMW</c>, a <c>WitnessMessage</c>, and the XxHash128 of all that came before (16). The seal (<see cref="RecordSealer"/>) is the message's last
-/// field, and needs reader 2: a release that does not know it learns nothing from the record, and leaves it.
+/// field, and needs reader 2: an older version ignores such a record, and does not overwrite it.
 /// </remarks>
 internal sealed record WitnessRecord(
     Guid Deployment, RegionName Region, StoreIncarnation Incarnation, long Counter, long Version, IReadOnlyDictionary<RegionName, Sighting> Sightings, Guid RaiseId)
@@ -33,11 +33,11 @@ internal sealed record WitnessRecord(
     private const int MessageAt = 4;
     private const int ChecksumLength = 16;
 
-    /// <summary>Where it lies in every store.</summary>
+    /// <summary>The record's key in every store.</summary>
     public static BlobKey Key { get; } = StoreBlobs.Witness;
 
     /// <summary>Which regions the configuration named, and which incarnation of each one's store, as far as the writer knew.</summary>
-    /// <remarks>Every other region was noted down, and where stores keep versions each one's pulse beside it.</remarks>
+    /// <remarks>The sightings list every other region and, for stores with blob versioning, also its pulse. Pulses are left out here.</remarks>
     public IReadOnlyDictionary<RegionName, StoreIncarnation> Incarnations
     {
         get
@@ -50,12 +50,12 @@ internal sealed record WitnessRecord(
 
     private static ReadOnlySpan<byte> Magic => "PIMW"u8;
 
-    /// <summary>The name under which a region's pulse is counted and witnessed, beside its own: to older releases it is that of a region which they do not know.</summary>
+    /// <summary>The name under which a region's second counter (its pulse) is recorded. Older versions see it as an unknown region.</summary>
     public static RegionName PulseOf(RegionName region) =>
         new(Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes($"pulse of {region}")))[..RegionName.MaximumLength]);
 
-    /// <summary>The blob.</summary>
-    /// <param name="sealer">Seals it; <see langword="null"/> where nothing is sealed.</param>
+    /// <summary>Serializes the record.</summary>
+    /// <param name="sealer">Adds the MAC; <see langword="null"/> in a deployment without MACs.</param>
     public byte[] ToBytes(RecordSealer? sealer = null)
     {
         var message = new WitnessMessage
@@ -81,7 +81,7 @@ internal sealed record WitnessRecord(
             });
         }
 
-        // A place for the seal, which fields that are written in their order leave at the end.
+        // Reserve space for the MAC. Fields are written in order, so it comes last.
         if (sealer is not null)
             message.Seal = ByteString.CopyFrom(new byte[RecordSealer.Length]);
         var checksumAt = MessageAt + message.CalculateSize();
@@ -93,15 +93,15 @@ internal sealed record WitnessRecord(
         return bytes;
     }
 
-    /// <summary>Reads a blob; whoever wrote it is believed.</summary>
+    /// <summary>Reads a blob without verifying its MAC.</summary>
     /// <inheritdoc cref="TryRead(ReadOnlySpan{byte}, RecordSeals?, out bool)"/>
     public static WitnessRecord? TryRead(ReadOnlySpan<byte> bytes, out bool isTooNew) => TryRead(bytes, null, out isTooNew);
 
     /// <summary>Reads a blob.</summary>
     /// <param name="bytes">The blob.</param>
-    /// <param name="seals">Judges its seal; <see langword="null"/> to believe whatever is whole.</param>
-    /// <param name="isTooNew">Whether only a newer release may read it, or somebody with another record key.</param>
-    /// <returns>The record; <see langword="null"/> if these bytes are none that this process may believe.</returns>
+    /// <param name="seals">Verifies the MAC; <see langword="null"/> to trust any intact record.</param>
+    /// <param name="isTooNew">Whether reading it needs a newer version or another integrity key.</param>
+    /// <returns>The record; <see langword="null"/> if it is invalid, too new or not authenticated.</returns>
     public static WitnessRecord? TryRead(ReadOnlySpan<byte> bytes, RecordSeals? seals, out bool isTooNew)
     {
         isTooNew = false;
@@ -130,7 +130,7 @@ internal sealed record WitnessRecord(
     /// <summary>The key that a sealed record names.</summary>
     public static RecordKeyId KeyOf(ReadOnlySpan<byte> bytes) => RecordSealer.KeyOf(bytes[..^ChecksumLength]);
 
-    /// <summary>Whether a blob is a record that is sealed with the key that seals now.</summary>
+    /// <summary>Whether a blob is a valid record under the integrity key that currently creates MACs.</summary>
     public static bool IsSealedNow(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
         TryRead(bytes, seals, out _) is not null && WitnessMessage.Parser.ParseFrom(bytes[MessageAt..^ChecksumLength]).MinimumReader >= ReaderOfSeals
         && KeyOf(bytes) == seals.Keys.Sealing;
