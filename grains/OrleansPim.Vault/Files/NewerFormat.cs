@@ -2,13 +2,13 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Files;
 
-/// <summary>Refuses what a newer release wrote: left out, it would look like something that is lost.</summary>
+/// <summary>Refuses vault files in a newer format. Skipping them would make their data look lost.</summary>
 internal static class NewerFormat
 {
-    /// <summary>Looks at the member <c>format</c> of a JSON object.</summary>
+    /// <summary>Checks the member <c>format</c> of a JSON object.</summary>
     /// <param name="file">The file's name.</param>
-    /// <param name="json">The object, which nobody has forged.</param>
-    /// <param name="known">The newest that this release reads.</param>
+    /// <param name="json">The object, which must already be authenticated.</param>
+    /// <param name="known">The newest format that this version reads.</param>
     /// <exception cref="VaultRefusedException">It is newer.</exception>
     public static void Refuse(string file, byte[] json, int known)
     {

@@ -4,16 +4,16 @@ using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Vault.Files;
 
-/// <summary>How a vault writes JSON.</summary>
+/// <summary>The JSON settings and format versions of vault files.</summary>
 internal static class VaultJson
 {
     /// <summary>The newest format that this release reads and writes: since 2, pieces may be encrypted.</summary>
     public const int Format = 2;
 
-    /// <summary>What older releases read as well.</summary>
+    /// <summary>The format without encryption, which older versions read too.</summary>
     public const int PlainFormat = 1;
 
-    /// <summary>Names as in JavaScript, and nothing that is null.</summary>
+    /// <summary>Uses camelCase names, and omits null values.</summary>
     public static JsonSerializerOptions Options { get; } = new(JsonSerializerDefaults.Web)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
@@ -23,9 +23,9 @@ internal static class VaultJson
     };
 
     /// <summary>
-    /// Reads one of several files that say the same: whoever may add to a vault can make one up, and it must not keep anybody from the others.
+    /// Reads one of several redundant files. An attacker who can add to the vault can plant an invalid one, which must not block the others.
     /// </summary>
-    /// <returns><see langword="null"/> if it is something else, or a newer release wrote it.</returns>
+    /// <returns><see langword="null"/> if the JSON does not match the type, for example because a newer version wrote it.</returns>
     public static T? TryRead<T>(byte[] bytes)
         where T : class
     {

@@ -65,9 +65,9 @@ internal sealed class ForkInspection(LedgerSettings regions, PackReader packs)
 
 /// <summary>How the history of a subscriber in the regions differs from the one in the vault.</summary>
 /// <param name="Common">The newest entry that both have; 0 if there is none, or it is not in the regions any more.</param>
-/// <param name="CommonAt">What the clock said at that entry.</param>
-/// <param name="Vault">What the vault has since.</param>
-/// <param name="Regions">What the regions have since.</param>
+/// <param name="CommonAt">The time of that entry.</param>
+/// <param name="Vault">The vault's entries after it.</param>
+/// <param name="Regions">The regions' entries after it.</param>
 /// <param name="OnlyInVault">Items that only the vault has.</param>
 /// <param name="OnlyInRegions">Items that only the regions have.</param>
 /// <param name="Changed">Items that both have, with other contents.</param>
@@ -81,10 +81,10 @@ internal sealed record ForkFindings(
     public IReadOnlyList<ForkSide> Abandoned { get; init; } = [];
 }
 
-/// <summary>What one of two histories has since they part.</summary>
-/// <param name="Entries">How many.</param>
-/// <param name="First">What the clock said at the first; <see langword="null"/> if there is none.</param>
-/// <param name="Last">What it said at the last.</param>
+/// <summary>Summarizes the entries of one history after a fork.</summary>
+/// <param name="Entries">The number of entries.</param>
+/// <param name="First">The time of the first entry; <see langword="null"/> if there is none.</param>
+/// <param name="Last">The time of the last entry.</param>
 /// <param name="Writers">Which devices wrote them, and with which releases.</param>
 internal sealed record ForkSide(int Entries, DateTimeOffset? First, DateTimeOffset? Last, IReadOnlyList<string> Writers)
 {
@@ -95,7 +95,7 @@ internal sealed record ForkSide(int Entries, DateTimeOffset? First, DateTimeOffs
         entries is [.., var last] ? last.Time : null,
         [.. entries.Select(entry => $"{entry.Device} (release {entry.WriterRelease})").Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)]);
 
-    /// <summary>Adds up several, oldest first.</summary>
+    /// <summary>Combines several summaries, oldest first.</summary>
     public static ForkSide Sum(IReadOnlyList<ForkSide> sides) => new(
         sides.Sum(side => side.Entries),
         sides.FirstOrDefault(side => side.Entries > 0)?.First,

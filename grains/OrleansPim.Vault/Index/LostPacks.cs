@@ -5,13 +5,13 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Index;
 
-/// <summary>Finds out that a vault has lost all of its packs: it still has the keys of those who were in them, or lists of what was in them.</summary>
+/// <summary>Detects a vault that has lost all its packs: it has none, but still has subscribers' keys or pack lists.</summary>
 internal static class LostPacks
 {
     private const int MaximumNamed = 20;
 
-    /// <summary>Looks for them.</summary>
-    /// <returns>What is lost, and what to bring back; <see langword="null"/> if there is a pack, or nobody ever was in the vault.</returns>
+    /// <summary>Checks the vault for this loss.</summary>
+    /// <returns>A message with the loss and its remedy; <see langword="null"/> if there is a pack, or the vault never had a subscriber.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<string?> FindAsync(IVaultStore vault, CancellationToken cancellationToken)
     {
@@ -26,7 +26,7 @@ internal static class LostPacks
         }
         catch (VaultRefusedException)
         {
-            // A recovery key locks who they are, and not that there is somebody.
+            // Without the recovery key the subscribers' ids are unreadable, but the files still show that subscribers existed.
         }
 
         return $"The vault {vault.Place} has lost all of its packs, and with them the backups of {Describe(known)}. "

@@ -9,17 +9,17 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Intake;
 
-/// <summary>Lets accounts that were deleted for good end in the vault too: it says so, and their keys are on no sheet that is written from then on.</summary>
+/// <summary>Erases permanently deleted accounts from the vault: it writes an end for each, and omits their keys from later key sheets.</summary>
 /// <param name="regions">What all ledgers share; only read.</param>
-/// <param name="tips">What the vault has.</param>
+/// <param name="tips">Each subscriber's newest position in the vault.</param>
 /// <param name="keys">The subscribers' keys.</param>
 /// <param name="sink">Writes into the vault.</param>
 internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyRing keys, PackSink sink)
 {
-    /// <summary>The clocks of those who bring accounts back may be behind.</summary>
+    /// <summary>Allows for a slow clock in a process that restores a deleted account.</summary>
     private static readonly TimeSpan ClockMargin = TimeSpan.FromDays(1);
 
-    /// <summary>Ends those that nobody can bring back any more; one that cannot be read now waits.</summary>
+    /// <summary>Ends the accounts whose grace period has expired. An account that cannot be read now is left for a later run.</summary>
     /// <param name="onlyRepeated">Whether only accounts with data after their end are checked. Checking the others replays their ledgers.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="VaultUnavailableException">The vault cannot be written.</exception>
@@ -35,7 +35,7 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
 
         await sink.FlushAsync(cancellationToken);
 
-        // It hashes the keys of all subscribers.
+        // Forget hashes the keys of all subscribers, so it is skipped where possible.
         if (!onlyRepeated || sink.Written > written)
             keys.Forget(tips.EndedKeys);
     }
@@ -47,7 +47,7 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
             pack.End(history.Subscriber, history.Tip, key);
     }
 
-    // The vault may have missed that the account came back.
+    // Asks the regions, because the vault may have missed that the account was restored.
     private async Task<bool> IsGoneAsync(SubscriberTip history, DateTimeOffset gone, CancellationToken cancellationToken)
     {
         try

@@ -9,14 +9,14 @@ using OrleansPim.Vault.Packs;
 
 namespace OrleansPim.Vault.Intake;
 
-/// <summary>Takes what one ledger has more than the vault.</summary>
+/// <summary>Backs up the entries and content of one ledger that the vault does not have yet.</summary>
 /// <remarks>
 /// Content is written before the entries that name it. The exception is what a full restore has not copied to the regions yet: such a chunk is left for a
 /// later run, and such a history is replaced by a state.
 /// </remarks>
 internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known, PackSink sink)
 {
-    /// <summary>A thorough run also takes the content that these newest entries name: a backup beside a pruning may have counted on a deleted copy.</summary>
+    /// <summary>A thorough run also copies the content of this many recent entries: a backup during a pruning may have relied on a deleted copy.</summary>
     private const int RecentEntries = 64;
 
     private static readonly TimeSpan RecentAge = TimeSpan.FromDays(7);
@@ -26,23 +26,23 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     private HashSet<BlobHash>? _stored;
     private bool _needsNewKey;
 
-    /// <summary>Whether content is taken although the vault has it: an unreadable pack may end the account, and with it those copies.</summary>
+    /// <summary>Whether content is copied although the vault has it: an unreadable pack may end the account, and with it those copies.</summary>
     public bool RetakesContent { get; init; }
 
     /// <summary>Whether a chunk was left out because it is pending.</summary>
     public bool HasPendingContent { get; private set; }
 
-    /// <summary>Takes all of it.</summary>
-    /// <param name="isThorough">Whether content is looked for that was named before: a pack that had it may be lost.</param>
+    /// <summary>Backs up the ledger up to its current head.</summary>
+    /// <param name="isThorough">Whether content of earlier entries is checked too, because a pack that had it may be lost.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>Whether the ledger continues what the vault has; otherwise it was kept as a fork.</returns>
-    /// <exception cref="ReplicationException">It cannot be read now, or cannot be trusted.</exception>
+    /// <returns>Whether the ledger continues the vault's history. Otherwise its entries, if it has any, were stored as a fork.</returns>
+    /// <exception cref="ReplicationException">The ledger cannot be read now, or cannot be trusted.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be written.</exception>
     public async Task<bool> RunAsync(bool isThorough, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(_blobs.Keys.Head);
 
-        // Who is being brought back from this very vault is not there yet, and contradicts nothing.
+        // During a full restore, a subscriber that has not been restored yet has no head. That does not contradict the vault.
         if (await register.ReadAsync(cancellationToken) is not { } value)
             return known.Tip.Sequence == 0 || settings.Regions.Restore is { Cause: RecoveryCause.Restored } or { Outlook: null };
         var head = LedgerHead.Read(known.Subscriber, value.Payload);
@@ -56,10 +56,10 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         return isContinued;
     }
 
-    /// <summary>Takes the ledger as it is as the history from now on, whatever the vault has.</summary>
-    /// <param name="reason">Why an operator wants it.</param>
+    /// <summary>Accepts a fork: stores the ledger's current state as the valid history, overruling the vault's.</summary>
+    /// <param name="reason">The operator's reason.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">It cannot be read now, or cannot be trusted.</exception>
+    /// <exception cref="ReplicationException">The ledger cannot be read now, or cannot be trusted.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be written.</exception>
     public async Task AcceptAsync(string reason, CancellationToken cancellationToken)
     {
@@ -100,7 +100,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         }
     }
 
-    // Whoever may add to a vault can say there that somebody has ended: the regions know who is alive.
+    // Whether the vault has ended an account that is not deleted. An attacker who can add files could forge an end, so the regions decide.
     private async Task<bool> IsMissedAsync(LedgerHead head, CancellationToken cancellationToken) =>
         known.IsEnded && (await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken)).Stored.Deletion is null;
 
@@ -109,7 +109,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         var state = await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken);
         var time = head.Tail is [.., var newest] ? Entry.Read(newest).Time : settings.Time.GetUtcNow();
 
-        // An accepted fork may be a new life too, if the pack with the end is unreadable.
+        // A new account under an ended id needs a new key. An accepted fork may be such an account, if the pack with the end is unreadable.
         _needsNewKey = true;
         await TakeContentAsync(state.Chunks(), cancellationToken);
         await AddAsync(pack => pack.Add(known.Subscriber, head.Chain, time, PackWriter.RecordsOf(state), reason), cancellationToken);
@@ -126,7 +126,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
 
     private async Task<bool> TryContinueAsync(LedgerHead head, CancellationToken cancellationToken)
     {
-        // What came before is no longer in the vault, so entries alone would mean nothing.
+        // The end erased the earlier history, so new entries alone could not be replayed.
         if (known.IsEnded)
         {
             await TakeWholeAsync(head, reason: null, cancellationToken);
@@ -177,7 +177,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         return at;
     }
 
-    // What older entries name may have been collected since; that nothing which is needed is lost, the regions see to.
+    // Absent chunks are skipped: the content of old entries may have been garbage collected. The regions' own checks detect real losses.
     private async Task TakeContentAsync(IEnumerable<BlobHash> chunks, CancellationToken cancellationToken)
     {
         foreach (var chunk in chunks.Where(chunk => RetakesContent || !(_stored ??= known.ReadChunks()).Contains(chunk)))
@@ -200,7 +200,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         }
     }
 
-    // All of it at first, then what follows.
+    // The first backup of a fork copies all its entries, and later ones only the new entries.
     private async Task TakeForkAsync(LedgerHead head, CancellationToken cancellationToken)
     {
         if (head.Chain == known.ForkTip)

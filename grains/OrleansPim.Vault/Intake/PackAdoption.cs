@@ -10,21 +10,21 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Intake;
 
-/// <summary>Finds out which packs without a seal a former release wrote, as during an upgrade: the regions have every change in them.</summary>
-/// <remarks>A pack that says anything else than changes, and the photos that they name, cannot be proven so.</remarks>
+/// <summary>Finds genuine packs without a MAC, such as an older version writes during an upgrade, by verifying their entries against the regions.</summary>
+/// <remarks>Only a pack that contains nothing but entries and their content can be verified this way.</remarks>
 /// <param name="regions">What all ledgers share; only read.</param>
-/// <param name="store">Where the vault lies.</param>
-/// <param name="deployment">Whose it is.</param>
+/// <param name="store">The vault's storage.</param>
+/// <param name="deployment">The vault's deployment.</param>
 /// <param name="keys">The subscribers' keys.</param>
 internal sealed class PackAdoption(LedgerSettings regions, IVaultStore store, Guid deployment, KeyRing keys)
 {
-    /// <summary>So many are read whole each time.</summary>
+    /// <summary>The maximum number of packs that one call reads in full.</summary>
     private const int MaximumPacks = 2_000;
 
     private readonly PackReader _reader = new(store, keys);
 
-    /// <summary>Looks at packs.</summary>
-    /// <returns>Those that are proven, as an inventory has them.</returns>
+    /// <summary>Verifies the named packs.</summary>
+    /// <returns>The verified packs as inventory entries: each path with the checksum of its footer.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<IReadOnlyDictionary<string, string>> FindAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
@@ -50,7 +50,7 @@ internal sealed class PackAdoption(LedgerSettings regions, IVaultStore store, Gu
             }
             catch (Exception exception) when (exception is DamagedPackException or VaultRefusedException or ReplicationException or Google.Protobuf.InvalidProtocolBufferException)
             {
-                // It stays without a seal, and is told of.
+                // The pack stays untrusted, and is reported.
             }
         }
 
@@ -73,14 +73,14 @@ internal sealed class PackAdoption(LedgerSettings regions, IVaultStore store, Gu
             if (piece.Kind != PieceKind.Content || !named.Contains((piece.Subscriber, piece.Sha256)))
                 return false;
 
-            // Its hash only says what should lie there.
+            // The footer only claims this hash. Reading the piece verifies it.
             await _reader.ReadAsync(pack, piece, cancellationToken);
         }
 
         return true;
     }
 
-    // Each entry has the hash of the one before, so the last one proves all of them.
+    // Whether the footer describes these entries. They are chained by hash, so finding the last one in the regions verifies them all.
     private static bool Says(PackPiece piece, List<Entry> entries)
     {
         if (entries.Count == 0)

@@ -7,7 +7,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Vault.Intake;
 
 /// <summary>Fills packs one after the other, and adds them to the index once they are written.</summary>
-/// <remarks>What was added earlier lies in the same pack or in an earlier one. After a failure nothing more is written.</remarks>
+/// <remarks>Pieces are written in the order in which they were added. After a failure nothing more is written.</remarks>
 internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys, TimeProvider time, Action<Pack> onWritten)
 {
     private readonly AsyncLock _turn = new();
@@ -37,10 +37,10 @@ internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys
         }
     }
 
-    /// <summary>Gives a new life of an account its own key, because another process may have ended any earlier one.</summary>
+    /// <summary>Gives a recreated account a new key, because another process may have ended any earlier one.</summary>
     public Task BeginAnewAsync(string subscriber, CancellationToken cancellationToken) => AddAsync(_ => keys.AddNew(subscriber), cancellationToken);
 
-    /// <summary>Writes what is left, if anything is.</summary>
+    /// <summary>Writes the current pack, unless it is empty.</summary>
     /// <exception cref="VaultUnavailableException">It cannot be written.</exception>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {

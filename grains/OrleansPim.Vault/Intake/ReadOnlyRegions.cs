@@ -9,7 +9,7 @@ namespace OrleansPim.Vault.Intake;
 /// <summary>Lets ledgers be read through stores that refuse writes.</summary>
 internal static class ReadOnlyRegions
 {
-    /// <summary>The same regions, with the votes that they have now, and with figures of their own.</summary>
+    /// <summary>Returns settings with read-only views of the regions, which have the current standings and their own statistics.</summary>
     /// <remarks>
     /// Where replicas differ, a read would settle it by a write. That is refused, so the read waits for the writer, and fails if none finishes.
     /// </remarks>
@@ -30,7 +30,7 @@ internal static class ReadOnlyRegions
     }
 }
 
-/// <summary>A region store that can only be read, whatever is asked of it: a vault takes, and repairs nothing.</summary>
+/// <summary>A wrapper that refuses all writes to a region store, because a backup must not change or repair the regions.</summary>
 internal sealed class ReadOnlyRegionStore(IRegionStore store) : IRegionStore
 {
     public bool KeepsVersions => store.KeepsVersions;

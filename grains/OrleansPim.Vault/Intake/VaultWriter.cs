@@ -16,12 +16,12 @@ using OrleansPim.Vault.Verifying;
 namespace OrleansPim.Vault.Intake;
 
 /// <summary>Brings a vault up to date with the regions, which it only reads.</summary>
-/// <remarks>One at a time in all processes: whoever makes one sees to that. Every call on one scheduler, as a grain's, and one after the other.</remarks>
+/// <remarks>The caller ensures that only one instance runs across all processes. Calls must be sequential and on one scheduler, such as a grain's.</remarks>
 internal sealed class VaultWriter : IAsyncDisposable
 {
     private const int Concurrency = 8;
 
-    /// <summary>How often somebody looks whether anything was added that the vault's own process did not write.</summary>
+    /// <summary>How often the vault is checked for files that the backup process did not write.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromDays(1);
 
     private readonly LedgerSettings _settings;
@@ -36,7 +36,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     private readonly PendingContent _pending = new();
     private HashSet<string> _postponed = [];
 
-    // The subscribers of whom a restore test found data missing: true until the next run has taken it again.
+    // The subscribers for which a restore test found data missing. The value is true until a run has backed that data up again.
     private readonly Dictionary<LedgerId, bool> _missing = [];
     private bool _isThorough;
     private DateTimeOffset _lookedAt = DateTimeOffset.MinValue, _searchedAt = DateTimeOffset.MinValue;
@@ -78,19 +78,19 @@ internal sealed class VaultWriter : IAsyncDisposable
     /// <summary>The time since which every pack has been verified or written.</summary>
     public DateTimeOffset VerifiedSince => _round.FindVerifiedSince(Index.Packs);
 
-    /// <summary>Files that somebody else than the vault's own process has added, with their folders: they do not count.</summary>
+    /// <summary>The paths of files without a valid MAC, which the backup process did not write. They are not trusted.</summary>
     public IReadOnlyList<string> Unsealed { get; private set; } = [];
 
-    /// <summary>Whose ledgers do not continue what the vault has.</summary>
+    /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
     public IReadOnlyCollection<string> Forked => _forked;
 
-    /// <summary>Opens the vault of a deployment, or makes one where there is nothing.</summary>
+    /// <summary>Opens a deployment's vault, or creates one if none exists.</summary>
     /// <exception cref="VaultRefusedException">It belongs to another deployment, or cannot be read by this release.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static Task<VaultWriter> OpenAsync(LedgerSettings settings, IVaultStore store, Guid deployment, CancellationToken cancellationToken) =>
         OpenAsync(settings, store, deployment, ScratchSpace.In(), cancellationToken);
 
-    /// <summary>The same with a scratch space, which takes the names of packs and chunks, and what the restore tests sort.</summary>
+    /// <summary>Opens or creates the vault, with a scratch space for the names of packs and chunks and for the sorting in restore tests.</summary>
     /// <inheritdoc cref="OpenAsync(LedgerSettings, IVaultStore, Guid, CancellationToken)"/>
     public static async Task<VaultWriter> OpenAsync(
         LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, CancellationToken cancellationToken)
@@ -125,17 +125,17 @@ internal sealed class VaultWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether the vault still lies where it was opened: a disk may be gone, or somebody may have deleted the folder.</summary>
+    /// <summary>Whether the vault still exists where it was opened. Its disk may be gone, or its folder deleted.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<bool> IsThereAsync(CancellationToken cancellationToken) =>
         (await VaultIdentity.ReadAsync(_store, cancellationToken))?.Deployment == Index.Identity.Deployment
         && (Index.Newest is not { } newest || await ExistsAsync(newest, cancellationToken));
 
-    /// <summary>Takes everything that a quorum of regions has and the vault has not.</summary>
+    /// <summary>Runs one backup: copies all committed data that the vault does not have yet.</summary>
     /// <param name="secrets">The service's own files that a restore needs, by name.</param>
     /// <param name="cancellationToken">Stops it; what was written stays.</param>
     /// <exception cref="QuorumUnavailableException">Too few regions answer to know what changed.</exception>
-    /// <exception cref="VaultUnavailableException">The vault cannot be written; the next run takes everything again.</exception>
+    /// <exception cref="VaultUnavailableException">The vault cannot be written; the next run retries all these ledgers.</exception>
     public async Task<VaultRun> RunAsync(IReadOnlyDictionary<string, byte[]> secrets, CancellationToken cancellationToken)
     {
         var startedAt = _settings.Time.GetUtcNow();
@@ -170,7 +170,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         if (needsRenewal)
             await _keys.RenewAsync(startedAt, cancellationToken);
 
-        // Only now is it in the vault.
+        // The changes count as backed up only now that their packs are written.
         foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))
             _heads.Take(change);
         _isThorough &= postponed.Count > 0;
@@ -192,7 +192,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         await RecheckAsync(cancellationToken);
         await _round.GoOnAsync(Index, Pace, cancellationToken);
 
-        // A pack that is back may contradict what was backed up without it.
+        // A pack that is readable again may contradict the data that was backed up without it.
         var (intact, hasMore) = await _round.RetryAsync(Index.Damaged.Where(damage => !_readable.Contains(damage.Pack)), Pace, cancellationToken);
         _readable.UnionWith(intact);
         _excluded.ExceptWith(intact);
@@ -203,7 +203,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         return isOutdated;
     }
 
-    /// <summary>Brings some people back into memory, from the vault alone, and compares them with the regions; everybody has their turn.</summary>
+    /// <summary>Runs restore tests: restores the next subscribers into memory from the vault alone, and compares them with the regions.</summary>
     /// <param name="interval">The time until the next call.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="VaultUnavailableException">The vault cannot be read or written.</exception>
@@ -241,7 +241,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         return _rehearsals.DisposeAsync();
     }
 
-    /// <summary>Finds where the regions and the vault part.</summary>
+    /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork, neither in the regions nor in the vault.</returns>
     /// <exception cref="ReplicationException">The regions cannot be read now.</exception>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
@@ -255,9 +255,9 @@ internal sealed class VaultWriter : IAsyncDisposable
         return await inspection.RunAsync(await reader.ReadWholeAsync(ledger, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Makes what the regions have of somebody the history from now on; what the vault had before stays there.</summary>
-    /// <param name="ledger">Whose.</param>
-    /// <param name="reason">Why, in the operator's words.</param>
+    /// <summary>Accepts a subscriber's ledger in the regions as the valid history. The vault's earlier history is not deleted.</summary>
+    /// <param name="ledger">The subscriber's ledger.</param>
+    /// <param name="reason">The operator's reason.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns><see langword="false"/> if the subscriber has no fork, and nothing had to be done.</returns>
     /// <exception cref="ReplicationException">The regions cannot be read now.</exception>
@@ -281,8 +281,8 @@ internal sealed class VaultWriter : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Has files count that have no seal.</summary>
-    /// <param name="files">Names of <see cref="Unsealed"/> of which it is known that a former release wrote them.</param>
+    /// <summary>Adds files without a MAC to the vault's inventory, so that they are trusted.</summary>
+    /// <param name="files">Names from <see cref="Unsealed"/> that an older version is known to have written.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultUnavailableException">The vault cannot be written.</exception>
     public async Task AdoptAsync(IReadOnlyList<string> files, CancellationToken cancellationToken)
@@ -347,7 +347,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         await RenewAsync(cancellationToken);
     }
 
-    // What is missing then is taken again.
+    // Rebuilds the index. The next run is thorough, and backs up again any data that the new index lacks.
     private async Task RenewAsync(CancellationToken cancellationToken)
     {
         var known = Index.Damaged.Where(damage => !_readable.Contains(damage.Pack))

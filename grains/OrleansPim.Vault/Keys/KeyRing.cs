@@ -6,10 +6,10 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Keys;
 
-/// <summary>The keys of all subscribers, as the sheets of a vault have them, and those that are to come.</summary>
+/// <summary>The encryption keys of all subscribers: those in the vault's key sheets, and new ones that are not saved yet.</summary>
 /// <remarks>
-/// A lost key is a lost backup. So a key never takes another's place, none is used before two files have it, and as long as one process remembers them,
-/// sheets that are lost or rot are written anew. Thread-safe for those who only find keys.
+/// A lost key is a lost backup. So a key never replaces another, none is used before two files have it, and lost or damaged sheets are rewritten as long as one
+/// process has the keys in memory. Only key lookups are thread-safe.
 /// </remarks>
 /// <param name="store">The vault.</param>
 /// <param name="without">Key files that are read as if they were deleted.</param>
@@ -18,7 +18,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
     /// <summary>How often all keys are written together, without those of accounts that have ended.</summary>
     public static readonly TimeSpan RenewalInterval = TimeSpan.FromDays(7);
 
-    /// <summary>So many sheets are written together earlier: whoever needs one key reads them all.</summary>
+    /// <summary>With more sheets than this, the renewal comes early, because finding one key reads them all.</summary>
     private const int MaximumSheets = 256;
 
     private static readonly TimeSpan VerificationInterval = TimeSpan.FromDays(1);
@@ -31,7 +31,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
     private DateTimeOffset _verifiedAt;
     private volatile Depth _depth;
 
-    /// <summary>What seals whatever is written into the vault; nothing before its sheets were read.</summary>
+    /// <summary>Authenticates the files that are written to the vault. It adds no MACs until the sheets have been read.</summary>
     public VaultSeals Seals => _sheets.Seals ?? VaultSeals.None;
 
     private enum Depth
@@ -41,8 +41,8 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         All,
     }
 
-    /// <summary>Finds the key of a piece; where the newest sheets lack it, in the older ones and in copies.</summary>
-    /// <returns><see langword="null"/> if no whole sheet has it.</returns>
+    /// <summary>Finds the key of a piece. If the newest sheets lack it, older sheets and copies are searched too.</summary>
+    /// <returns><see langword="null"/> if no intact sheet has it.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed, so it may be there.</exception>
     public async ValueTask<SubscriberKey?> FindAsync(string subscriber, string id, CancellationToken cancellationToken)
     {
@@ -61,7 +61,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         }
     }
 
-    /// <summary>Has a vault sealed by whoever keeps it, at its start and whenever the recovery key is another one.</summary>
+    /// <summary>Opens or creates the vault's MAC secret. The backup process needs this at its start, and after the recovery key has changed.</summary>
     /// <exception cref="Storage.VaultRefusedException">Its seals are damaged, or a newer release wrote something.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public Task SealAsync(DateTimeOffset now, TrustedFiles listTrustedAsync, CancellationToken cancellationToken) => TakeTurnAsync(
@@ -72,8 +72,8 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         },
         cancellationToken);
 
-    /// <summary>Adds files to the inventory of the vault, and with them sheets on which there is no key that does not count anyway.</summary>
-    /// <returns>Whether there were any.</returns>
+    /// <summary>Adds files to the vault's inventory of trusted files, along with unauthenticated sheets whose keys are all trusted already.</summary>
+    /// <returns>Whether any file was added.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<bool> AdoptAsync(IReadOnlyDictionary<string, string> files, DateTimeOffset now, CancellationToken cancellationToken)
     {
@@ -91,11 +91,11 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         return found.Count > 0;
     }
 
-    /// <summary>Reads what a writer has to know, and what other processes added since.</summary>
+    /// <summary>Reads the sheets that a writer needs, including those that other processes have added.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public Task RefreshAsync(CancellationToken cancellationToken) => TakeTurnAsync(() => ReadAsync(_depth == Depth.None ? Depth.Newest : _depth, cancellationToken), cancellationToken);
 
-    /// <summary>Everybody who has a key, in the order of their names: also those of whom nothing else is left.</summary>
+    /// <summary>Lists all subscribers that have a key, ordered by id, even if the vault has no other data of theirs.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
     {
@@ -103,7 +103,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         return [.. _keys.Keys.Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>The key for what is written of somebody from now on: <see cref="SaveAsync"/> comes before any piece that needs it.</summary>
+    /// <summary>Returns or creates the key for a subscriber's new pieces. Call <see cref="SaveAsync"/> before writing a piece that uses it.</summary>
     public SubscriberKey Of(string subscriber)
     {
         if (_depth == Depth.None)
@@ -122,11 +122,11 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         return key;
     }
 
-    /// <summary>The ids of all keys of somebody.</summary>
+    /// <summary>The ids of all of a subscriber's keys.</summary>
     public IReadOnlyList<string> IdsOf(string subscriber) => [.. (_keys.GetValueOrDefault(subscriber) ?? []).Select(secret => new SubscriberKey(secret).Id)];
 
-    /// <summary>Writes down the new keys, if there are any.</summary>
-    /// <exception cref="VaultUnavailableException">Nothing may be written that needs them.</exception>
+    /// <summary>Saves the new keys, if there are any.</summary>
+    /// <exception cref="VaultUnavailableException">The keys may not be saved, so no piece that uses them may be written.</exception>
     public Task SaveAsync(DateTimeOffset now, CancellationToken cancellationToken) => TakeTurnAsync(
         async () =>
         {
@@ -137,7 +137,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         },
         cancellationToken);
 
-    /// <summary>Whether all keys are to be written together: it is time, there are many sheets, or one is lost.</summary>
+    /// <summary>Whether all keys should be rewritten to one sheet: the interval has passed, there are too many sheets, or one is lost or outdated.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<bool> NeedsRenewalAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
@@ -151,7 +151,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         return !await _sheets.VerifyAsync(cancellationToken);
     }
 
-    /// <summary>Hears which keys have ended: the vault says by itself that nobody needs what they open. No new piece and no new sheet has them.</summary>
+    /// <summary>Drops the keys that the ends of erased accounts name, so that no new piece or sheet uses them.</summary>
     public void Forget(IEnumerable<string> ids)
     {
         _ended.UnionWith(ids);
@@ -159,7 +159,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
             Set(subscriber, secrets);
     }
 
-    /// <summary>The same for the keys of one subscriber.</summary>
+    /// <summary>Drops the ended keys of one subscriber.</summary>
     public void Forget(string subscriber, IReadOnlyList<string> ids)
     {
         _ended.UnionWith(ids);
@@ -167,8 +167,8 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
             Set(subscriber, secrets);
     }
 
-    /// <summary>Writes all keys together, but those that ended.</summary>
-    /// <exception cref="VaultUnavailableException">The sheets that there were go on to count.</exception>
+    /// <summary>Writes one sheet with all keys except the ended ones.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed. The existing sheets remain valid.</exception>
     public Task RenewAsync(DateTimeOffset now, CancellationToken cancellationToken) => TakeTurnAsync(
         async () =>
         {
@@ -184,7 +184,7 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
         await TakeTurnAsync(
             () =>
             {
-                // Whoever writes puts it on a sheet that counts.
+                // The key is marked as unsaved, so that a writing process copies it to an authenticated sheet.
                 secret = _sheets.FindStrange(subscriber, id);
                 if (secret is not null)
                 {

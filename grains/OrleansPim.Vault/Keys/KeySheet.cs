@@ -7,9 +7,9 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Keys;
 
-/// <summary>A file with keys of subscribers. All sheets together count, so that no writer can take away what another one added.</summary>
+/// <summary>A vault file with subscribers' keys. Readers use the union of all sheets, so no writer can remove another writer's keys.</summary>
 /// <param name="Format">The version of the format.</param>
-/// <param name="WrittenAt">What the writer's clock said.</param>
+/// <param name="WrittenAt">The time of writing.</param>
 /// <param name="Keys">The secrets of each subscriber.</param>
 internal sealed record KeySheet(int Format, DateTimeOffset WrittenAt, IReadOnlyDictionary<string, IReadOnlyList<string>> Keys)
 {
@@ -24,14 +24,14 @@ internal sealed record KeySheet(int Format, DateTimeOffset WrittenAt, IReadOnlyD
     private const string CopySuffix = ".copy.json";
     private const int MaximumNames = 8;
 
-    /// <summary>The sheets of which this one has every key that is still wanted, so that they may go; <see langword="null"/> if it only adds to others.</summary>
+    /// <summary>The sheets that this one supersedes, because it has all their needed keys; <see langword="null"/> if it only adds keys.</summary>
     public IReadOnlyList<string>? Includes { get; init; }
 
-    /// <summary>Whether a file is the second one with the same content.</summary>
+    /// <summary>Whether a file is the redundant copy of a sheet.</summary>
     public static bool IsCopy(VaultFile file) => file.Name.EndsWith(CopySuffix, StringComparison.Ordinal);
 
-    /// <summary>Reads one.</summary>
-    /// <returns><see langword="null"/> if it is gone or damaged; and whether the vault's own process wrote it.</returns>
+    /// <summary>Reads a sheet.</summary>
+    /// <returns>The sheet, or <see langword="null"/> if it is missing or damaged; and whether it is authenticated.</returns>
     /// <exception cref="VaultRefusedException">A newer release wrote it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<(KeySheet? Sheet, bool IsSealed)> TryReadAsync(IVaultStore store, VaultFile file, VaultSeals seals, CancellationToken cancellationToken)
@@ -49,15 +49,15 @@ internal sealed record KeySheet(int Format, DateTimeOffset WrittenAt, IReadOnlyD
             && sheet.Keys.Values.All(secrets => secrets is not null && secrets.All(secret => secret is not null)) ? (sheet, isSealed) : (null, isSealed);
     }
 
-    /// <summary>Adds this one to the vault twice: nobody's backup may rest on a single file that rots.</summary>
+    /// <summary>Writes this sheet to two files, so that no backup depends on a single file that may become damaged.</summary>
     /// <returns>The names of both files, which are durable.</returns>
-    /// <exception cref="VaultUnavailableException">Either may be there or not.</exception>
+    /// <exception cref="VaultUnavailableException">The storage failed. Either file may or may not exist.</exception>
     public async Task<IReadOnlyList<string>> WriteAsync(IVaultStore store, VaultSeals seals, CancellationToken cancellationToken)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(this, VaultJson.Options);
         for (var attempt = 0; attempt < MaximumNames; attempt++)
         {
-            // A file of that name may have rotted.
+            // A damaged file may already have this name, so each attempt uses another time.
             var place = $"{Folder}/{WrittenAt.UtcDateTime.AddMilliseconds(attempt).ToString(TimeFormat, CultureInfo.InvariantCulture)}";
             var bytes = seals.Seal(place, json);
             var name = $"{place}-{BlobHash.Of(bytes)}";

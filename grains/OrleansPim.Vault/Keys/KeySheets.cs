@@ -6,10 +6,10 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Keys;
 
-/// <summary>The key sheets of a vault: which of them were read, and which later ones include.</summary>
+/// <summary>Tracks a vault's key sheets: which have been read, and which are superseded by later ones.</summary>
 /// <remarks>
-/// A sheet that the vault's own process did not write gives nobody a key and makes up for no other sheet. But former releases may have written it beside a newer one, so its keys
-/// are kept for pieces that name them. Not thread-safe.
+/// An unauthenticated ("strange") sheet supplies no key for new pieces, and supersedes no other sheet. But an older version may have written it during an
+/// upgrade, so its keys are kept for pieces that name them. Not thread-safe.
 /// </remarks>
 internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without)
 {
@@ -21,23 +21,23 @@ internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without
     private readonly Dictionary<string, KeySheet> _strange = new(StringComparer.Ordinal);
     private HashSet<string> _present = [];
 
-    /// <summary>What seals the sheets, and all else in the vault; <see langword="null"/> before they were read.</summary>
+    /// <summary>Authenticates the sheets and all other vault files; <see langword="null"/> before the first read.</summary>
     public VaultSeals? Seals { get; set; }
 
-    /// <summary>Why a sheet could not be read; <see langword="null"/> if the storage gave all.</summary>
+    /// <summary>Why a sheet could not be read; <see langword="null"/> if no read failed.</summary>
     public VaultUnavailableException? Failure { get; private set; }
 
-    /// <summary>Those that no later one includes.</summary>
+    /// <summary>The sheets that no later sheet supersedes.</summary>
     public IReadOnlyList<string> Needed => [.. _read.Keys.Where(name => !_included.Contains(name))];
 
-    /// <summary>Whether all of those were there when the folder was read last.</summary>
+    /// <summary>Whether all needed sheets were in the last listing.</summary>
     public bool AreThere => Needed.All(_present.Contains);
 
-    /// <summary>When the newest was written that includes others; <see langword="null"/> if there is none.</summary>
+    /// <summary>The time of the newest sheet that supersedes others; <see langword="null"/> if there is none.</summary>
     public DateTimeOffset? RenewedAt => Needed.Max(name => _read[name]);
 
     /// <summary>Reads the sheets that were not read yet, newest first.</summary>
-    /// <param name="isThorough">Whether copies are read as well, and sheets that later ones include: something is missing.</param>
+    /// <param name="isThorough">Whether copies and superseded sheets are read too, as when a key is missing.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultUnavailableException">The folder cannot be read.</exception>
     public async IAsyncEnumerable<KeySheet> ReadAsync(bool isThorough, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -61,12 +61,14 @@ internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without
         }
     }
 
-    /// <summary>Looks for a key on sheets of which nobody knows who wrote them: whoever asks for it has a piece that names it, and proves what comes out.</summary>
+    /// <summary>
+    /// Searches the unauthenticated sheets for a key. This is safe because the caller's piece names the key, and verifies the decrypted content.
+    /// </summary>
     public string? FindStrange(string subscriber, string id) => _strange.Values
         .SelectMany(sheet => sheet.Keys.GetValueOrDefault(subscriber) ?? []).FirstOrDefault(secret => new SubscriberKey(secret).Id == id);
 
-    /// <summary>Goes on without those of the same sheets that say nothing new.</summary>
-    /// <param name="known">The keys that count. A sheet that claims to include one that counts has to have all of them.</param>
+    /// <summary>Selects the unauthenticated sheets that have only trusted keys, for adoption, and stops tracking them.</summary>
+    /// <param name="known">The trusted keys. A sheet that claims to supersede a trusted sheet must have all of them.</param>
     /// <returns>Their names, and those of their copies.</returns>
     public IReadOnlyList<string> TakeStrange(IReadOnlyDictionary<string, IReadOnlyList<string>> known)
     {
@@ -79,24 +81,24 @@ internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without
         return [.. _present.Where(name => taken.Contains(StemOf(name)))];
     }
 
-    /// <summary>Adds one.</summary>
-    /// <exception cref="VaultUnavailableException">It may be there or not.</exception>
+    /// <summary>Writes a new sheet.</summary>
+    /// <exception cref="VaultUnavailableException">The sheet may or may not have been written.</exception>
     public async Task AddAsync(KeySheet sheet, CancellationToken cancellationToken)
     {
         var names = await sheet.WriteAsync(store, Seals ?? VaultSeals.None, cancellationToken);
         _present.UnionWith(names);
 
-        // One that is lost is made up for as well.
+        // A renewed sheet also supersedes sheets that were read earlier and have since been lost.
         if (sheet.Includes is not null)
             _included.UnionWith(_read.Keys);
         Note(names, sheet);
     }
 
-    /// <summary>The sheets that were read whole and are still there: one that has all their keys may say that it includes them.</summary>
+    /// <summary>The sheets that were read intact and still exist. A new sheet with all their keys may supersede them.</summary>
     public IReadOnlyList<string> Known => [.. _read.Keys.Where(_present.Contains)];
 
-    /// <summary>Reads again those that are needed.</summary>
-    /// <returns>Whether all are whole.</returns>
+    /// <summary>Reads the needed sheets again.</summary>
+    /// <returns>Whether all are intact.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<bool> VerifyAsync(CancellationToken cancellationToken)
     {
@@ -110,7 +112,7 @@ internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without
         return true;
     }
 
-    // The same of a sheet and its copy.
+    // The part of the name that a sheet and its copy share.
     private static string StemOf(string name) => name.Split('.')[0];
 
     private static bool IsPart(IReadOnlyDictionary<string, IReadOnlyList<string>> some, IReadOnlyDictionary<string, IReadOnlyList<string>> all) =>
@@ -123,7 +125,7 @@ internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without
         _included.UnionWith(sheet.Includes ?? []);
     }
 
-    // One that its disk does not give may be readable in its copy.
+    // A storage failure is only recorded, because the sheet's copy may be readable.
     private async Task<(KeySheet? Sheet, bool IsSealed)> TryReadAsync(VaultFile file, CancellationToken cancellationToken)
     {
         try
@@ -138,16 +140,16 @@ internal sealed class KeySheets(IVaultStore store, IReadOnlySet<string>? without
     }
 }
 
-/// <summary>What pieces of one subscriber are encrypted with.</summary>
-/// <param name="Secret">44 characters that stand for 256 random bits.</param>
+/// <summary>A key that encrypts one subscriber's pieces.</summary>
+/// <param name="Secret">256 random bits in Base64 (44 characters).</param>
 internal readonly record struct SubscriberKey(string Secret)
 {
     private const int SecretLength = 32;
     private const int IdLength = 8;
 
-    /// <summary>What a piece calls it by: 16 hexadecimal digits of the secret's SHA-256.</summary>
+    /// <summary>The id by which pieces name the key: 16 hexadecimal digits of the secret's SHA-256.</summary>
     public string Id => Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(Secret)).AsSpan(0, IdLength));
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Generates a random key.</summary>
     public static SubscriberKey New() => new(Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretLength)));
 }

@@ -6,10 +6,10 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Notes;
 
-/// <summary>How far the rehearsed restores have come. Immutable; the vault keeps it, so that another process goes on.</summary>
+/// <summary>The progress of the restore tests (rehearsals). Immutable. It is stored in the vault, so that another process can continue.</summary>
 /// <param name="Format">The version of the format.</param>
-/// <param name="WrittenAt">What the clock said; the newest counts.</param>
-/// <param name="RoundBegan">When the round began that is under way.</param>
+/// <param name="WrittenAt">The time of writing. The newest note is the valid one.</param>
+/// <param name="RoundBegan">The start of the current round.</param>
 internal sealed record RehearsalNote(int Format, DateTimeOffset WrittenAt, DateTimeOffset RoundBegan)
 {
     /// <summary>The folder of all notes.</summary>
@@ -18,21 +18,21 @@ internal sealed record RehearsalNote(int Format, DateTimeOffset WrittenAt, DateT
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
     private const int MaximumLength = 16 * 1024 * 1024;
 
-    /// <summary>Who was rehearsed last, and was as in the regions; <see langword="null"/> before the first.</summary>
+    /// <summary>The last subscriber that passed a test; <see langword="null"/> before the first.</summary>
     public string? Last { get; init; }
 
-    /// <summary>When that was.</summary>
+    /// <summary>The time of that test.</summary>
     public DateTimeOffset? LastAt { get; init; }
 
     /// <summary>Where this round continues: <c>#</c> and a position in hexadecimal. Before version 0.4.0 it was an id.</summary>
     public string? Reached { get; init; }
 
     /// <summary>
-    /// When the last whole round began: everybody whom the vault knew then was rehearsed since; <see langword="null"/> before the first one ended.
+    /// The start of the last complete round. All subscribers that the vault had then were tested since. <see langword="null"/> until a round ends.
     /// </summary>
     public DateTimeOffset? CompleteSince { get; init; }
 
-    /// <summary>Who does not come back from the vault as they are in the regions, and what is wrong, as the rest of a sentence.</summary>
+    /// <summary>The subscribers that failed their test, each with the problem as the rest of a sentence.</summary>
     public IReadOnlyDictionary<string, string> Differing { get; init; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>Reads the newest note that is intact, authentic, and dated no later than <paramref name="latest"/>.</summary>
@@ -55,7 +55,7 @@ internal sealed record RehearsalNote(int Format, DateTimeOffset WrittenAt, DateT
         return null;
     }
 
-    /// <summary>Adds it to the vault.</summary>
+    /// <summary>Writes this note to the vault.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task WriteAsync(IVaultStore store, VaultSeals seals, CancellationToken cancellationToken)
     {

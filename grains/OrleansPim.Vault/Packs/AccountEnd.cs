@@ -5,17 +5,17 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Vault.Packs;
 
-/// <summary>Finds in what is written into a vault that an account was deleted.</summary>
+/// <summary>Detects an account's deletion in the entries or the state being backed up.</summary>
 internal static class AccountEnd
 {
-    /// <summary>When it was deleted, by the last of these entries that says so.</summary>
+    /// <summary>Returns the deletion time from the last of these entries that records one.</summary>
     /// <returns><see langword="null"/> if none does.</returns>
     public static DateTimeOffset? FindDeletion(IReadOnlyList<Entry> entries) => entries
         .SelectMany(entry => EntryContent.Parser.ParseFrom(entry.Content).Mutations)
         .Select(mutation => TimeOf(mutation.AccountRecordReplaced?.Subscriber)).LastOrDefault(time => time is not null);
 
-    /// <summary>When it was deleted, by a whole state, which begins with the subscriber.</summary>
-    /// <returns><see langword="null"/> if it is not.</returns>
+    /// <summary>Returns the deletion time from a serialized state, whose first record is the account record.</summary>
+    /// <returns><see langword="null"/> if the account is not deleted.</returns>
     public static DateTimeOffset? FindDeletion(SnapshotChunkRecord state) =>
         state.Records is [var first, ..] ? TimeOf(StateRecord.Parser.ParseFrom(first).Subscriber) : null;
 

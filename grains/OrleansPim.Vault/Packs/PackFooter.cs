@@ -9,13 +9,13 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Packs;
 
-/// <summary>The end of a pack: what is in it.</summary>
-/// <param name="Check">The SHA-256 of the footer with 64 zeros in the place of this, so that a footer is proven without reading the whole pack.</param>
+/// <summary>The table of contents at the end of a pack.</summary>
+/// <param name="Check">The footer's SHA-256, computed with 64 zeros in this field. It verifies the footer without reading the whole pack.</param>
 /// <param name="Format">The version of the format.</param>
-/// <param name="Deployment">Whose pack it is.</param>
-/// <param name="Previous">The name of the pack before; <see langword="null"/> of the first.</param>
-/// <param name="WrittenAt">What the writer's clock said.</param>
-/// <param name="Pieces">In the order in which they lie in the pack.</param>
+/// <param name="Deployment">The deployment that wrote the pack.</param>
+/// <param name="Previous">The name of the previous pack; <see langword="null"/> for the first.</param>
+/// <param name="WrittenAt">The time of writing.</param>
+/// <param name="Pieces">The pieces, in their order in the pack.</param>
 internal sealed record PackFooter(
     string Check,
     int Format,
@@ -31,23 +31,23 @@ internal sealed record PackFooter(
     /// <summary>The placeholder in a pack of which only the name and length are kept in memory.</summary>
     public static PackFooter Omitted { get; } = new(Zeros, 0, Guid.Empty, null, default, []);
 
-    /// <summary>The names of packs in whose place this one and those before it are: they may be gone. <see langword="null"/> of most.</summary>
+    /// <summary>The packs that this one and its predecessors replace, and that may therefore be deleted. Usually <see langword="null"/>.</summary>
     public IReadOnlyList<string>? Replaces { get; init; }
 
-    /// <summary>The SHA-256 of all that comes before the footer; <see langword="null"/> in packs of former releases.</summary>
+    /// <summary>The SHA-256 of all bytes before the footer; <see langword="null"/> in packs of older versions.</summary>
     public BlobHash? Body { get; init; }
 
-    // The check is the first member, so it always lies in the same place.
+    // The checksum is the first member, so its offset is fixed.
     private static int CheckOffset { get; } = "{\"check\":\"".Length;
 
-    /// <summary>Makes one that says all of a pack.</summary>
+    /// <summary>Creates the footer for a pack's pieces, in the oldest format that supports them.</summary>
     public static PackFooter Of(Guid deployment, string? previous, DateTimeOffset writtenAt, IReadOnlyList<PackPiece> pieces, IReadOnlyList<string>? replaces)
     {
         var format = pieces.All(piece => piece is { Key: null, Kind: not PieceKind.Ended }) ? VaultJson.PlainFormat : VaultJson.Format;
         return new PackFooter(Zeros, format, deployment, previous, writtenAt, pieces) { Replaces = replaces };
     }
 
-    /// <summary>Makes its bytes, for a pack that gets a name of that time.</summary>
+    /// <summary>Serializes the footer with its MAC and checksum, for a pack with this time in its name.</summary>
     public byte[] Write(VaultSeals seals, DateTimeOffset time)
     {
         var bytes = seals.Seal(PackName.PlaceOf(time), JsonSerializer.SerializeToUtf8Bytes(this, VaultJson.Options));
@@ -57,10 +57,10 @@ internal sealed record PackFooter(
 
     /// <summary>Reads a footer.</summary>
     /// <param name="name">The pack's name.</param>
-    /// <param name="bytes">The end of the pack.</param>
-    /// <param name="seals">Tell whether the vault's own process wrote it.</param>
-    /// <param name="listed">The checksum that their inventory has for the pack; empty if any counts.</param>
-    /// <returns>What it says, and whether that counts.</returns>
+    /// <param name="bytes">The footer's bytes.</param>
+    /// <param name="seals">Authenticates the footer.</param>
+    /// <param name="listed">The pack's checksum in the inventory; empty to accept any.</param>
+    /// <returns>The footer, and whether it is trusted.</returns>
     /// <exception cref="InvalidDataException">It is damaged; the message says how.</exception>
     /// <exception cref="VaultRefusedException">A newer release wrote it.</exception>
     public static (PackFooter Footer, bool IsSealed) Read(PackName name, byte[] bytes, VaultSeals seals, string? listed = null)
@@ -80,7 +80,7 @@ internal sealed record PackFooter(
         }
     }
 
-    // What it says of itself, and the bytes of which that was made, if it is true.
+    // Returns the stored checksum and the bytes that it covers, or null if it does not match.
     private static (string Check, byte[] Bytes)? FindCheck(byte[] bytes)
     {
         if (bytes.Length < CheckOffset + CheckLength)
@@ -93,15 +93,15 @@ internal sealed record PackFooter(
     }
 }
 
-/// <summary>A pack whose end was read.</summary>
+/// <summary>A pack whose footer was read.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Length">All of its bytes.</param>
-/// <param name="Footer">What is in it.</param>
+/// <param name="Length">The file's length in bytes.</param>
+/// <param name="Footer">Its table of contents.</param>
 internal sealed record Pack(PackName Name, long Length, PackFooter Footer)
 {
     /// <summary>Whether only a base says that the pack exists. Its absence then is a loss, and no sign of an outdated listing.</summary>
     public bool IsUnlisted { get; init; }
 
-    /// <summary>Who is in it.</summary>
+    /// <summary>The subscribers with pieces in the pack.</summary>
     public IReadOnlyList<string> Subscribers => [.. Footer.Pieces.Select(piece => piece.Subscriber).Distinct(StringComparer.Ordinal)];
 }

@@ -12,10 +12,10 @@ internal readonly record struct PackName(DateTimeOffset Time, BlobHash Sha256) :
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
     private const string Suffix = ".pack";
 
-    /// <summary>Where it lies in the vault.</summary>
+    /// <summary>The pack's path in the vault.</summary>
     public string Path => $"{Folder}/{this}";
 
-    /// <summary>Where a pack of that time lies, up to the hash in its name.</summary>
+    /// <summary>The path of a pack with this time, up to the hash in its name.</summary>
     public static string PlaceOf(DateTimeOffset time) => $"{Folder}/{TextOf(time)}";
 
     /// <summary>Formats a time for a file name, so that names sort by time.</summary>

@@ -2,33 +2,33 @@ using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Vault.Packs;
 
-/// <summary>What a pack's footer says of one piece.</summary>
-/// <param name="Subscriber">Whose it is.</param>
-/// <param name="Kind">What it holds.</param>
-/// <param name="Sha256">Of what it holds, before it was encrypted; the name of a content chunk.</param>
+/// <summary>A footer's description of one piece: a part of a pack with one subscriber's data.</summary>
+/// <param name="Subscriber">The subscriber's id.</param>
+/// <param name="Kind">The kind of data.</param>
+/// <param name="Sha256">The hash of the data before encryption. For a content chunk, it is also the chunk's name.</param>
 /// <param name="Offset">Where it begins in the pack.</param>
-/// <param name="Length">Of its bytes in the pack.</param>
+/// <param name="Length">The stored length in bytes.</param>
 internal sealed record PackPiece(string Subscriber, PieceKind Kind, BlobHash Sha256, long Offset, int Length)
 {
-    /// <summary>The sequence of its first entry; of a state, that of <see cref="Last"/>; 0 of content.</summary>
+    /// <summary>The sequence of its first entry. It equals <see cref="Last"/> for a state, and is 0 for content.</summary>
     public long First { get; init; }
 
-    /// <summary>The sequence of its last entry, inclusive; 0 of content.</summary>
+    /// <summary>The sequence of its last entry, inclusive; 0 for content.</summary>
     public long Last { get; init; }
 
-    /// <summary>The hash that its first entry follows; <see langword="null"/> of a state and of content.</summary>
+    /// <summary>The previous hash of its first entry; <see langword="null"/> for a state and for content.</summary>
     public BlobHash? PreviousHash { get; init; }
 
-    /// <summary>The hash of its last entry; <see langword="null"/> of content.</summary>
+    /// <summary>The hash of its last entry; <see langword="null"/> for content.</summary>
     public BlobHash? LastHash { get; init; }
 
-    /// <summary>What the clock said at its last entry: a label, never an order; <see langword="null"/> of content.</summary>
+    /// <summary>The time of its last entry, which does not order entries; <see langword="null"/> for content.</summary>
     public DateTimeOffset? LastTime { get; init; }
 
-    /// <summary>Which key of the subscriber opens it, see <see cref="Keys.SubscriberKey.Id"/>; <see langword="null"/> if it is not encrypted.</summary>
+    /// <summary>The <see cref="Keys.SubscriberKey.Id"/> of the key that decrypts it; <see langword="null"/> if it is not encrypted.</summary>
     public string? Key { get; init; }
 
-    /// <summary>When the account was deleted, if one of its entries says so, or the state; a later piece may bring the account back.</summary>
+    /// <summary>The account's deletion time, if the piece's entries or state record one. A later piece may restore the account.</summary>
     public DateTimeOffset? DeletedAt { get; init; }
 
     /// <summary>Why an operator accepted a fork, or why a state stands in for a pending history; <see langword="null"/> for all other pieces.</summary>
@@ -47,12 +47,12 @@ internal enum PieceKind
     /// <summary>One chunk of a photo or of a long body, as it is. With a last hash, it is a <see cref="PackWriter.AddFormer">former state</see>.</summary>
     Content,
 
-    /// <summary>Entries that do not continue what the vault has.</summary>
+    /// <summary>Entries that do not continue the vault's history.</summary>
     Fork,
 
-    /// <summary>A <see cref="State"/> that an operator declared to be history, although it contradicted what was there.</summary>
+    /// <summary>A <see cref="State"/> that an operator accepted as the valid history, although it contradicted the vault's.</summary>
     Accepted,
 
-    /// <summary>Nothing: the account was deleted for good, and with it all that the vault has of it so far. Names the key that is kept no longer.</summary>
+    /// <summary>A marker without data: the account is erased permanently, with all its earlier pieces. It names the key to discard.</summary>
     Ended,
 }

@@ -9,16 +9,16 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Packs;
 
-/// <summary>Reads packs, and proves whatever it returns.</summary>
-/// <param name="store">Where the vault lies.</param>
-/// <param name="keys">The subscribers' keys; <see langword="null"/> for one that reads them itself once it needs them.</param>
+/// <summary>Reads packs, and verifies their footers and pieces.</summary>
+/// <param name="store">The vault's storage.</param>
+/// <param name="keys">The subscribers' keys; <see langword="null"/> to read them from the vault on demand.</param>
 /// <remarks>A pack that is <see cref="CheckedReads">unreadable</see> while the storage answers counts as damaged. Thread-safe.</remarks>
 internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
 {
-    /// <summary>The length of the number at the very end.</summary>
+    /// <summary>The size of the trailer: the last bytes of a pack, which hold the footer's length.</summary>
     public const int TrailerLength = sizeof(long);
 
-    /// <summary>No footer is longer, in bytes.</summary>
+    /// <summary>The maximum length of a footer, in bytes.</summary>
     private const int MaximumFooterLength = 64 * 1024 * 1024;
 
     /// <summary>Most footers are read together with the trailer.</summary>
@@ -33,20 +33,20 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     /// <summary>The most bytes of one request, unless a single piece or footer is longer.</summary>
     public int SliceLength { get; init; } = 4 * 1024 * 1024;
 
-    /// <summary>What every pack begins with.</summary>
+    /// <summary>The first bytes of every pack.</summary>
     public static ReadOnlySpan<byte> Magic => "PIMVAULT1\n"u8;
 
-    /// <summary>Reads and proves the end of a pack.</summary>
+    /// <summary>Reads and verifies a pack's footer.</summary>
     /// <param name="file">The pack.</param>
-    /// <param name="seals">Tell whether the vault's own process wrote it.</param>
+    /// <param name="seals">Authenticates the footer.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="DamagedPackException">It is cut off or damaged, or has no seal.</exception>
+    /// <exception cref="DamagedPackException">The pack is truncated or damaged, or has no valid MAC.</exception>
     /// <exception cref="Storage.VaultRefusedException">A newer release wrote it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<Pack> OpenAsync(VaultFile file, VaultSeals seals, CancellationToken cancellationToken) =>
         (await OpenAsync(file, seals, FirstReadLength, cancellationToken)).Pack;
 
-    /// <summary>The same, and returns the pack's last bytes: at least as many as asked for, or the whole pack.</summary>
+    /// <summary>Reads and verifies a pack's footer, and also returns its last bytes: at least as many as asked for, or the whole pack.</summary>
     /// <inheritdoc cref="OpenAsync(VaultFile, VaultSeals, CancellationToken)"/>
     public async Task<(Pack Pack, byte[] End)> OpenAsync(VaultFile file, VaultSeals seals, int endLength, CancellationToken cancellationToken)
     {
@@ -74,9 +74,11 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         }
     }
 
-    /// <summary>Reads and proves one piece.</summary>
+    /// <summary>Reads, decrypts and verifies one piece.</summary>
     /// <exception cref="DamagedPackException">The piece is damaged, or its key is lost.</exception>
-    /// <exception cref="VaultUnavailableException">The storage failed, or the pack is gone, although its end was read: what a pruning needed of it lies in a new one.</exception>
+    /// <exception cref="VaultUnavailableException">
+    /// The storage failed, or the pack was deleted after its footer was read. A pruning moves the data that is still needed to a new pack.
+    /// </exception>
     public async Task<byte[]> ReadAsync(Pack pack, PackPiece piece, CancellationToken cancellationToken)
     {
         byte[]? bytes;
@@ -95,11 +97,11 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
             ?? throw Damaged(pack, $"its {piece.Length} bytes at offset {piece.Offset} are damaged");
     }
 
-    /// <summary>The failure of a reader whose listing is out of date. What a pruning needed of the pack is in a newer one.</summary>
+    /// <summary>Creates the exception for an outdated listing: a pruning may have moved the pack's needed data to a newer pack.</summary>
     public VaultUnavailableException Gone(string pack) =>
         new($"Pack {pack} is no longer in the vault {store.Place}: 'pim vault prune' may have replaced it.") { IsOutdated = true };
 
-    /// <summary>Proves the copy of a piece, and reads the pack if there is no intact copy.</summary>
+    /// <summary>Decodes and verifies a piece's copy in memory, and reads the pack if there is no intact copy.</summary>
     /// <inheritdoc cref="ReadAsync(Pack, PackPiece, CancellationToken)"/>
     public async ValueTask<byte[]> ReadAsync(StoredPiece stored, CancellationToken cancellationToken) =>
         (stored.Copy.IsEmpty ? null : await TryDecodeAsync(stored.Pack, stored.Piece, stored.Copy, cancellationToken))
@@ -128,7 +130,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
             yield return await CopyAsync(group, cancellationToken);
     }
 
-    /// <summary>Reads all of a pack and compares it with its name.</summary>
+    /// <summary>Reads a whole pack, and compares its hash with the one in its name.</summary>
     /// <exception cref="DamagedPackException">It is gone or damaged.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task VerifyAsync(Pack pack, CancellationToken cancellationToken)
@@ -166,9 +168,12 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
             throw new DamagedPackException(pack.Name.ToString(), "it belongs to another deployment", []);
     }
 
-    /// <summary>Whether somebody has put the end of another pack behind something else: a seal covers the end and the time in the name, and whoever may add files makes up the rest.</summary>
-    /// <param name="pack">One whose end counts.</param>
-    /// <param name="twins">The others with that time in their names: the true one is among them.</param>
+    /// <summary>
+    /// Whether a pack is a forgery with another pack's footer. The MAC covers only the footer and the time in the name, so an attacker who can add files could
+    /// put a genuine footer after other data.
+    /// </summary>
+    /// <param name="pack">A pack whose footer is authenticated.</param>
+    /// <param name="twins">The other files with the same time in their names. The original of a forgery is among them.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     private async Task<bool> IsCopyAsync(Pack pack, IReadOnlyList<VaultFile> twins, CancellationToken cancellationToken)
@@ -181,7 +186,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
                 return true;
         }
 
-        // It has rotted, and the rest of it may still be needed.
+        // No original exists, so the pack is only damaged. Its intact pieces may still be needed.
         return false;
     }
 
@@ -233,7 +238,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
 
     private static InvalidDataException Missing() => new("it is missing", new FileNotFoundException());
 
-    // Of the first bytes of a file; of none if it is gone.
+    // Hashes the first bytes of a file. Returns null if the file is missing.
     private async Task<BlobHash?> HashAsync(string name, long length, CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

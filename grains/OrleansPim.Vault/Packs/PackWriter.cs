@@ -12,14 +12,14 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Vault.Packs;
 
 /// <summary>Collects the pieces of one pack, and writes it.</summary>
-/// <param name="store">Where the vault lies.</param>
-/// <param name="deployment">Whose it is.</param>
+/// <param name="store">The vault's storage.</param>
+/// <param name="deployment">The vault's deployment.</param>
 /// <param name="previous">The pack before; <see langword="null"/> for the first.</param>
-/// <param name="keys">Gives each subscriber's key, and seals the pack; <see langword="null"/> for one without a seal, and with pieces that are not encrypted.</param>
+/// <param name="keys">Provides the subscribers' keys and the pack's MAC; <see langword="null"/> for a pack without encryption or MAC.</param>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previous, KeyRing? keys = null)
 {
-    /// <summary>A pack that has so many bytes is written, and the next one begun: until then it lies in the memory of a node that serves phones.</summary>
+    /// <summary>The size at which a pack is written. Until then it takes memory in a node that also serves phones.</summary>
     public const int FullLength = 8 * 1024 * 1024;
 
     /// <summary>A pack with this many pieces is written, so that its footer stays below some 16 MiB.</summary>
@@ -40,10 +40,10 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     /// <summary>The names of packs that may be deleted once this one is there; <see langword="null"/> for none.</summary>
     public IReadOnlyList<string>? Replaces { get; set; }
 
-    /// <summary>Whether it has a number of bytes, or as many pieces as a pack may have.</summary>
+    /// <summary>Whether the pack has reached the given length, or the maximum number of pieces.</summary>
     public bool Exceeds(int length) => _length >= length || _pieces.Count >= MaximumPieces;
 
-    /// <summary>A state as a pack holds it. It replaces entries, so it is read back and compared first.</summary>
+    /// <summary>Serializes a state for a pack. The state replaces entries, so the records are read back and compared first.</summary>
     /// <exception cref="CorruptReplicasException">The records are not those of this state.</exception>
     public static Replication.Ledger.Format.SnapshotChunkRecord RecordsOf(SubscriberState state)
     {
@@ -60,8 +60,8 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     }
 
     /// <summary>Adds a run of entries, or of entries of a fork.</summary>
-    /// <param name="subscriber">Whose they are.</param>
-    /// <param name="kind">Either of the two.</param>
+    /// <param name="subscriber">The subscriber.</param>
+    /// <param name="kind">The kind of piece: entries or fork.</param>
     /// <param name="entries">At least one, each following the one before.</param>
     public void Add(LedgerId subscriber, PieceKind kind, IReadOnlyList<Entry> entries)
     {
@@ -80,11 +80,11 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     }
 
     /// <summary>Adds the whole state at one entry.</summary>
-    /// <param name="subscriber">Whose it is.</param>
-    /// <param name="at">Which entry.</param>
-    /// <param name="time">What the clock said at that entry.</param>
+    /// <param name="subscriber">The subscriber.</param>
+    /// <param name="at">The last entry in the state.</param>
+    /// <param name="time">The time of that entry.</param>
     /// <param name="records">The records of the state, as a snapshot holds them.</param>
-    /// <param name="reason">Why an operator accepted it as history; <see langword="null"/> if it continues what is there.</param>
+    /// <param name="reason">Why an operator accepted it as history; <see langword="null"/> if it continues the vault's history.</param>
     public void Add(LedgerId subscriber, EntryChain at, DateTimeOffset time, Replication.Ledger.Format.SnapshotChunkRecord records, string? reason = null) =>
         Add(subscriber, reason is null ? PieceKind.State : PieceKind.Accepted, at, time, records, reason);
 
@@ -97,10 +97,10 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
         subscriber, PieceKind.Content, Google.Protobuf.MessageExtensions.ToByteArray(records),
         piece => piece with { First = at.Sequence, Last = at.Sequence, LastHash = at.Hash, LastTime = time });
 
-    /// <summary>Says that nobody may need what there is of somebody up to an entry.</summary>
-    /// <param name="subscriber">Whose account was deleted for good.</param>
+    /// <summary>Adds the end of an account, which declares its data up to an entry as erased.</summary>
+    /// <param name="subscriber">The subscriber whose account was deleted permanently.</param>
     /// <param name="at">The last entry.</param>
-    /// <param name="key">The key that is kept no longer; <see langword="null"/> if there was none.</param>
+    /// <param name="key">The id of the key to discard; <see langword="null"/> if there was none.</param>
     public void End(LedgerId subscriber, EntryChain at, string? key) => _pieces.Add(
         new PackPiece(subscriber.Value, PieceKind.Ended, BlobHash.Of([]), _length, 0) { First = at.Sequence, Last = at.Sequence, LastHash = at.Hash, Key = key });
 
@@ -108,9 +108,9 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     public void Add(LedgerId subscriber, ReadOnlyMemory<byte> chunk) => Add(subscriber, PieceKind.Content, chunk, piece => piece);
 
     /// <summary>Writes the pack, and before it the keys that it needs.</summary>
-    /// <param name="now">What the clock says; if it went back, the name has the next moment after the pack before.</param>
+    /// <param name="now">The current time. If the clock went back, the name gets the millisecond after the previous pack's time.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="VaultUnavailableException">It may be there or not.</exception>
+    /// <exception cref="VaultUnavailableException">The pack may or may not have been written.</exception>
     public async Task<Pack> WriteAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (keys is not null)
@@ -122,7 +122,7 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
         // The pack's name must equal the one that a listing gives, which has whole milliseconds.
         time = time.AddTicks(-(time.Ticks % TimeSpan.TicksPerMillisecond));
 
-        // What lies there under this name may have rotted, and this be written in its place.
+        // The name may be taken by a damaged pack that this one replaces, so each attempt uses another time.
         for (var attempt = 1; ; attempt++, time = time.AddMilliseconds(1))
         {
             var end = footer.Write(keys?.Seals ?? VaultSeals.None, time);

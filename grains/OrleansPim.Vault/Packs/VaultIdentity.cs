@@ -5,10 +5,10 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Packs;
 
-/// <summary>The file <c>vault.json</c>: whose vault it is.</summary>
+/// <summary>The file <c>vault.json</c>, which names the vault's deployment.</summary>
 /// <param name="Format">The version of the format.</param>
-/// <param name="Deployment">Random, made at the deployment's first start.</param>
-/// <param name="CreatedAt">What the clock said.</param>
+/// <param name="Deployment">The random id that the deployment got at its first start.</param>
+/// <param name="CreatedAt">The vault's creation time.</param>
 internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset CreatedAt)
 {
     private const string FileName = "vault.json";
@@ -16,7 +16,7 @@ internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset
 
     /// <summary>Reads the vault's identity. If the file is lost, damaged or unreadable, a pack supplies it.</summary>
     /// <returns><see langword="null"/> if there is no vault.</returns>
-    /// <exception cref="VaultRefusedException">There is something, and nothing that can be read by this release.</exception>
+    /// <exception cref="VaultRefusedException">The vault has files, but this version cannot read an identity from them.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<VaultIdentity?> ReadAsync(IVaultStore store, CancellationToken cancellationToken)
     {
@@ -51,7 +51,7 @@ internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset
         }
     }
 
-    /// <summary>The same for a vault that must exist.</summary>
+    /// <summary>Reads the identity of a vault that must exist.</summary>
     /// <inheritdoc cref="ReadAsync"/>
     public static async Task<VaultIdentity> RequireAsync(IVaultStore store, CancellationToken cancellationToken) =>
         await ReadAsync(store, cancellationToken) ?? throw new VaultRefusedException($"{store.Place} is not a backup vault: it has no vault.json.");
@@ -79,7 +79,7 @@ internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset
             + "Restore a copy of the vault, or set Pim:Vault:Path to another folder to start a new one.");
     }
 
-    /// <summary>Makes a vault.</summary>
+    /// <summary>Creates a vault by writing its identity file.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<VaultIdentity> CreateAsync(IVaultStore store, Guid deployment, DateTimeOffset now, CancellationToken cancellationToken)
     {

@@ -10,14 +10,14 @@ using OrleansPim.Vault.Packs;
 
 namespace OrleansPim.Vault.Reading;
 
-/// <summary>Adds up what a vault has of one subscriber, and proves every entry by the one before.</summary>
+/// <summary>Replays one subscriber's history from a vault, and verifies its hash chain.</summary>
 /// <param name="packs">Reads the packs.</param>
-/// <param name="history">What the vault has.</param>
-/// <param name="newborn">What to go on from where the first entries are lost.</param>
-/// <param name="moment">To which moment somebody goes back.</param>
+/// <param name="history">The subscriber's pieces.</param>
+/// <param name="newborn">The initial state to use if the first entries are lost.</param>
+/// <param name="moment">The restore point.</param>
 /// <remarks>
-/// Where a pack is lost or damaged, the entries behind the gap are applied all the same, as when a ledger is salvaged: most of them say all of what they
-/// change, and one that does not is left out. So is one that a faulty release wrote and no state allows: it must keep nobody from coming back.
+/// If a pack is lost or damaged, the entries after the gap are still applied, as in a ledger salvage: most are self-contained, and the others are skipped. An
+/// invalid entry from a faulty version is skipped too, so that it cannot block a restore.
 /// </remarks>
 internal sealed class HistoryReplay(PackReader packs, VaultHistory history, SubscriberState newborn, HistoryMoment moment = default)
 {
@@ -39,16 +39,16 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     /// <summary>The newest entry so far.</summary>
     public EntryChain Chain { get; private set; } = EntryChain.Start(history.Subscriber);
 
-    /// <summary>What the entries so far add up to.</summary>
+    /// <summary>The state after the entries so far.</summary>
     public SubscriberState State { get; private set; } = SubscriberState.Empty;
 
-    /// <summary>What it was at the moment; <see langword="null"/> if the vault has nothing from so long ago.</summary>
+    /// <summary>The state at the restore point; <see langword="null"/> if the vault does not reach that far back.</summary>
     public SubscriberState? Past { get; private set; }
 
     /// <summary>The state with which the history begins, and after which entry; <see langword="null"/> if it begins with the first entry.</summary>
     public LedgerMemory<SubscriberState>? Beginning { get; private set; }
 
-    /// <summary>What no whole pack has, oldest first.</summary>
+    /// <summary>The entries that no intact pack has, or that could not be applied, oldest first.</summary>
     public IReadOnlyList<LostEntries> Lost => _lost;
 
     /// <summary>The newest entry before the first that is lost, or that could not be applied.</summary>
@@ -57,7 +57,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     /// <summary>The time of the newest entry before any loss; <see langword="null"/> if the first entry is lost.</summary>
     public DateTimeOffset? LastCommonTime { get; private set; }
 
-    /// <summary>Reads it run by run, and adds up each run before it is returned.</summary>
+    /// <summary>Reads the history piece by piece, and applies each piece's entries before returning them.</summary>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="CorruptReplicasException">A newer release wrote it.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
@@ -66,12 +66,12 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         await BeginAsync(cancellationToken);
         foreach (var stored in _pieces.Where(stored => stored.Piece.Kind == PieceKind.Entries))
         {
-            // A run that began before the state may go on after it, where two processes wrote the vault.
+            // If two processes wrote the vault, a piece may begin before the current state and end after it.
             if (stored.Piece.Last > Chain.Sequence && await TryReadAsync(stored, ReadEntries, cancellationToken) is { } entries)
                 yield return Add(entries);
         }
 
-        // What is lost at the end is given up by name: what is written from now on must not take its numbers.
+        // Advance past lost entries at the end of the history, so that new entries do not reuse their sequences.
         if (_pieces.Select(stored => stored.Piece).MaxBy(piece => piece.Last) is { LastHash: { } hash } newest && newest.Last > Chain.Sequence)
         {
             Lose(Chain.Sequence + 1, newest.Last);
@@ -80,7 +80,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         }
     }
 
-    /// <summary>Reads all of it.</summary>
+    /// <summary>Replays the whole history.</summary>
     /// <inheritdoc cref="ReadAsync"/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -88,7 +88,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
             cancellationToken.ThrowIfCancellationRequested();
     }
 
-    // A state takes the place of everything before it.
+    // Starts from the newest readable state up to the restore point, which replaces all earlier entries.
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
         if (Start is { } start)
@@ -132,7 +132,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         catch (Exception exception) when (exception is DamagedPackException or Google.Protobuf.InvalidProtocolBufferException
             or CorruptReplicasException { IsTooNew: false })
         {
-            // The gap that it leaves tells of it.
+            // The resulting gap in the history reports the loss.
             Unreadable.Add(stored.Pack);
             return null;
         }
@@ -191,11 +191,11 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     }
 }
 
-/// <summary>A moment to which somebody goes back; by default the newest.</summary>
-/// <param name="Sequence">The last entry that counts; <see langword="null"/> for no limit.</param>
-/// <param name="Time">No entry that is younger counts; <see langword="null"/> for no limit.</param>
+/// <summary>A restore point. The default is the newest state.</summary>
+/// <param name="Sequence">The last entry to include; <see langword="null"/> for no limit.</param>
+/// <param name="Time">The latest entry time to include; <see langword="null"/> for no limit.</param>
 internal readonly record struct HistoryMoment(long? Sequence, DateTimeOffset? Time)
 {
-    /// <summary>Whether an entry counts.</summary>
+    /// <summary>Whether the restore point includes an entry.</summary>
     public bool Includes(long sequence, DateTimeOffset time) => (Sequence is null || sequence <= Sequence) && (Time is null || time <= Time);
 }

@@ -6,16 +6,16 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Recovery;
 
-/// <summary>A vault whose keys and secrets only a recovery key opens, from the moment on that there is one; until then, a vault as any other.</summary>
-/// <param name="vault">Where everything lies.</param>
-/// <param name="keys">The first locks what is new, all of them open; none while nobody asked for it.</param>
+/// <summary>Wraps a vault's storage, and encrypts (locks) its keys and secrets with a recovery key. Without a key, files are written unchanged.</summary>
+/// <param name="vault">The underlying storage.</param>
+/// <param name="keys">The recovery keys, if any. The first encrypts new files, and all can decrypt.</param>
 /// <remarks>
-/// Thread-safe. Packs are encrypted with the keys of subscribers, so whoever opens those has everything. Whoever may add files can give one the name of another, and the id of
-/// the right key: so every file that is guarded has the hash of its content in its name, and only what has that hash counts.
+/// Thread-safe. Packs are encrypted with the subscribers' keys, so protecting those keys protects all data. An attacker who can add files can imitate another
+/// file's name and key id. So each protected file has its content's hash in its name, and is accepted only if that hash matches.
 /// </remarks>
 internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKey> keys) : IPrunableVault, IDisposable
 {
-    /// <summary>The folder of the trail of orders, which names subscribers.</summary>
+    /// <summary>The folder of the audit log, which is protected because it names subscribers.</summary>
     public const string Orders = "orders";
 
     private readonly ConcurrentDictionary<string, IReadOnlyList<LockedFile>> _names = new(StringComparer.Ordinal);
@@ -23,39 +23,39 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
     private readonly ConcurrentDictionary<string, bool> _hasUnlocked = new(StringComparer.Ordinal);
     private volatile IReadOnlyList<RecoveryKey> _keys = keys;
 
-    /// <summary>Where everything lies.</summary>
+    /// <summary>The underlying storage.</summary>
     public IPrunableVault Storage => vault;
 
-    /// <summary>The folder that holds it; <see langword="null"/> for a container or a bucket.</summary>
+    /// <summary>The vault's folder; <see langword="null"/> for a container or a bucket.</summary>
     public VaultFolder? Folder => (vault is PacedVault paced ? paced.Storage : vault) as VaultFolder;
 
     public string Place => vault.Place;
 
-    /// <summary>The key that locks what is new; <see langword="null"/> for none.</summary>
+    /// <summary>The key that encrypts new files; <see langword="null"/> for none.</summary>
     public RecoveryKey? Key => _keys is [var first, ..] ? first : null;
 
     /// <summary>Whether the last listing of the keys or the secrets had a file that can be read without a recovery key.</summary>
     public bool HasUnlockedSecrets => _hasUnlocked.GetValueOrDefault(LockedFolders.Keys) || _hasUnlocked.GetValueOrDefault(LockedFolders.Secrets);
 
-    /// <summary>Whether what other recovery keys lock is left out, in place of a refusal: an operator knows that somebody has forged it, or the seals of the vault say so.</summary>
+    /// <summary>Whether files under unknown recovery keys are ignored instead of refused, because an operator or the seals identify them as forged.</summary>
     public bool IgnoresOtherKeys { get; set; }
 
-    /// <summary>Whether what has no seal counts as well: an operator knows that an older release wrote it, after a newer one had.</summary>
+    /// <summary>Whether files without a MAC are trusted too, because an operator knows that an older version wrote them after a newer one had run.</summary>
     public bool IncludesUnsealed { get; init; }
 
-    /// <summary>Whether what is in a folder has to be written anew, since it is locked with no key, or with another one than the first.</summary>
+    /// <summary>Whether a folder's data must be rewritten, because it is not encrypted with the current recovery key.</summary>
     /// <param name="store">Any vault.</param>
-    /// <param name="folder">One that was listed before.</param>
+    /// <param name="folder">A folder that was listed before.</param>
     public static bool IsOutdated(IVaultStore store, string folder) =>
         store is LockedVault { Key: { } key } locked && locked._newest.GetValueOrDefault(folder)?.KeyId != key.Id;
 
-    /// <summary>Whether a file has to be written anew for the same reason.</summary>
+    /// <summary>Whether a file must be rewritten, because it is not encrypted with the current recovery key.</summary>
     /// <param name="store">Any vault.</param>
     /// <param name="name">A file that was listed before, or written.</param>
     public static bool IsFileOutdated(IVaultStore store, string name) =>
         store is LockedVault { Key: { } key } locked && locked._names.GetValueOrDefault(name)?.Any(file => file.Name.KeyId == key.Id) != true;
 
-    /// <summary>Whether a recovery key that was given locks a file which was listed before.</summary>
+    /// <summary>Whether a previously listed file is encrypted with one of the given recovery keys.</summary>
     public static bool IsLocked(IVaultStore store, string name) => store is LockedVault locked && locked._names.ContainsKey(name);
 
     /// <summary>Opens the same storage as an operator who has only the newest recovery key would. Do not dispose the result.</summary>
@@ -63,7 +63,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
         ? new LockedVault(locked.Storage, locked.Key is { } key ? [key] : []) { IncludesUnsealed = locked.IncludesUnsealed }
         : store;
 
-    /// <summary>Goes on with other keys.</summary>
+    /// <summary>Replaces the recovery keys.</summary>
     public void Use(IReadOnlyList<RecoveryKey> keys) => _keys = keys;
 
     /// <summary>Also opens the files that former keys lock.</summary>
@@ -87,7 +87,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
         if (!IsGuarded(folder))
             return files;
 
-        // Nothing that is guarded was ever longer.
+        // No genuine protected file is this long.
         files = [.. files.Where(file => file.Length <= Array.MaxLength)];
         var locked = files.Select(file => LockedName.TryParse(file.Name) is { } name ? new LockedFile(name, (int)file.Length) : null).OfType<LockedFile>().ToList();
         var newest = locked.Where(file => !IgnoresOtherKeys || FindKey(file) is not null).MaxBy(file => file.Name.Number);
@@ -96,7 +96,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
         _newest[folder] = newest?.Name;
         _hasUnlocked[folder] = locked.Count < files.Count;
 
-        // What former keys have locked says nothing that the newest does not say.
+        // Files under former keys that were not given can be skipped: the files under the newest key have all their data.
         var open = locked.Where(file => FindKey(file) is not null).ToLookup(file => file.Name.Name, StringComparer.Ordinal);
         foreach (var same in open)
             _names[same.Key] = [.. same];
@@ -110,8 +110,8 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
     public async Task<VaultPage> ListPageAsync(string folder, PageStart start, CancellationToken cancellationToken) =>
         IsGuarded(folder) ? VaultPage.Of(await ListAsync(folder, cancellationToken), start.After) : await vault.ListPageAsync(folder, start, cancellationToken);
 
-    /// <summary>Reads what the keys have locked in a folder: only who has one of them can have written it.</summary>
-    /// <returns>The id of each key that opens something, and the files under their own names.</returns>
+    /// <summary>Reads a folder's files that the recovery keys decrypt. Only a holder of such a key can have written them.</summary>
+    /// <returns>The id of each key that decrypts any file, with those files under their plain names.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<IReadOnlyList<(string KeyId, IReadOnlyList<(string Name, byte[] Content)> Files)>> ReadLockedAsync(string folder, CancellationToken cancellationToken)
     {
@@ -123,7 +123,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
             var found = new List<(string Name, byte[] Content)>();
             foreach (var file in files.Where(file => file.Name.KeyId == key.Id))
             {
-                // A copy says the same.
+                // Skip the copy of a file that was already read.
                 if (!found.Exists(one => StemOf(one.Name) == StemOf(file.Name.Name)) && await TryOpenAsync(file, cancellationToken) is { } content)
                     found.Add((file.Name.Name, content));
             }
@@ -200,7 +200,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
         && SaltedCipher.TryDecrypt(key.Text, bytes) is { } content
         && file.Name.Name.Contains($"{BlobHash.Of(content)}", StringComparison.Ordinal) ? content : null;
 
-    /// <summary>Says that a recovery key is missing, and which file names it.</summary>
+    /// <summary>Creates the exception for a missing recovery key, naming the file that needs it.</summary>
     public VaultRefusedException Refuse(string keyId, string file) => new(
         $"The keys in the vault {vault.Place} are encrypted with the recovery key {keyId}, "
         + $"but {(Key is { } other ? $"the key provided is {other.Id}" : "no key was provided")}. Nothing was changed. "
@@ -214,15 +214,15 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
     private sealed record LockedFile(LockedName Name, int Length);
 }
 
-/// <summary>How a file is called that a recovery key locks: its own name, then which key that is.</summary>
-/// <param name="Name">Its own name.</param>
-/// <param name="Number">The vault's first recovery key has 1, the next one 2: no clock says which is the newest.</param>
+/// <summary>The stored name of an encrypted file: its plain name, followed by the recovery key's number and id.</summary>
+/// <param name="Name">The plain name.</param>
+/// <param name="Number">1 for the vault's first recovery key, 2 for the next, and so on. It orders the keys without a clock.</param>
 /// <param name="KeyId">The id of the key.</param>
 internal readonly record struct LockedName(string Name, int Number, string KeyId)
 {
     private const string Suffix = ".locked";
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Parses a stored name.</summary>
     /// <returns><see langword="null"/> if the file is not locked.</returns>
     public static LockedName? TryParse(string text) =>
         text.EndsWith(Suffix, StringComparison.Ordinal)

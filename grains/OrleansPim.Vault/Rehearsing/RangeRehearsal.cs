@@ -13,7 +13,7 @@ namespace OrleansPim.Vault.Rehearsing;
 /// <summary>Tests the restore of a range of subscribers, and writes their base from the verified states.</summary>
 /// <param name="regions">What all ledgers share; only read.</param>
 /// <param name="vault">Reads the vault.</param>
-/// <param name="index">What the vault process believes the vault has.</param>
+/// <param name="index">The backup process's index of the vault.</param>
 /// <param name="estimate">Receives the measured times.</param>
 /// <remarks>
 /// A base hides all earlier packs from the first phase of a restore, so it must contain everything that the vault process counts as backed up in them.
@@ -31,7 +31,7 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
     /// <summary>The subscribers that were tested, in order, with what is wrong. Accounts that have ended are left out.</summary>
     public List<(string Subscriber, string? Difference)> Tested { get; } = [];
 
-    /// <summary>The subscribers of whom the vault lacks data.</summary>
+    /// <summary>The subscribers for which the vault lacks data.</summary>
     public HashSet<LedgerId> Missing { get; } = [];
 
     /// <summary>The packs that could not be read, although the vault process counts on them.</summary>

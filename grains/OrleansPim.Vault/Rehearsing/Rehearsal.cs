@@ -13,12 +13,12 @@ using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Vault.Rehearsing;
 
-/// <summary>Restores one subscriber into memory as a full restore would, and compares the result with what the regions say of the same entry.</summary>
+/// <summary>A restore test: restores one subscriber into memory as a full restore would, and compares it with the regions' state at the same entry.</summary>
 /// <param name="regions">What all ledgers share; only read.</param>
 /// <param name="vault">Reads the vault.</param>
 internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
 {
-    /// <summary>How many parts of photos and long bodies are read each time; other ones the next time.</summary>
+    /// <summary>The number of content chunks that one test reads. The sample varies with the time.</summary>
     private const int SampledChunks = 8;
 
     /// <summary>Garbage may have been collected while the regions were read.</summary>
@@ -82,7 +82,7 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
 
     private async Task<RehearsalResult> RunAsync(VaultHistory history, SubscriberTip? tip, long startedAt, CancellationToken cancellationToken)
     {
-        // Of an account that was deleted for good, nothing is to come back.
+        // A permanently deleted account has nothing to restore.
         if (history.IsEnded && !history.HasData && tip is not { IsEnded: false })
         {
             return await ReadLivingAsync(history.Subscriber, history.Tip, cancellationToken) is { State.IsDeleted: false }
@@ -133,7 +133,7 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
         return null;
     }
 
-    // Not only where the history ends: phones go on writing meanwhile.
+    // Reads the regions' state at the vault's last entry, which may be before the head, because phones keep writing.
     private async Task<(SubscriberState? State, string? Failure)> ReadLivingAsync(LedgerId id, EntryChain at, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)

@@ -17,7 +17,7 @@ namespace OrleansPim.Vault.Rehearsing;
 /// <remarks>A read budget bounds the cost by making the round longer, never a test shorter. Not thread-safe.</remarks>
 /// <param name="store">The vault. The tests read it only through an <see cref="IndependentReader"/>.</param>
 /// <param name="seals">Returns the writer's seals, which authenticate the notes.</param>
-/// <param name="scratch">Takes what the tests sort.</param>
+/// <param name="scratch">Temporary space for sorting.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, ScratchSpace scratch, TimeProvider time) : IAsyncDisposable
 {
@@ -30,7 +30,7 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
     /// <summary>A batch without a base ends earlier once it has this many pieces, which take some 600 bytes each.</summary>
     private const int BatchPieces = 40_000;
 
-    /// <summary>How many of those who differed are tried again each time.</summary>
+    /// <summary>The number of failed subscribers that each step tests again.</summary>
     private const int TriedAgain = 8;
 
     /// <summary>With more days and bytes of packs that lack a run, tests wait for the runs instead of sorting the same packs themselves.</summary>
@@ -61,19 +61,19 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
 
     private IndependentReader Reader => field ??= new IndependentReader(store, _budget, scratch, time);
 
-    /// <summary>Hears of a new pack.</summary>
+    /// <summary>Registers a newly written pack.</summary>
     public void Add(Pack pack)
     {
         Reader.Announce(pack.Name);
         _recent.Add(pack);
     }
 
-    /// <summary>Has the vault listed again before the next test.</summary>
+    /// <summary>Discards the cached listing, so that the next test lists the vault again.</summary>
     public void Forget() => Reader.Forget();
 
     /// <summary>Tests the subscribers whose turn it is.</summary>
     /// <param name="regions">What all ledgers share; only read.</param>
-    /// <param name="vault">What the vault process believes the vault has.</param>
+    /// <param name="vault">The backup process's index of the vault.</param>
     /// <param name="postponed">The subscribers whose last backup was postponed.</param>
     /// <param name="interval">The time until the next call; at most half of it is used.</param>
     /// <param name="readsPerDay">The average number of vault reads that the tests may use.</param>

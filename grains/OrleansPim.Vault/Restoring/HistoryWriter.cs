@@ -12,7 +12,7 @@ internal sealed class HistoryWriter(LedgerBlobs blobs, LedgerSettings settings)
 {
     private const int SegmentLength = 1024 * 1024;
 
-    /// <summary>How many of the newest segments the head names itself.</summary>
+    /// <summary>How many of the newest segments the head references directly.</summary>
     private const int DirectSegments = 8;
 
     /// <summary>How many segments one index names: some 50 KiB.</summary>
@@ -25,7 +25,7 @@ internal sealed class HistoryWriter(LedgerBlobs blobs, LedgerSettings settings)
     /// <summary>All entries that were added, while none is in a segment; <see langword="null"/> afterwards.</summary>
     public IReadOnlyList<Entry>? Unwritten => _segments.Count == 0 ? _run : null;
 
-    /// <summary>Adds entries that follow from those before.</summary>
+    /// <summary>Appends entries that continue the history.</summary>
     public async Task AddAsync(IReadOnlyList<Entry> entries, CancellationToken cancellationToken)
     {
         foreach (var entry in entries)
@@ -37,7 +37,7 @@ internal sealed class HistoryWriter(LedgerBlobs blobs, LedgerSettings settings)
         }
     }
 
-    /// <summary>The head of a history that was added from its first entry on.</summary>
+    /// <summary>Completes a history that starts at its first entry, and returns its head.</summary>
     public async Task<LedgerHead> CompleteAsync(SubscriberState state, RestoreAttempt attempt, CancellationToken cancellationToken)
     {
         if (_segments.Count == 0 && _runLength <= settings.Options.TailSoftLimit)
@@ -46,8 +46,8 @@ internal sealed class HistoryWriter(LedgerBlobs blobs, LedgerSettings settings)
         return await WithSnapshotAsync(LedgerHead.After(blobs.Keys.Id, index, newest), state, attempt.StartedAt, cancellationToken);
     }
 
-    /// <summary>The head of a history that begins with a state, and the state at that head.</summary>
-    /// <param name="beginning">The state, and after which entry.</param>
+    /// <summary>Completes a history that starts with a state, and returns its head and the state at that head.</summary>
+    /// <param name="beginning">The initial state and its last entry.</param>
     /// <param name="state">The state after all entries that were added.</param>
     /// <param name="attempt">Gives the times and ids.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
@@ -68,7 +68,7 @@ internal sealed class HistoryWriter(LedgerBlobs blobs, LedgerSettings settings)
         return (await WithSnapshotAsync(head, state, attempt.StartedAt, cancellationToken), state);
     }
 
-    /// <summary>Writes the rest, and returns what a head needs of older segments and the written ones: the newest, and an index of the others.</summary>
+    /// <summary>Writes the remaining entries. Returns the newest segments for the head, and an index of all older ones.</summary>
     public async Task<(SegmentIndexReference? Index, SegmentReference[] Newest)> CloseAsync(SegmentReference[] before, CancellationToken cancellationToken)
     {
         SegmentReference[] segments = [.. before, .. await FlushAsync(cancellationToken)];

@@ -29,12 +29,14 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
 
     private static readonly TimeSpan RivalPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Receives what the new epoch closes, before the head is written: an interrupted restore may report it twice, but never misses it.</summary>
+    /// <summary>
+    /// Receives the access that the new epoch closes. It runs before the head is written, so an interruption may repeat a report but loses none.
+    /// </summary>
     public Action<IReadOnlyList<AccessEffect>>? Report { get; init; }
 
     /// <summary>Restores a subscriber by replaying a history that has no base.</summary>
     /// <returns>The changes that the vault lacks, as part of a sentence; <see langword="null"/> if it lacks none.</returns>
-    /// <exception cref="ReplicationException">A quorum did not take it, or a newer release wrote it.</exception>
+    /// <exception cref="ReplicationException">No quorum stored the data, or the backup needs a newer version.</exception>
     public async Task<string?> RunAsync(VaultHistory history, CancellationToken cancellationToken)
     {
         var (blobs, replay) = (settings.NewBlobs(history.Subscriber), new HistoryReplay(packs, history, NewNewborn(history.Subscriber)));
@@ -44,7 +46,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
 
         var (head, state) = replay switch
         {
-            // With a gap in it the history proves nothing: it begins anew with what is left.
+            // A history with a gap cannot be verified, so the ledger starts from a snapshot of the remaining state.
             { Lost.Count: > 0 } => await new HistoryWriter(blobs, settings)
                 .CompleteAsync(new LedgerMemory<SubscriberState>(replay.State, replay.Chain), replay.State, attempt, cancellationToken),
             { Beginning: { } beginning } => await writer.CompleteAsync(beginning, replay.State, attempt, cancellationToken),
@@ -62,7 +64,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
     /// do not fit, the snapshot includes them and they are pending too. Only a large state, or a megabyte of entries, needs chunks and segments.
     /// </remarks>
     /// <returns><see langword="false"/> if the base and the later pieces leave any doubt. The whole history decides then.</returns>
-    /// <exception cref="ReplicationException">A quorum did not take it, or a newer release wrote it.</exception>
+    /// <exception cref="ReplicationException">No quorum stored the data, or the backup needs a newer version.</exception>
     public async Task<bool> TryRunAsync(VaultHistory history, BaseImage image, CancellationToken cancellationToken)
     {
         var (id, blobs) = (history.Subscriber, settings.NewBlobs(history.Subscriber));
@@ -187,7 +189,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         return Entry.Create(draft, after.Sequence + 1, after.Hash, settings.WriterRelease);
     }
 
-    // For who lost even the first entry: the collections that everybody has, so that what came later finds its place.
+    // The initial state if even the first entry is lost. It has the default collections, so that later entries can be applied.
     private SubscriberState NewNewborn(LedgerId id)
     {
         var content = new EntryContent();

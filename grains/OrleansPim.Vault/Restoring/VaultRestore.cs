@@ -23,7 +23,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
 {
     private readonly PackReader _packs = new(vault);
 
-    /// <summary>Restores the valid history or the items of the forks, and names what the vault has and the restore leaves out.</summary>
+    /// <summary>Restores the valid history or the items of the forks, and reports backed-up changes that the restore leaves out.</summary>
     /// <param name="history">All pieces of the subscriber.</param>
     /// <param name="request">What to restore.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
@@ -49,12 +49,12 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
 
     /// <summary>Restores a state of the valid history.</summary>
     /// <param name="history">All pieces of the subscriber.</param>
-    /// <param name="moment">When.</param>
-    /// <param name="onlyMissing">Whether only what is missing now comes back; otherwise what came or changed since is undone too.</param>
-    /// <param name="isDryRun">Whether it is only told what would be done.</param>
+    /// <param name="moment">The restore point.</param>
+    /// <param name="onlyMissing">Whether only missing items are restored. Otherwise later additions and changes are undone too.</param>
+    /// <param name="isDryRun">Whether the result is only computed.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The newest entry that counted, and what was done.</returns>
-    /// <exception cref="InvalidException">The vault does not know the subscriber, or not how everything was then.</exception>
+    /// <returns>The sequence of the restored state, and the result.</returns>
+    /// <exception cref="InvalidException">The vault has no backup of the subscriber, or no complete state at the restore point.</exception>
     /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
     public async Task<(long To, RestoreResult Result)> RunAsync(
@@ -67,7 +67,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
             await RepairAsync(history, cancellationToken);
         var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
 
-        // The ledger of a deleted account can be repaired, but only a return brings back its items.
+        // The ledger of a deleted account can be repaired, but its items return only when the account's deletion is undone.
         var state = past.IsDeleted ? ledger.Committed : subscriber.StateOf(ledger);
         var scope = new RestoreScope(null, Overwrites: !onlyMissing, Removes: !onlyMissing) { LastSeen = onlyMissing ? long.MaxValue : state.Sequence };
         if (isDryRun)
@@ -127,7 +127,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
 internal sealed record VaultRestoreRequest(HistoryMoment Moment, bool OnlyMissing, bool IsDryRun, bool FromFork);
 
 /// <summary>The result of one subscriber's restore.</summary>
-/// <param name="To">The newest entry that counted.</param>
+/// <param name="To">The sequence of the restored state.</param>
 /// <param name="Result">What was done.</param>
 /// <param name="LeftOut">Sentences about the backed-up changes that were not restored; <see langword="null"/> if there are none.</param>
 internal sealed record VaultRestoreOutcome(long To, RestoreResult Result, string? LeftOut);

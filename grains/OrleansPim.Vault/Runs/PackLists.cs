@@ -34,9 +34,9 @@ internal sealed class PackLists
         (_store, _lists, _parts) = (store, lists, only?.Select(PartOf).ToHashSet());
 
     /// <summary>Finds the lists of a vault.</summary>
-    /// <param name="store">Where the vault lies.</param>
-    /// <param name="seals">Tell which lists count.</param>
-    /// <param name="only">Whose pieces are wanted, at least; <see langword="null"/> for everybody's.</param>
+    /// <param name="store">The vault's storage.</param>
+    /// <param name="seals">Authenticates the lists.</param>
+    /// <param name="only">The subscribers whose pieces are needed (others may be included); <see langword="null"/> for all.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<PackLists> OpenAsync(IVaultStore store, VaultSeals seals, IReadOnlySet<string>? only, CancellationToken cancellationToken)
@@ -80,8 +80,8 @@ internal sealed class PackLists
     /// <summary>Creates another reader of the same lists, for other subscribers or, with <see langword="null"/>, for all.</summary>
     public PackLists For(IReadOnlySet<string>? only) => new(_store, _lists, only);
 
-    /// <summary>The end of a pack, from the list that has it.</summary>
-    /// <returns><see langword="null"/> if no whole list has it, or its file has another length now.</returns>
+    /// <summary>Reads a pack's footer from the list that has it.</summary>
+    /// <returns><see langword="null"/> if no intact list has the pack, or its file has another length now.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<Pack?> FindAsync(VaultFile file, CancellationToken cancellationToken)
     {
@@ -115,12 +115,12 @@ internal sealed class PackLists
         }
         catch (Exception exception) when (exception is JsonException or InvalidDataException)
         {
-            // It is cut off, or a newer release wrote it; the packs say the same.
+            // The list is truncated, or a newer version wrote it. The packs have the same information.
             return [];
         }
     }
 
-    /// <summary>Reads the table of a list, which says all of the rest.</summary>
+    /// <summary>Reads a list's table, which describes all its parts.</summary>
     /// <returns><see langword="null"/> if it is damaged.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static Task<byte[]?> TryReadTableAsync(IVaultStore store, VaultFile list, CancellationToken cancellationToken) =>

@@ -6,19 +6,19 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Seals;
 
-/// <summary>The sheets that no recovery key locks, and how all of them are written: twice, since everything rests on them.</summary>
-/// <param name="store">Where the vault lies, without what locks it.</param>
+/// <summary>Reads the unencrypted seal sheets, and writes all seal sheets. Each is written twice, because all trust in the vault depends on them.</summary>
+/// <param name="store">The vault's underlying storage, without encryption by a recovery key.</param>
 internal sealed class SealFiles(IVaultStore store)
 {
     private const string First = $"{SealSheet.Folder}/first.json";
     private const string FirstCopy = $"{SealSheet.Folder}/first.copy.json";
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
-    /// <summary>Where a file lies, up to the hash in its name.</summary>
+    /// <summary>Returns a file's path up to the hash in its name.</summary>
     public static string PlaceOf(string name) => name[..name.LastIndexOfAny(['-', '/'])];
 
-    /// <summary>Writes the one of which there is only one; whoever is second changes nothing.</summary>
-    /// <exception cref="VaultUnavailableException">It may be there or not.</exception>
+    /// <summary>Creates <c>first.json</c> and its copy; does nothing if it exists.</summary>
+    /// <exception cref="VaultUnavailableException">The sheet may or may not have been written.</exception>
     public static async Task WriteFirstAsync(IVaultStore store, SealSheet sheet, SealKey key, CancellationToken cancellationToken)
     {
         var bytes = key.Seal(SealSheet.Folder, JsonSerializer.SerializeToUtf8Bytes(sheet, VaultJson.Options));
@@ -26,13 +26,13 @@ internal sealed class SealFiles(IVaultStore store)
             await store.TryCreateAsync(FirstCopy, [bytes], cancellationToken);
     }
 
-    /// <summary>Writes any other.</summary>
-    /// <exception cref="VaultUnavailableException">It may be there or not.</exception>
+    /// <summary>Writes a further sheet, named by its time and hash.</summary>
+    /// <exception cref="VaultUnavailableException">The sheet may or may not have been written.</exception>
     public static Task WriteAsync(IVaultStore store, SealSheet sheet, SealKey key, CancellationToken cancellationToken) =>
         WriteAsync(store, $"{SealSheet.Folder}/{TextOf(sheet.WrittenAt)}", sheet, key, cancellationToken);
 
     /// <summary>Writes a sheet that has only packs as an <see cref="InventoryVolume"/>. To older versions it is an ordinary sheet.</summary>
-    /// <exception cref="VaultUnavailableException">It may be there or not.</exception>
+    /// <exception cref="VaultUnavailableException">The sheet may or may not have been written.</exception>
     public static Task WriteVolumeAsync(IVaultStore store, SealSheet sheet, SealKey key, CancellationToken cancellationToken)
     {
         var times = sheet.Files.Keys.Select(InventoryVolume.TimeOf).Order(StringComparer.Ordinal).ToList();
@@ -42,7 +42,7 @@ internal sealed class SealFiles(IVaultStore store)
     /// <summary>Formats a time as in a sheet's name.</summary>
     public static string TextOf(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
-    /// <summary>Reads the one of which there is only one.</summary>
+    /// <summary>Reads <c>first.json</c>, or else its copy.</summary>
     /// <returns><see langword="null"/> if there is none.</returns>
     /// <exception cref="VaultRefusedException">It is damaged, and so is its copy; or a newer release wrote it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
@@ -67,7 +67,7 @@ internal sealed class SealFiles(IVaultStore store)
             + "If there is none, copy the vault without these two files, and use that copy: all files in it are then trusted.");
     }
 
-    /// <summary>Reads the sheets that one of some secrets has sealed, and lists the volumes of any secret without reading them.</summary>
+    /// <summary>Reads the sheets that any of the given secrets authenticates, and lists all volumes without reading them.</summary>
     /// <exception cref="VaultRefusedException">A newer release wrote one.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<(List<SealSheet> Sheets, List<InventoryVolume> Volumes)> ReadMoreAsync(IReadOnlyList<string> secrets, CancellationToken cancellationToken)
@@ -86,7 +86,7 @@ internal sealed class SealFiles(IVaultStore store)
         return (sheets, volumes);
     }
 
-    /// <summary>Reads a sheet from the first of its copies that one of some secrets has sealed; <see langword="null"/> if there is none.</summary>
+    /// <summary>Reads a sheet from its first copy that any of the given secrets authenticates; <see langword="null"/> if there is none.</summary>
     /// <inheritdoc cref="ReadMoreAsync"/>
     public async Task<SealSheet?> ReadAsync(IEnumerable<VaultFile> copies, IReadOnlyList<string> secrets, CancellationToken cancellationToken)
     {

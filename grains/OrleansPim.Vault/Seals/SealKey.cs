@@ -3,8 +3,8 @@ using System.Text;
 
 namespace OrleansPim.Vault.Seals;
 
-/// <summary>What a vault's own process seals its files with: whoever may add files, and does not know it, can make up nothing that counts.</summary>
-/// <param name="Secret">44 characters that stand for 256 random bits.</param>
+/// <summary>The HMAC key that authenticates (seals) vault files. Without it, an attacker who can add files cannot forge a trusted one.</summary>
+/// <param name="Secret">256 random bits in Base64 (44 characters).</param>
 internal readonly record struct SealKey(string Secret)
 {
     private const int SecretLength = 32;
@@ -15,11 +15,11 @@ internal readonly record struct SealKey(string Secret)
 
     private static int Length => Before.Length + (2 * HMACSHA256.HashSizeInBytes) + After.Length;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Generates a random key.</summary>
     public static SealKey New() => new(Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretLength)));
 
-    /// <summary>Gives a JSON object one more member, the last one: <c>seal</c>, which releases that do not know it pass over.</summary>
-    /// <param name="place">Where the file is to lie, up to the hash in its name: a copy elsewhere says nothing.</param>
+    /// <summary>Appends the MAC to a JSON object as its last member, <c>seal</c>, which older versions ignore.</summary>
+    /// <param name="place">The file's path up to the hash in its name. The MAC covers it, so a copy elsewhere is invalid.</param>
     /// <param name="json">An object with at least one member.</param>
     public byte[] Seal(string place, ReadOnlySpan<byte> json)
     {
@@ -27,7 +27,7 @@ internal readonly record struct SealKey(string Secret)
         return [.. text, .. Before, .. Encoding.ASCII.GetBytes(Sign(place, text)), .. After];
     }
 
-    /// <summary>Whether this key has sealed an object for that place.</summary>
+    /// <summary>Whether an object has this key's MAC for that path.</summary>
     public bool HasSealed(string place, ReadOnlySpan<byte> json) =>
         json.Length > Length && json[^Length..].StartsWith(Before)
         && CryptographicOperations.FixedTimeEquals(json[^(Length - Before.Length)..^After.Length], Encoding.ASCII.GetBytes(Sign(place, json[..^Length])));

@@ -4,26 +4,26 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Seals;
 
-/// <summary>A file that says what counts in a vault: what is sealed with its secret, and what was there before.</summary>
+/// <summary>A file that defines which vault files are trusted: those with a MAC from its secret, and the earlier ones in its inventory.</summary>
 /// <param name="Format">The version of the format.</param>
-/// <param name="WrittenAt">What the clock said.</param>
-/// <param name="Files">The inventory: the names of files, each of a pack with the <see cref="PackFooter.Check"/> of its end, if that could be read.</param>
+/// <param name="WrittenAt">The time of writing.</param>
+/// <param name="Files">The inventory of file names. A pack's name maps to its <see cref="PackFooter.Check"/>, if its footer was readable.</param>
 internal sealed record SealSheet(int Format, DateTimeOffset WrittenAt, IReadOnlyDictionary<string, string> Files)
 {
-    /// <summary>The folder of all of them.</summary>
+    /// <summary>The folder of all seal sheets.</summary>
     public const string Folder = LockedFolders.Seals;
 
     /// <summary>The format that this release writes.</summary>
     public const int CurrentFormat = 1;
 
-    /// <summary>What seals; <see langword="null"/> if the sheet only adds to the inventory.</summary>
+    /// <summary>The MAC secret; <see langword="null"/> if the sheet introduces none.</summary>
     public string? Secret { get; init; }
 
-    /// <summary>The id of the recovery key that has taken over: whoever lacks it lacks what came since. <see langword="null"/> of all other sheets.</summary>
+    /// <summary>The id of the next recovery key, which is needed to read later files; <see langword="null"/> unless the sheet records a key change.</summary>
     public string? Next { get; init; }
 
-    /// <summary>Reads one that nobody has forged.</summary>
-    /// <returns><see langword="null"/> if it is something else.</returns>
+    /// <summary>Parses a sheet. The caller must authenticate it.</summary>
+    /// <returns><see langword="null"/> if the bytes are not a sheet.</returns>
     /// <exception cref="VaultRefusedException">A newer release wrote it.</exception>
     public static SealSheet? TryRead(string name, byte[] bytes)
     {

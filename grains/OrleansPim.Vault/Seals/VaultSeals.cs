@@ -4,10 +4,11 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Seals;
 
-/// <summary>Tells what a vault's own process wrote from what somebody else has added.</summary>
+/// <summary>Authenticates vault files by their MACs (seals) and an inventory, to distinguish the backup process's files from forged ones.</summary>
 /// <remarks>
-/// Without a recovery key, the secret lies in a file that there can be only one of, since nothing is ever overwritten: whoever adds files later makes no second one. A recovery
-/// key has another secret made, which only that key opens. A vault that never had one was written by former releases: everything counts there. Immutable, and thread-safe.
+/// Without a recovery key, the secret is in a file with a fixed name. Files are never overwritten, so an attacker cannot add another secret later. Each
+/// recovery key gets a new secret, which only that key decrypts. A vault without any secret was written by older versions, and all its files are trusted.
+/// Immutable, and thread-safe.
 /// </remarks>
 internal sealed class VaultSeals
 {
@@ -25,19 +26,19 @@ internal sealed class VaultSeals
             _files[name] = check;
     }
 
-    /// <summary>Those of a vault that never had any.</summary>
+    /// <summary>The seals of a vault that has no secret.</summary>
     public static VaultSeals None { get; } = new(era: null, includesUnsealed: false);
 
-    /// <summary>Whether there are any; otherwise everything counts.</summary>
+    /// <summary>Whether the vault has a secret. Otherwise all files are trusted.</summary>
     public bool AreThere => _keys.Count > 0;
 
-    /// <summary>The id of the recovery key that locks them, which is the newest one; <see langword="null"/> if none does.</summary>
+    /// <summary>The id of the newest recovery key, which encrypts the secret; <see langword="null"/> if the secret is not encrypted.</summary>
     public string? RecoveryKeyId => _era?.KeyId;
 
-    /// <summary>Changes whenever another secret seals. It reveals nothing of the secret.</summary>
+    /// <summary>An id that changes whenever the secret changes. It reveals nothing of the secret.</summary>
     public string Id => $"{_era?.KeyId}/{_era?.BeganAt.UtcTicks}";
 
-    /// <summary>Reads them.</summary>
+    /// <summary>Reads a vault's secrets and inventory.</summary>
     /// <exception cref="VaultRefusedException">They are damaged, a newer release wrote them, or the recovery key that opens them is missing.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<VaultSeals> ReadAsync(IVaultStore store, CancellationToken cancellationToken)
@@ -54,14 +55,14 @@ internal sealed class VaultSeals
 
         if (eras.Count == 0)
         {
-            // Who keeps a vault seals it before a recovery key locks anything else: one that a former release has locked never had seals, whatever somebody has added.
+            // Seals are encrypted before keys are. Encrypted keys without encrypted seals are thus an older version's, and any first sheet is forged.
             var isFormer = vault is not null && (await vault.ReadLockedAsync(LockedFolders.Keys, cancellationToken)).Count > 0;
             if (isFormer || await files.ReadFirstAsync(cancellationToken) is not { } first)
                 return None;
             eras.Add(await ReadEraAsync(files, keyId: null, [first], cancellationToken));
         }
 
-        // A former key may be given first. What it still seals says nothing, since somebody may have seen it: it only tells which key came next.
+        // A former recovery key may be listed first. Its secret may have leaked, so it is trusted only to name the next key.
         var newest = eras[0];
         while (newest.FindNext(eras) is { } next)
             newest = next;
@@ -70,7 +71,7 @@ internal sealed class VaultSeals
             if (newest.Ends.FirstOrDefault(end => !vault.Knows(end.Next!)) is { Next: { } missing })
                 throw vault.Refuse(missing, $"a file in {SealSheet.Folder}/");
 
-            // Nobody who keeps the vault has made another key than those that are known here.
+            // The chain of recovery keys ends with a known one, so files under unknown keys can be ignored.
             vault.IgnoresOtherKeys = true;
         }
 
@@ -89,7 +90,7 @@ internal sealed class VaultSeals
         var isSealed = seals.AreThere && !seals.AreOutdated(store);
         if (isSealed && !seals._includesUnsealed)
             return seals;
-        // Times tell which recovery key came last, whatever the clock says.
+        // The sheets' times order the recovery keys, so they must increase even if the clock went back.
         if (!isSealed && seals._era?.BeganAt is { } before && now <= before)
             now = before.AddMilliseconds(1);
 
@@ -108,17 +109,17 @@ internal sealed class VaultSeals
         return await ReadAsync(store, cancellationToken);
     }
 
-    /// <summary>Whether there is a recovery key, and another one or none locks what seals.</summary>
+    /// <summary>Whether there is a recovery key, and the current secret is not encrypted with it.</summary>
     public bool AreOutdated(IVaultStore store) => store is LockedVault { Key: { } key } && key.Id != _era?.KeyId;
 
-    /// <summary>Seals a JSON object, if there is something to seal with.</summary>
-    /// <param name="place">Where the file is to lie, up to the hash in its name.</param>
+    /// <summary>Adds a MAC to a JSON object, if the vault has a secret.</summary>
+    /// <param name="place">The file's path up to the hash in its name.</param>
     /// <param name="json">The object.</param>
     public byte[] Seal(string place, byte[] json) => _keys is [var key, ..] ? key.Seal(place, json) : json;
 
-    /// <summary>Whether a file counts.</summary>
+    /// <summary>Whether a file is trusted.</summary>
     /// <param name="name">Its name, with its folder.</param>
-    /// <param name="json">The object in it that says everything of it.</param>
+    /// <param name="json">The JSON object that carries the MAC: the whole file, or its footer or table.</param>
     /// <param name="isListed">For a pack, whether it is the one that <see cref="FindAsync"/> describes.</param>
     public bool Prove(string name, byte[] json, bool? isListed = null) =>
         !AreThere || _includesUnsealed || (isListed ?? _files.ContainsKey(name)) || HasSealed(name, json);
@@ -134,11 +135,11 @@ internal sealed class VaultSeals
     /// <summary>Whether <see cref="FindAsync"/> may find a pack.</summary>
     public bool MayList(string pack) => _files.ContainsKey(pack) || _era?.Volumes.MayList(pack) == true;
 
-    /// <summary>Whether a file has a seal, and does not only count because it was there before.</summary>
+    /// <summary>Whether a file has a valid MAC, regardless of the inventory.</summary>
     public bool HasSealed(string name, byte[] json) => _keys.Any(key => key.HasSealed(SealFiles.PlaceOf(name), json));
 
     /// <summary>Adds files to the inventory.</summary>
-    /// <returns>The seals with them.</returns>
+    /// <returns>The seals with the extended inventory.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<VaultSeals> ListAsync(IVaultStore store, IReadOnlyDictionary<string, string> files, DateTimeOffset now, CancellationToken cancellationToken)
     {
@@ -156,20 +157,20 @@ internal sealed class VaultSeals
     }
 }
 
-/// <summary>What counts in a vault as long as one recovery key locks it.</summary>
+/// <summary>The secrets and the inventory of a vault during the period of one recovery key.</summary>
 /// <param name="KeyId">The id of that key; <see langword="null"/> for the time before the first one.</param>
-/// <param name="Sheets">Those that the key locks, one with a secret at least, and those that were sealed with such a secret.</param>
+/// <param name="Sheets">The sheets that the key encrypts, at least one of them with a secret, and those that such a secret authenticates.</param>
 /// <param name="Volumes">The rest of the inventory.</param>
 internal sealed record SealEra(string? KeyId, IReadOnlyList<SealSheet> Sheets, InventoryVolumes Volumes)
 {
-    /// <summary>When the newest secret was made: a former key that is taken again gets another one.</summary>
+    /// <summary>When the newest secret was created. A former recovery key that is used again gets a new secret.</summary>
     public DateTimeOffset BeganAt { get; } = Sheets.Where(sheet => sheet.Secret is not null).Max(sheet => sheet.WrittenAt);
 
     /// <summary>The sheets that name a recovery key which came later.</summary>
     public IEnumerable<SealSheet> Ends => Sheets.Where(sheet => sheet.Next is not null && sheet.WrittenAt > BeganAt);
 
-    /// <summary>Finds the one that took this one's place. A change of the key that broke off made none.</summary>
-    /// <returns><see langword="null"/> if this one is the newest of them.</returns>
+    /// <summary>Finds the era that replaced this one. An interrupted key change creates none.</summary>
+    /// <returns><see langword="null"/> if this era is the newest.</returns>
     public SealEra? FindNext(IEnumerable<SealEra> all) => all.FirstOrDefault(era => Ends.Any(end => end.Next == era.KeyId && end.WrittenAt <= era.BeganAt));
 }
 

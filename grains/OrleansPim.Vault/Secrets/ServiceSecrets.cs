@@ -9,11 +9,11 @@ namespace OrleansPim.Vault.Secrets;
 
 /// <summary>The service's own secrets at one time. Without them, no earlier token or record is valid. Each version is stored in two files.</summary>
 /// <param name="Format">The version of the format.</param>
-/// <param name="WrittenAt">What the clock said; the newest counts.</param>
-/// <param name="Files">What is in each file, by its name in the data folder.</param>
+/// <param name="WrittenAt">The time of writing. The newest version is the valid one.</param>
+/// <param name="Files">The content of each file, by its name in the data folder.</param>
 internal sealed record ServiceSecrets(int Format, DateTimeOffset WrittenAt, IReadOnlyDictionary<string, byte[]> Files)
 {
-    /// <summary>The folder of all of them.</summary>
+    /// <summary>The vault folder of all versions.</summary>
     public const string Folder = LockedFolders.Secrets;
 
     private const int MaximumLength = 1024 * 1024;
@@ -27,7 +27,7 @@ internal sealed record ServiceSecrets(int Format, DateTimeOffset WrittenAt, IRea
     /// <summary>The hashes of the damaged versions that existed when this one was written, and are therefore older.</summary>
     public IReadOnlyList<string>? Supersedes { get; init; }
 
-    /// <summary>Reads the newest that are whole.</summary>
+    /// <summary>Reads the newest intact version.</summary>
     /// <returns><see langword="null"/> if there are none.</returns>
     /// <exception cref="VaultRefusedException">A newer release wrote some.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
@@ -72,7 +72,7 @@ internal sealed record ServiceSecrets(int Format, DateTimeOffset WrittenAt, IRea
         await store.TryCreateAsync($"{Folder}/{BlobHash.Of(bytes)}{CopySuffix}", [bytes], cancellationToken);
     }
 
-    /// <summary>Finds out which files without a seal a former release wrote: they have nothing that sealed ones have not.</summary>
+    /// <summary>Finds the files without a MAC that can be adopted as an older release's, because all their secrets are in trusted versions too.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<IReadOnlyList<string>> FindKnownAsync(IVaultStore store, VaultSeals seals, IReadOnlyList<string> unsealed, CancellationToken cancellationToken)
     {
