@@ -6,7 +6,7 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Lets a second person approve what hurts many or cannot be undone.</summary>
+/// <summary>The routes for two-person approval of admin actions that affect many subscribers or cannot be undone.</summary>
 internal static class ApprovalEndpoints
 {
     public static void MapApprovals(this IEndpointRouteBuilder routes)

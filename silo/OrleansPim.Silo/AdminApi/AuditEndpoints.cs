@@ -7,7 +7,7 @@ using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Shows what was ordered, and proves that nobody changed the list.</summary>
+/// <summary>The routes that list the audit log, and verify that it has not been altered.</summary>
 internal static class AuditEndpoints
 {
     public static void MapAuditLog(this IEndpointRouteBuilder routes)
@@ -31,7 +31,7 @@ internal static class AuditEndpoints
             ?? throw new InvalidException(InvalidReason.Limit, "The checkpoint must have the form NUMBER:HASH, as returned by an earlier verification.");
         var findings = await trail.VerifyAsync(mark, cancellationToken);
 
-        // A node that is alone has a copy to which nobody can write who can write to the regions.
+        // A single node also keeps a copy of the log in its vault, which write access to the regions cannot alter.
         string?[] others = [http.RequestServices.GetService<VaultKeeper>()?.State.Orders, memory.Problem];
         List<string> problems = [.. findings.Problems, .. others.OfType<string>()];
         return TypedResults.Ok(new TrailReport(problems.Count == 0, findings.Newest.Number, findings.Newest.ToString(), problems));

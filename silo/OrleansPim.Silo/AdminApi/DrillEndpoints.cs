@@ -5,7 +5,7 @@ using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Takes the verdicts of drills from whoever ran them, and tells them again.</summary>
+/// <summary>The routes that record and list the results of drills.</summary>
 internal static class DrillEndpoints
 {
     public static void MapDrills(this IEndpointRouteBuilder routes)
@@ -21,7 +21,7 @@ internal static class DrillEndpoints
             return TypedResults.NoContent();
         });
 
-    /// <summary>A drill as it is told.</summary>
+    /// <summary>A drill's result, as it appears in requests and responses.</summary>
     private sealed record ReportedDrill(string? Name, string? Verdict, DateTimeOffset? EndedAt, string? Summary)
     {
         public static ReportedDrill Of(DrillResult result) =>
