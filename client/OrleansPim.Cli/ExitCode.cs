@@ -1,6 +1,6 @@
 namespace OrleansPim.Cli;
 
-/// <summary>What <c>pim</c> returns; scripts rely on the numbers.</summary>
+/// <summary>The exit codes of <c>pim</c>; scripts rely on the numbers.</summary>
 internal enum ExitCode
 {
     /// <summary>Done; for <c>status</c>: everything is healthy.</summary>
@@ -15,13 +15,13 @@ internal enum ExitCode
     /// <summary>No such subscriber or device.</summary>
     NotFound = 3,
 
-    /// <summary>The node cannot be reached, or cannot do it now; try again later.</summary>
+    /// <summary>The node is unreachable or temporarily unavailable; try again later.</summary>
     Unavailable = 4,
 
     /// <summary>The token is missing or wrong.</summary>
     Denied = 5,
 
-    /// <summary>It exists already.</summary>
+    /// <summary>The object to be created already exists.</summary>
     Exists = 6,
 
     /// <summary>A drill was interrupted or could not be measured: nothing is proven.</summary>
@@ -31,11 +31,11 @@ internal enum ExitCode
     Incomplete = 8,
 }
 
-/// <summary>A command cannot go on, and the message says all that a person needs.</summary>
-/// <param name="exitCode">What the process returns.</param>
+/// <summary>Ends a command with an exit code and a self-contained message for the user.</summary>
+/// <param name="exitCode">The exit code of the process.</param>
 /// <param name="message">One or two sentences.</param>
 internal sealed class CliException(ExitCode exitCode, string message) : Exception(message)
 {
-    /// <summary>What the process returns.</summary>
+    /// <summary>The exit code of the process.</summary>
     public ExitCode ExitCode { get; } = exitCode;
 }

@@ -7,13 +7,13 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli;
 
-/// <summary>Runs one command line, and turns what can go wrong into a sentence and an exit code.</summary>
+/// <summary>Runs one command line, and turns failures into a message and an exit code.</summary>
 internal static class PimProgram
 {
-    /// <summary>How long a command that is told to stop may take for it: a cluster ends its processes one after the other, a drill heals first.</summary>
+    /// <summary>How long a canceled command may take to stop: a cluster stops its processes one by one, and a drill first removes its fault.</summary>
     public static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(3);
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Parses and runs a command line.</summary>
     /// <param name="arguments">The command line, without the program's name.</param>
     /// <param name="environment">Consoles, variables, folder.</param>
     /// <returns>An <see cref="ExitCode"/>.</returns>
@@ -32,7 +32,7 @@ internal static class PimProgram
         };
         using var stop = new CancellationTokenSource();
 
-        // The library hears of Ctrl+C and SIGTERM only. Whoever closes the terminal would leave a cluster running, and what a drill broke.
+        // System.CommandLine handles only Ctrl+C and SIGTERM. Closing the terminal would leave a cluster running, or a drill's fault in place.
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
         {
             signal.Cancel = true;
@@ -40,7 +40,7 @@ internal static class PimProgram
         });
         try
         {
-            // The library's own code for a wrong command line is 1, which here means something else.
+            // System.CommandLine returns 1 for a usage error, but in pim 1 means a failure.
             var code = await parsed.InvokeAsync(console, stop.Token).ConfigureAwait(false);
             if (shortened is not null)
                 await environment.Error.WriteLineAsync($"Run '{shortened} --help' for usage.").ConfigureAwait(false);
@@ -71,8 +71,8 @@ internal static class PimProgram
         .Intersect(arguments.TakeWhile(argument => argument != "--")).FirstOrDefault();
 
     /// <summary>
-    /// Leaves the help out where something is wrong with the command line: it is ten times as long, and would push that off the screen.
-    /// Who only names a group of commands gets the list of them.
+    /// Suppresses the help after a usage error, because it would push the error message off the screen. A command line that only names a command group still
+    /// prints the list of its commands.
     /// </summary>
     /// <returns>The command whose help was left out; <see langword="null"/> for none.</returns>
     private static string? Shorten(ParseResult parsed)

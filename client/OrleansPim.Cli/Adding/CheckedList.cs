@@ -3,11 +3,11 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Adding;
 
-/// <summary>A list of which every line was looked at before anybody is added.</summary>
+/// <summary>A subscriber list whose lines have all been validated before any subscriber is added.</summary>
 /// <remarks>It keeps the ids only, and reads the table again for the rest.</remarks>
 internal sealed class CheckedList
 {
-    /// <summary>How many lines of one kind are told of, one by one.</summary>
+    /// <summary>The maximum number of lines of one kind that are reported individually.</summary>
     public const int MaximumTold = 20;
 
     private readonly ListTable _table;
@@ -19,7 +19,7 @@ internal sealed class CheckedList
     private int _capitals;
     private int _fractions;
 
-    /// <summary>Looks at every line.</summary>
+    /// <summary>Validates every line.</summary>
     /// <exception cref="CliException">The table cannot be read.</exception>
     public CheckedList(ListTable table)
     {
@@ -45,21 +45,21 @@ internal sealed class CheckedList
     /// <summary>How many subscribers can be added.</summary>
     public int Count => _first.Count - _disputed.Count;
 
-    /// <summary>How many lines are wrong.</summary>
+    /// <summary>The number of invalid lines.</summary>
     public int Wrong { get; private set; }
 
-    /// <summary>The first of them, with their numbers.</summary>
+    /// <summary>The errors of the first invalid lines, with their line numbers.</summary>
     public IReadOnlyList<string> Mistakes => _mistakes;
 
-    /// <summary>Each who can be added, once.</summary>
+    /// <summary>The subscribers that can be added, without duplicates.</summary>
     public IEnumerable<NewSubscriber> Subscribers => _table.Read()
         .Where(line => line is { Mistake: null, Total: null } && LineOf(line.Subscriber.Id) == line.Line && !_disputed.Contains(line.Subscriber.Id))
         .Select(line => line.Subscriber);
 
-    /// <summary>Where an id stands first.</summary>
+    /// <summary>Returns the number of the first line that has an id.</summary>
     public int LineOf(string id) => _first[id].Line;
 
-    /// <summary>What is not taken as it stands, for people.</summary>
+    /// <summary>Returns human-readable notes on the input that was ignored or normalized.</summary>
     public IEnumerable<string> Notes()
     {
         if (_table.LeftOut.ToList() is { Count: > 0 } columns)
@@ -86,7 +86,7 @@ internal sealed class CheckedList
             _mistakes.Add(string.Create(CultureInfo.InvariantCulture, $"Line {line.Line}: {mistake}"));
     }
 
-    // Nobody knows which of two people is meant to have an id, so neither gets it.
+    // If two lines have the same id but different profiles, the id's owner is ambiguous, so neither line is added.
     private string? Add(ListLine line)
     {
         var (id, hash) = (line.Subscriber.Id, line.Subscriber.Profile?.GetHashCode() ?? 0);

@@ -4,17 +4,17 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Adding;
 
-/// <summary>One run that adds the subscribers of a list, or reissues their links. Doing it again goes on where it broke off.</summary>
-/// <param name="list">Who.</param>
-/// <param name="secrets">Gets what they get in with, and knows who is done.</param>
-/// <param name="send">Has the node add one part.</param>
+/// <summary>One run that adds the subscribers of a list, or reissues their links. A repeated run resumes an interrupted one.</summary>
+/// <param name="list">The subscribers.</param>
+/// <param name="secrets">Stores their passwords or links, and thus records which subscribers are done.</param>
+/// <param name="send">Sends one batch to the node.</param>
 internal sealed class ListAddition(
     CheckedList list, SecretsFile secrets, Func<IReadOnlyList<NewSubscriber>, CancellationToken, Task<IReadOnlyList<SubscriberOutcome<FirstSecret>>>> send)
 {
-    /// <summary>How many the node is asked to add in one call.</summary>
+    /// <summary>The number of subscribers in one call to the node.</summary>
     public const int PartLength = 500;
 
-    /// <summary>While one answer is written down, the node works on the next part.</summary>
+    /// <summary>Two batches overlap, so that the node works on one while the secrets of the other are written.</summary>
     private const int PartsAtOnce = 2;
 
     private readonly Lock _gate = new();
@@ -23,10 +23,10 @@ internal sealed class ListAddition(
     private volatile string? _break;
     private int _added, _addedBefore, _existed, _failed;
 
-    /// <summary>Adds all who are not done; one who cannot be added does not stop the others.</summary>
-    /// <param name="show">Is told how many of how many are treated, and the same in words.</param>
-    /// <param name="time">Tells how long it takes.</param>
-    /// <param name="cancellationToken">Stops it; what was done until then is told.</param>
+    /// <summary>Adds all subscribers that are not done yet. The failure of one does not stop the others.</summary>
+    /// <param name="show">Receives the progress: the number processed, the total, and a description.</param>
+    /// <param name="time">The clock that measures the duration.</param>
+    /// <param name="cancellationToken">Stops the run, which still reports its results so far.</param>
     public async Task<AdditionReport> RunAsync(Action<long, long, string> show, TimeProvider time, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -43,7 +43,7 @@ internal sealed class ListAddition(
 
     private IEnumerable<NewSubscriber> FindUndone()
     {
-        // Neighbours share the pages of a store's index, so in the order of their ids half as many bytes are written.
+        // Adjacent ids share the pages of a store's index, so adding them in order halves the bytes written.
         foreach (var subscriber in list.Subscribers.OrderBy(one => one.Id, StringComparer.Ordinal))
         {
             if (secrets.Has(subscriber.Id))
@@ -70,7 +70,7 @@ internal sealed class ListAddition(
         }
         catch (Exception exception) when (exception is AdministrationException or IOException or OperationCanceledException)
         {
-            // Nobody else would fare better, and what was done so far has to be told.
+            // The other batches would fail too, so the run stops, but it still has to report its results so far.
             _break ??= exception is OperationCanceledException ? "Canceled." : exception.Message;
         }
     }
@@ -86,22 +86,22 @@ internal sealed class ListAddition(
     }
 }
 
-/// <summary>What one run did with a list.</summary>
-/// <param name="Added">How many it added.</param>
-/// <param name="AddedBefore">How many earlier runs had added.</param>
+/// <summary>The result of one run over a subscriber list.</summary>
+/// <param name="Added">The number of subscribers that this run added.</param>
+/// <param name="AddedBefore">The number that earlier runs had added.</param>
 /// <param name="Existed">How many ids were taken; these subscribers are left as they are.</param>
-/// <param name="Left">How many are not done, or whose answer was lost.</param>
+/// <param name="Left">The number that are not done, or whose response was lost.</param>
 /// <param name="WrongLines">How many lines were skipped.</param>
-/// <param name="Existing">The first of those that existed.</param>
-/// <param name="Failures">Why some are left, for the first of them.</param>
-/// <param name="Seconds">How long it took.</param>
+/// <param name="Existing">The first of the ids that already existed.</param>
+/// <param name="Failures">The messages of the first failures.</param>
+/// <param name="Seconds">The duration of the run.</param>
 internal sealed record AdditionReport(
     int Added, int AddedBefore, int Existed, int Left, int WrongLines, IReadOnlyList<string> Existing, IReadOnlyList<string> Failures, double Seconds)
 {
-    /// <summary>Whether nothing of the list is left to do, or to mend.</summary>
+    /// <summary>Whether all subscribers are done and no line is invalid.</summary>
     public bool IsDone => Left + WrongLines == 0;
 
-    /// <summary>Prints it for people.</summary>
+    /// <summary>Prints the report in human-readable form.</summary>
     public void Print(Printer printer)
     {
         if (Existed > 0)

@@ -12,7 +12,7 @@ namespace OrleansPim.Cli.Adding;
 /// <summary>A list of subscribers as a provider exports it: an id on each line, or a table under a row that names its columns.</summary>
 internal sealed class ListTable
 {
-    /// <summary>How many rows may stand above the names of the columns.</summary>
+    /// <summary>The maximum number of rows above the header row.</summary>
     private const int MaximumTitleRows = 10;
 
     private const int MaximumStart = 64 * 1024;
@@ -29,10 +29,10 @@ internal sealed class ListTable
     /// <summary>The names of the columns that are not read.</summary>
     public IEnumerable<string> LeftOut => _columns.Names.Where((name, index) => name.Length > 0 && !_columns.Known.Contains(index));
 
-    /// <summary>Finds out how a text is laid out.</summary>
-    /// <param name="text">All of it.</param>
-    /// <param name="idName">What the column of ids is called; <see langword="null"/> if it has a usual name.</param>
-    /// <exception cref="CliException">It cannot be told which column has the ids.</exception>
+    /// <summary>Detects the delimiter, the header row and the columns of a list.</summary>
+    /// <param name="text">The whole list.</param>
+    /// <param name="idName">The name of the id column; <see langword="null"/> to look for the usual names.</param>
+    /// <exception cref="CliException">The id column is missing or ambiguous.</exception>
     public static ListTable Find(string text, string? idName)
     {
         text = CellText.WithoutMarks(text);
@@ -51,8 +51,8 @@ internal sealed class ListTable
         return new ListTable(text, Delimiters.MaxBy(delimiter => start.AsSpan().Count(delimiter)), headerLine: 0, new ListColumns(["id"], idName: null));
     }
 
-    /// <summary>Each row that says something.</summary>
-    /// <exception cref="CliException">A quotation has no end, so that nobody can tell which rows follow.</exception>
+    /// <summary>Reads all rows except blank ones, comments and headers.</summary>
+    /// <exception cref="CliException">A quote is never closed, so the following rows cannot be separated.</exception>
     public IEnumerable<ListLine> Read()
     {
         foreach (var row in Rows(_text, _delimiter).Where(row => row.Line > _headerLine))
@@ -66,7 +66,7 @@ internal sealed class ListTable
         }
     }
 
-    // In a list of ids there may be somebody called "user", and an id may be an address at mail.example.
+    // Ids must not be mistaken for a header: a plain list may contain the id "user", or an address at mail.example.
     private static IEnumerable<(char Delimiter, int Line, ListColumns Columns)> FindHeaders(string start, char delimiter, string? idName)
     {
         var isAfterId = false;
@@ -142,7 +142,7 @@ internal sealed class ListTable
         using var parser = new CsvParser(reader, configuration);
         for (var line = 1; parser.Read(); (line, isMisquoted) = (parser.RawRow + 1, false))
         {
-            // Lines of dashes and the like are no people.
+            // Skips separators, such as lines of dashes.
             var (cells, raw) = (parser.Record!, parser.RawRecord);
             if (raw.Any(char.IsLetterOrDigit))
                 yield return new Row(line, cells, isMisquoted, HasLines: raw.AsSpan().TrimEnd("\r\n").ContainsAny('\r', '\n'), HasEnd: raw[^1] is '\r' or '\n');
@@ -156,9 +156,9 @@ internal sealed class ListTable
 }
 
 /// <summary>One row of a list.</summary>
-/// <param name="Line">In which line of the file it begins, from 1.</param>
-/// <param name="Subscriber">What it says; the id is in lower case.</param>
-/// <param name="Mistake">Why it cannot be added, for people; <see langword="null"/> if it can.</param>
+/// <param name="Line">The line of the file on which the row begins, from 1.</param>
+/// <param name="Subscriber">The row's subscriber, with the id in lower case.</param>
+/// <param name="Mistake">A human-readable error; <see langword="null"/> if the row is valid.</param>
 internal sealed record ListLine(int Line, NewSubscriber Subscriber, string? Mistake)
 {
     /// <summary>The id as it was written.</summary>

@@ -7,10 +7,10 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Adding;
 
-/// <summary>The file that gets the passwords or links of a list, and so says who is done. Only its owner can read it.</summary>
+/// <summary>The output file for the passwords or links of a list, which also records the finished subscribers. Only its owner can read it.</summary>
 /// <remarks>
-/// Until the list is done, a second file lies beside it, with the list's key and a mark for each run. With the key, whoever was added and is not in the file
-/// gets a new secret in place of the lost one. Thread-safe; no other process can use the same files meanwhile.
+/// Until the list is done, a second file next to it holds the list's key and a mark for each run. With that key, a subscriber who was added but is missing from
+/// the file gets a new secret in place of the lost one. Thread-safe; both files are locked against other processes.
 /// </remarks>
 internal sealed class SecretsFile : IDisposable
 {
@@ -33,10 +33,10 @@ internal sealed class SecretsFile : IDisposable
 
     private string Header => _pages is null ? "id,password" : "id,link,until";
 
-    /// <summary>Makes the file, or goes on with one whose list is not done.</summary>
-    /// <param name="path">Where.</param>
+    /// <summary>Creates the file, or reopens the file of an unfinished list.</summary>
+    /// <param name="path">The file's path.</param>
     /// <param name="pages">The gateway's URL, for a file of links; <see langword="null"/> for one of passwords.</param>
-    /// <exception cref="CliException">It cannot be written, or is another file.</exception>
+    /// <exception cref="CliException">The file cannot be written, or does not belong to an unfinished list of this kind.</exception>
     public static SecretsFile Open(string path, Uri? pages)
     {
         if (File.Exists(path) && !File.Exists(path + KeySuffix))
@@ -66,16 +66,16 @@ internal sealed class SecretsFile : IDisposable
         }
     }
 
-    /// <summary>Whether an earlier run has written somebody's secret.</summary>
+    /// <summary>Whether an earlier run has written a subscriber's secret.</summary>
     public bool Has(string id) => _done.Contains(id);
 
     /// <summary>Writes secrets, and returns when they are on the disk.</summary>
-    /// <exception cref="IOException">They may not be.</exception>
+    /// <exception cref="IOException">The secrets may not be on the disk.</exception>
     public void Add(IEnumerable<(string Id, FirstSecret Secret)> secrets) => Append(string.Concat(secrets.Select(one => _pages is null
         ? $"{one.Id},{one.Secret.Password}\n"
         : string.Create(CultureInfo.InvariantCulture, $"{one.Id},{_pages.AbsoluteUri.TrimEnd('/')}{one.Secret.Link},{one.Secret.Until?.UtcDateTime:u}\n"))));
 
-    /// <summary>The list is done: its key is forgotten.</summary>
+    /// <summary>Marks the list as done by deleting its key file.</summary>
     public void Finish()
     {
         _keyFile.Dispose();
@@ -101,7 +101,7 @@ internal sealed class SecretsFile : IDisposable
         return new FileStream(path, options);
     }
 
-    // A last line without an end may have half a secret: it goes, and its subscriber gets a new one.
+    // An unterminated last line may hold half a secret. It is removed, and its subscriber gets a new secret.
     private void ReadDone()
     {
         var bytes = new byte[_file.Length];

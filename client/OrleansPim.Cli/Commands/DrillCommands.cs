@@ -12,7 +12,7 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim drill list|show|run|report</c>.</summary>
 internal static class DrillCommands
 {
-    /// <summary>How long a drill waits for what the one before it has left to be repaired.</summary>
+    /// <summary>How long a drill waits for the cluster to repair the damage of the previous drill.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromMinutes(2);
 
     public static Command Create(CommandContext context)

@@ -6,10 +6,10 @@ using OrleansPim.Cli.Processes;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary>The options of <c>pim drill run</c> that say what it is run against.</summary>
+/// <summary>The options of <c>pim drill run</c> that select the target node or cluster.</summary>
 internal sealed class DrillTargetOptions
 {
-    /// <summary>Where a node's front door is by default.</summary>
+    /// <summary>The default client URL of a node.</summary>
     private const string DefaultGateway = "http://127.0.0.1:8080";
 
     private const int SyncTokenKeyLength = 32;
@@ -42,7 +42,7 @@ internal sealed class DrillTargetOptions
     private readonly LocalRegionOptions _regions = new();
     private readonly Option<string> _program = NodeProgramPath.NewOption();
 
-    /// <summary>Adds them.</summary>
+    /// <summary>Adds the options to a command.</summary>
     public void AddTo(Command command)
     {
         foreach (var option in (Option[])[_gateways, _silos, _grains, _cluster, _clusterName, _start, .. _regions.All, _program])
@@ -52,8 +52,8 @@ internal sealed class DrillTargetOptions
     /// <summary>Whether the target is a cluster on this machine, so that the addresses of all its processes are known.</summary>
     public bool IsLocalCluster(ParseResult parsed) => parsed.GetValue(_start) || parsed.GetValue(_cluster) is not null;
 
-    /// <summary>Starts a node for drills that destroy all that there is.</summary>
-    /// <exception cref="CliException">It could not be started.</exception>
+    /// <summary>Starts a dedicated node for a drill, such as one that destroys all regions.</summary>
+    /// <exception cref="CliException">The node could not be started.</exception>
     public Task<DrillGround> StartNodeAsync(
         ParseResult parsed, CliEnvironment environment, string path, IEnumerable<(string Name, string Value)> settings, CancellationToken cancellationToken) =>
         DrillGround.StartNodeAsync(
@@ -64,7 +64,7 @@ internal sealed class DrillTargetOptions
             cancellationToken);
 
     /// <summary>Starts a mixed cluster for a drill that destroys one of its providers.</summary>
-    /// <exception cref="CliException">It could not be started.</exception>
+    /// <exception cref="CliException">The cluster could not be started.</exception>
     public Task<DrillGround> StartProvidersAsync(ParseResult parsed, CommandContext context, string path, CancellationToken cancellationToken)
     {
         // A gateway without regions needs no restart when a region moves, so the drill needs no load balancer in front of it.
@@ -77,8 +77,8 @@ internal sealed class DrillTargetOptions
         return DrillGround.StartProvidersAsync(plan, () => context.Connection.Token(parsed), context.Environment, cancellationToken);
     }
 
-    /// <summary>Finds it, or starts it.</summary>
-    /// <exception cref="CliException">There is none, it could not be started, or an address is none.</exception>
+    /// <summary>Connects to the target, or starts it.</summary>
+    /// <exception cref="CliException">The target does not exist or could not be started, or an address is invalid.</exception>
     public async Task<DrillGround> OpenAsync(ParseResult parsed, CommandContext context, string folder, CancellationToken cancellationToken)
     {
         string GivenToken() => context.Connection.Token(parsed);
@@ -101,8 +101,8 @@ internal sealed class DrillTargetOptions
             context.Connection.Authority(parsed));
     }
 
-    /// <summary>Reads an address.</summary>
-    /// <exception cref="CliException">It is none.</exception>
+    /// <summary>Parses an HTTP or HTTPS URL, and drops its path.</summary>
+    /// <exception cref="CliException">The URL is invalid.</exception>
     public static Uri Address(string text) => Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is ("http" or "https")
         ? new Uri(address!, "/")
         : throw new CliException(ExitCode.Usage, $"'{text}' is not a valid URL. Example: {DefaultGateway}.");

@@ -6,7 +6,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim gc</c>: deletes what nothing inside the retention window names; <c>--dry-run</c> only counts it.</summary>
+/// <summary><c>pim gc</c>: deletes the blobs that nothing in the retention window references; <c>--dry-run</c> only counts them.</summary>
 internal static class GarbageCommand
 {
     // The node may read the whole histories of a page of subscribers before it answers.
@@ -24,7 +24,7 @@ internal static class GarbageCommand
         };
         grace.Validators.Add(static result =>
         {
-            // What is no number the library refuses itself, and asked for its value it throws.
+            // Parses the token here: System.CommandLine reports a non-numeric value itself, and would throw if the validator read that value.
             if (result.Tokens is [{ Value: var text }] && double.TryParse(text, CultureInfo.InvariantCulture, out var minutes)
                 && minutes is not (>= 0 and <= MaximumGraceMinutes))
             {
@@ -63,7 +63,7 @@ internal static class GarbageCommand
     private const double DefaultGraceMinutes = 10;
     private const double MaximumGraceMinutes = CollectionReport.MaximumGrace / 60;
 
-    /// <summary>How many subscribers are asked about at a time: the node replays the history of each.</summary>
+    /// <summary>The number of subscribers that are queried in parallel. The node replays the history of each.</summary>
     private const int AtOnce = 8;
 
     private static async Task<GarbageCount> CountAsync(AdministrationClient client, CancellationToken cancellationToken)
@@ -101,17 +101,17 @@ internal static class GarbageCommand
 }
 
 /// <summary>One run of the garbage collection over all subscribers.</summary>
-/// <param name="Subscribers">How many were looked at.</param>
-/// <param name="Condemned">How many blobs were condemned.</param>
-/// <param name="Copies">How many copies were deleted.</param>
-/// <param name="Bytes">How long those were together.</param>
-/// <param name="Waiting">How many condemned blobs are left for a later run.</param>
-/// <param name="Failures">What could not be done, a few of them.</param>
+/// <param name="Subscribers">The number of subscribers that were visited.</param>
+/// <param name="Condemned">The number of blobs that were marked for deletion.</param>
+/// <param name="Copies">The number of copies that were deleted.</param>
+/// <param name="Bytes">The total size of the deleted copies.</param>
+/// <param name="Waiting">The number of marked blobs that are left for a later run.</param>
+/// <param name="Failures">The messages of the first failures.</param>
 internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies, long Bytes, long Waiting, IReadOnlyList<string> Failures)
 {
     private const int MaximumFailures = 20;
 
-    /// <summary>Whether every subscriber could be looked at, and every region deleted what it was to.</summary>
+    /// <summary>Whether every subscriber could be processed, and every deletion succeeded in every region.</summary>
     public bool IsComplete => Failures.Count == 0;
 
     /// <summary>How many subscribers were due, so that their whole history was read.</summary>

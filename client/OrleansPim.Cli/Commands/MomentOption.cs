@@ -4,7 +4,7 @@ using OrleansPim.Client;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary>An option that takes a time as somebody reads it off the clock beside the machine, and says which moment that was.</summary>
+/// <summary>An option that takes a time, by default in this machine's time zone, and prints its UTC equivalent once.</summary>
 internal sealed class MomentOption : Option<string>
 {
     private readonly CliEnvironment _environment;
@@ -17,7 +17,7 @@ internal sealed class MomentOption : Option<string>
         HelpName = "TIME";
     }
 
-    /// <summary>What the node is to be told: a time with its offset; anything else as it was typed, since the node says what is wrong with it.</summary>
+    /// <summary>Returns the value for the node: a time with its offset. Other text is passed unchanged, because the node validates it.</summary>
     /// <returns><see langword="null"/> if the option was not given.</returns>
     public string? Read(ParseResult parsed)
     {

@@ -76,7 +76,7 @@ internal static class OperatorCommands
                 }
                 catch (AdministrationException)
                 {
-                    // The token is revoked all the same, and an owner who revoked their own is let in no more.
+                    // The revocation has succeeded regardless. The lookup also fails for an owner who has just revoked their own token.
                     return new OperatorRevoked(person, Passwords: null);
                 }
             },
@@ -136,7 +136,7 @@ internal static class OperatorCommands
         }
         catch (AdministrationException exception) when (exception.Error == AdministrationError.NotFound)
         {
-            // It was revoked with the device through which it had been added.
+            // The device was already revoked together with the device that had added it.
         }
     }
 

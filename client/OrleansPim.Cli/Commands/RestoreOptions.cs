@@ -3,7 +3,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary>What <c>pim subscriber restore</c> is to bring back.</summary>
+/// <summary>The options of <c>pim subscriber restore</c> that select the restore point and the data to restore.</summary>
 internal sealed class RestoreOptions(CliEnvironment environment)
 {
     private readonly MomentOption _to = new("--to", environment)
@@ -34,7 +34,7 @@ internal sealed class RestoreOptions(CliEnvironment environment)
 
     private readonly Option<bool> _again = new("--again") { Description = "Run the restore even if an identical one has just completed." };
 
-    /// <summary>Adds them.</summary>
+    /// <summary>Adds the options to a command.</summary>
     public void AddTo(Command command)
     {
         foreach (var option in new Option[] { _to, _onlyMissing, _onlyRestores, _collection, _item, _again })
@@ -46,7 +46,7 @@ internal sealed class RestoreOptions(CliEnvironment environment)
         });
     }
 
-    /// <summary>What was asked for.</summary>
+    /// <summary>Builds the restore request from the command line.</summary>
     public RestoreOrder Read(ParseResult parsed) => new(_to.Read(parsed)!)
     {
         OnlyMissing = parsed.GetValue(_onlyMissing),

@@ -4,15 +4,15 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary>Shows how far the restore of one subscriber is while the node works on it.</summary>
+/// <summary>Shows the progress of one subscriber's restore while the node runs it.</summary>
 internal static class RestoreWatch
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>Waits for a restore.</summary>
-    /// <param name="client">Asks the node.</param>
-    /// <param name="id">Whose data.</param>
-    /// <param name="printer">Where it is shown.</param>
+    /// <param name="client">The client that polls the node.</param>
+    /// <param name="id">The subscriber's id.</param>
+    /// <param name="printer">Shows the progress bar.</param>
     /// <param name="restore">The restore.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public static Task<RestoreReport> RunAsync(
@@ -28,7 +28,7 @@ internal static class RestoreWatch
             return await restore.ConfigureAwait(false);
         });
 
-    // What counts is the restore's own answer.
+    // A failed poll is ignored, because only the result of the restore itself matters.
     private static async Task<RestoreFigures?> TryAskAsync(AdministrationClient client, string id, CancellationToken cancellationToken)
     {
         try

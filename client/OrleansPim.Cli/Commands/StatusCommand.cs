@@ -4,10 +4,10 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim status</c>: the regions, the quorum, who lags behind, the vault, and the silos and gateways.</summary>
+/// <summary><c>pim status</c>: shows the regions, the quorum, the replication lag, the vault, and the silos and gateways.</summary>
 internal static class StatusCommand
 {
-    // It is asked for most when much is broken: nobody should wait for a list.
+    // The status is needed most during an outage, so it waits only briefly for the process list.
     private static readonly TimeSpan ListPatience = TimeSpan.FromSeconds(3);
 
     public static Command Create(CommandContext context)
@@ -33,7 +33,7 @@ internal static class StatusCommand
         }
         catch (Exception exception) when (exception is AdministrationException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            // A vault's process and older releases keep no list, and a silo that has no cluster yet cannot tell.
+            // The vault process and older versions have no process list, nor has a silo that has not joined a cluster yet.
             return report;
         }
     }

@@ -4,10 +4,10 @@ using OrleansPim.Formats.ContactTables;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary>For whom a command is: ids on the command line, in a file, or from standard input.</summary>
+/// <summary>The subscribers that a command applies to: ids on the command line, in a file, or from standard input.</summary>
 internal sealed class SubscriberIds
 {
-    // A file of another kind may have no line ends at all.
+    // A file that is not a list may have no line breaks at all.
     private const int MaximumLineLength = 1_000;
 
     private readonly CliEnvironment _environment;
@@ -26,7 +26,7 @@ internal sealed class SubscriberIds
     /// <summary>Adds the argument and the option to a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="environment">Folder and standard input.</param>
-    /// <param name="isRequired">Whether the command does nothing without them.</param>
+    /// <param name="isRequired">Whether omitting the ids is a usage error.</param>
     public SubscriberIds(Command command, CliEnvironment environment, bool isRequired = true)
     {
         _environment = environment;
@@ -39,15 +39,15 @@ internal sealed class SubscriberIds
         });
     }
 
-    /// <summary>Whether the command line names anybody.</summary>
+    /// <summary>Whether the command line has ids or a file of ids.</summary>
     public bool IsGiven(SymbolResult parsed) => parsed.GetValue(_ids) is { Length: > 0 } || parsed.GetValue(_from) is not null;
 
-    /// <summary>The only one whom the command line names; <see langword="null"/> if it is a list.</summary>
+    /// <summary>Returns the id if the command line names exactly one subscriber; otherwise <see langword="null"/>.</summary>
     public string? FindSingle(ParseResult parsed) =>
         parsed.GetValue(_from) is null && parsed.GetValue(_ids) is [var id] && id != "-" ? id : null;
 
-    /// <summary>All of them, each once, in the order in which they were named.</summary>
-    /// <exception cref="CliException">The file cannot be read, or is no list of ids.</exception>
+    /// <summary>Reads all ids in their given order, without duplicates.</summary>
+    /// <exception cref="CliException">The file cannot be read, or is not a list of ids.</exception>
     public IReadOnlyList<string> Read(ParseResult parsed)
     {
         var ids = new List<string>();

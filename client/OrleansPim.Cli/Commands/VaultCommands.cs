@@ -6,7 +6,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim vault</c>: the copy apart from the regions.</summary>
+/// <summary><c>pim vault</c>: manages the backup (the vault), which is separate from the regions.</summary>
 internal static class VaultCommands
 {
     // The first run copies everything.
@@ -84,7 +84,7 @@ internal static class VaultCommands
     }
 }
 
-/// <summary><c>pim vault prune</c>: deletes what nobody may go back to any more.</summary>
+/// <summary><c>pim vault prune</c>: deletes the backup data that no restore point within the retention period needs.</summary>
 internal static class VaultPruneCommand
 {
     public static Command Create(CommandContext context)
@@ -120,7 +120,7 @@ internal static class VaultKeyCommand
         "The key is not in use yet. Next step: set it as Pim:Vault:RecoveryKeys:0 of the vault process, set the previous key, if any, "
         + "as Pim:Vault:RecoveryKeys:1, and restart that process.";
 
-    // All keys are written anew.
+    // Setting the recovery key rewrites all keys in the vault.
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
 
     public static Command Create(CommandContext context)

@@ -2,23 +2,23 @@ using System.CommandLine;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>--vault</c>: where the vault lies, for a command that reads it itself.</summary>
+/// <summary><c>--vault</c> and related options, for commands that access the vault directly.</summary>
 internal static class VaultFolderOption
 {
     private const int KeyLength = 40;
 
-    // Any of these says where the vault lies, as the node is told it.
+    // The node settings that specify the vault's storage location.
     private static readonly string[] Places =
         ["Pim__Vault__Path", "Pim__Vault__Azure__ContainerUri", "Pim__Vault__Azure__ConnectionString", "Pim__Vault__Azure__CredentialFile", "Pim__Vault__S3__Bucket"];
 
-    /// <summary>Makes the option.</summary>
+    /// <summary>Creates the option for the vault's folder.</summary>
     public static Option<string> New() => new("--vault")
     {
         Description = "The vault's folder. Default: the storage location in Pim__Vault__..., then ./vault.",
         HelpName = "PATH",
     };
 
-    /// <summary>Makes the option for the recovery key: never the key itself, which everybody on the machine would see among the processes.</summary>
+    /// <summary>Creates the option for the recovery key's file. The key itself is never an argument, because the process list would expose it.</summary>
     public static Option<string> NewKey() => new("--recovery-key")
     {
         Description = "A file that contains the recovery key, if the vault is locked. Use - to enter it in the terminal. Default: Pim__Vault__RecoveryKeys__0.",
@@ -33,7 +33,7 @@ internal static class VaultFolderOption
     public static (string Name, string Value) DataSettingOf(string? folder, CliEnvironment environment) =>
         ("Pim__DataPath", Path.GetFullPath(folder ?? (environment.Variable("Pim__DataPath") is { Length: > 0 } data ? data : "data"), environment.Folder));
 
-    /// <summary>The setting with the recovery key; none where the environment has it.</summary>
+    /// <summary>Returns the settings with the recovery keys; none if no file is given, so that the environment applies.</summary>
     /// <exception cref="CliException">The file cannot be read.</exception>
     public static IEnumerable<(string Name, string Value)> KeySettingOf(string? file, CliEnvironment environment)
     {
@@ -61,7 +61,7 @@ internal static class VaultFolderOption
         }
     }
 
-    /// <summary>The setting that the node's program needs; none where the environment has it.</summary>
+    /// <summary>Returns the setting with the vault's folder; none if no folder is given and the environment specifies a location.</summary>
     public static IEnumerable<(string Name, string Value)> SettingOf(string? folder, CliEnvironment environment)
     {
         if (folder is not null || Places.All(name => string.IsNullOrEmpty(environment.Variable(name))))

@@ -8,7 +8,7 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim vault forks|accept-fork</c>: histories in the regions that contradict the vault.</summary>
 internal static class VaultForkCommands
 {
-    /// <summary>How many are looked at closely: whoever has more needs another command than this one.</summary>
+    /// <summary>The maximum number of forks that are shown in detail. <c>pim vault status</c> lists all of them.</summary>
     private const int MaximumShown = 20;
 
     // The vault may be busy with its own work.
@@ -120,9 +120,9 @@ internal static class VaultForkCommands
         + (fork.Abandoned.Count == 0 ? null : " A fork that only the vault has expires with the retention; until then, "
             + "pim vault restore ID --from-fork --to TIME restores its items, with a time before the acceptance.");
 
-    /// <summary>The forks that there are.</summary>
-    /// <param name="Count">How many.</param>
-    /// <param name="Shown">The first of them.</param>
-    /// <param name="Accepted">Those that were accepted, with the time and the reason.</param>
+    /// <summary>The result of <c>pim vault forks</c>.</summary>
+    /// <param name="Count">The number of forks.</param>
+    /// <param name="Shown">The details of the first forks.</param>
+    /// <param name="Accepted">The accepted forks, with the time and the reason.</param>
     private sealed record ForkList(int Count, IReadOnlyList<VaultForkReport> Shown, IReadOnlyDictionary<string, string> Accepted);
 }

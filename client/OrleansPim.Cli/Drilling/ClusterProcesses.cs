@@ -6,7 +6,7 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Cli.Drilling;
 
-/// <summary>The processes of a local cluster, as its file tells of them.</summary>
+/// <summary>Lets a drill control the processes that a local cluster's state file lists.</summary>
 internal sealed class ClusterProcesses(ClusterStateFile file, ClusterState state, string program, CliEnvironment environment) : IClusterProcesses
 {
     private static readonly Version FirstWithS3 = new(0, 3);
@@ -34,7 +34,7 @@ internal sealed class ClusterProcesses(ClusterStateFile file, ClusterState state
     {
         var process = FindProcess(member) ?? throw new DrillRefusedException($"{member} is not running. No fault was injected.");
 
-        // A process of its own: it is there even if this one is killed.
+        // A separate process sends SIGCONT after the limit, so the member resumes even if this process is killed.
         return new Guard(Process.Start("/bin/sh", ["-c", "exec $(command -v setsid) sh -c 'sleep $0; kill -CONT $1' $0 $1", $"{limit.TotalSeconds:0}", Text(process)]));
     }
 

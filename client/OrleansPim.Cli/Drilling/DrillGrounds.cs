@@ -3,7 +3,7 @@ using OrleansPim.Drills.Catalog;
 namespace OrleansPim.Cli.Drilling;
 
 /// <summary>Gives each drill its target: the one that the operator named, or a new dedicated node or cluster.</summary>
-/// <param name="openNamed">Opens what the operator named.</param>
+/// <param name="openNamed">Opens the target that the operator named.</param>
 /// <param name="startOwn">Starts a node with a vault, under a name and with additional settings.</param>
 /// <remarks>Drills share no dedicated node: one drill's operators would block the next drill, and its forged vault files would keep paging.</remarks>
 /// <param name="startProviders">Starts a mixed cluster whose providers may be destroyed.</param>

@@ -5,7 +5,7 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Cli.Drilling;
 
-/// <summary>The silos of a local cluster as its own gateways find them: through its regions, so that one that is declared dead is called no more.</summary>
+/// <summary>Discovers a local cluster's silos through its regions, as its gateways do, so that a silo that is declared dead gets no more calls.</summary>
 /// <param name="folder">The cluster's folder.</param>
 /// <param name="locations">Its regions.</param>
 internal sealed class RegionSilos(string folder, IReadOnlyList<ILocalRegion> locations) : ISiloDirectory
@@ -16,7 +16,7 @@ internal sealed class RegionSilos(string folder, IReadOnlyList<ILocalRegion> loc
     /// <inheritdoc/>
     public void AddTo(IServiceCollection services) => services.AddQuorumRegions(regions =>
     {
-        // What a drill breaks, the cluster that is drilled has to repair.
+        // The cluster under test must repair the drill's damage without this client's help.
         regions.MayRepair = false;
         foreach (var location in locations)
             regions.Add(location.Name, location.NewStore);

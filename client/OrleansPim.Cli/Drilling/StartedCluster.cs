@@ -6,7 +6,7 @@ namespace OrleansPim.Cli.Drilling;
 /// <summary>A cluster that this program started for drills, and that ends with it.</summary>
 internal sealed class StartedCluster : IRivalCluster
 {
-    /// <summary>What a cluster is told that may be broken.</summary>
+    /// <summary>The settings that allow fault injection.</summary>
     public static readonly IReadOnlyList<(string Name, string Value)> Broken = [("Pim__Faults__Allowed", "true")];
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -24,7 +24,7 @@ internal sealed class StartedCluster : IRivalCluster
         _running = _cluster.RunAsync(_stop.Token);
     }
 
-    /// <summary>What is written about it.</summary>
+    /// <summary>The cluster's state file.</summary>
     public ClusterStateFile File { get; }
 
     /// <inheritdoc/>
@@ -39,8 +39,8 @@ internal sealed class StartedCluster : IRivalCluster
     /// <summary>The servers of its regions.</summary>
     public IRegionProviders Providers => _cluster;
 
-    /// <summary>Starts it and waits until it is ready.</summary>
-    /// <exception cref="CliException">It is not; the message says why.</exception>
+    /// <summary>Starts a cluster and waits until it is ready.</summary>
+    /// <exception cref="CliException">The cluster did not become ready; the message has the cause.</exception>
     public static async Task<StartedCluster> StartAsync(ClusterPlan plan, CliEnvironment environment, CancellationToken cancellationToken)
     {
         var cluster = new StartedCluster(plan, environment with { Output = environment.Error });

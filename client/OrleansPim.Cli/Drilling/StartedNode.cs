@@ -8,7 +8,7 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Cli.Drilling;
 
-/// <summary>A node with a vault that this program started for drills which destroy all that there is.</summary>
+/// <summary>A dedicated node with a vault that this program started for a drill, such as one that destroys all regions.</summary>
 internal sealed class StartedNode : ILoneNode, IAsyncDisposable
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
@@ -28,7 +28,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
             ("Pim__DataPath", Data),
             ("Pim__Vault__Path", Vault),
 
-            // Drills have it brought up to date when they want to.
+            // The interval is long because drills trigger backup runs themselves.
             ("Pim__Vault__Interval", "01:00:00"),
             ("Pim__Admin__Token", Token),
             ("Pim__Admin__Url", Administration.GetLeftPart(UriPartial.Authority)),
@@ -47,7 +47,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
     /// <summary>Where operators connect.</summary>
     public Uri Administration { get; } = NewAddress();
 
-    /// <summary>The administration's token, which no loss takes away.</summary>
+    /// <summary>The admin token. It is passed as a setting, so it survives the loss of the data folder.</summary>
     public string Token { get; } = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
 
     /// <inheritdoc/>
@@ -58,13 +58,13 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
 
     private string Data => Path.Combine(_folder, "data");
 
-    /// <summary>Starts it and waits until it is ready.</summary>
+    /// <summary>Starts a node and waits until it is ready.</summary>
     /// <param name="program">The node's program.</param>
-    /// <param name="folder">Where its data and its vault lie.</param>
+    /// <param name="folder">The folder for the node's data and vault.</param>
     /// <param name="settings">Additional environment variables.</param>
     /// <param name="environment">The console.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="CliException">It is not ready in time; its last lines are in the message.</exception>
+    /// <exception cref="CliException">The node is not ready in time; the message has the end of its log.</exception>
     public static async Task<StartedNode> StartAsync(
         string program, string folder, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
     {
@@ -125,7 +125,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
     }
 
     /// <summary>Waits until a process reports that it is ready.</summary>
-    /// <exception cref="CliException">It has ended, or is not ready in time; its last lines are in the message.</exception>
+    /// <exception cref="CliException">The process exited or is not ready in time; the message has the end of its log.</exception>
     public static async Task AwaitReadyAsync(ChildProcess process, Uri administration, TimeProvider time, CancellationToken cancellationToken)
     {
         using var http = new HttpClient { BaseAddress = administration };

@@ -2,10 +2,12 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints what ails a region, and the next step.</summary>
+/// <summary>Prints a region's problem and the next step.</summary>
 internal static class DiagnosisText
 {
-    /// <summary>Whether a script may go on: a disk that fills up, a credential that ends soon and strays are warnings, and nodes of older releases do not judge.</summary>
+    /// <summary>
+    /// Whether a script may continue. A filling disk, an expiring credential and stray blobs are only warnings, and older versions report no diagnosis.
+    /// </summary>
     public static bool IsWell(DiagnosisReport? diagnosis) => diagnosis is null or { IsHealthy: true } or { Kind: DiagnosisReport.FillingUp or DiagnosisReport.Expiring or DiagnosisReport.Strays };
 
     public static string Describe(string region, DiagnosisReport diagnosis) =>

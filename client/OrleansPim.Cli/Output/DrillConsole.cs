@@ -2,10 +2,10 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Shows on the error console what a drill is doing: a moving line on a terminal, plain lines elsewhere.</summary>
+/// <summary>Shows a drill's progress on standard error: with a spinner on a terminal, as plain lines elsewhere.</summary>
 internal static class DrillConsole
 {
-    /// <summary>Runs something and shows what it says.</summary>
+    /// <summary>Runs an operation and shows its progress messages.</summary>
     public static Task ShowAsync(TextWriter error, Func<Action<string>, Task> run)
     {
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(error) });

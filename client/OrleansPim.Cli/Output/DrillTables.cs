@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints drills and their verdicts for people.</summary>
+/// <summary>Prints drills and their verdicts as tables.</summary>
 internal static class DrillTables
 {
     public static void PrintList(Printer printer, IReadOnlyList<DrillDefinition> drills)

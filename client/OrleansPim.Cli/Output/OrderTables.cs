@@ -4,10 +4,10 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints what was ordered.</summary>
+/// <summary>Prints admin actions (orders): the audit log, its verification, and approvals.</summary>
 internal static class OrderTables
 {
-    // More of them are in the JSON output.
+    // The JSON output lists the other subscribers.
     private const int ShownSubscribers = 3;
 
     public static void Print(Printer printer, IReadOnlyList<OrderFigures> orders)

@@ -4,7 +4,7 @@ using Spectre.Console.Rendering;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints results: tables and lines for people, JSON for scripts.</summary>
+/// <summary>Prints results: human-readable tables and lines, or JSON for scripts.</summary>
 internal sealed class Printer
 {
     /// <summary>The width of a table that goes into a file or a pipe, in characters.</summary>
@@ -25,10 +25,10 @@ internal sealed class Printer
             _console.Profile.Width = RedirectedWidth;
     }
 
-    /// <summary>Whether somebody may be watching.</summary>
+    /// <summary>Whether the output is a terminal.</summary>
     public bool IsTerminal => _console.Profile.Out.IsTerminal;
 
-    /// <summary>Shows a bar while work is under way, which tells how far it is: so much done of so much, and in words.</summary>
+    /// <summary>Shows a progress bar during an operation, which reports the amount done, the total and a description through a callback.</summary>
     public Task<T> WatchAsync<T>(string title, Func<Action<long, long, string>, Task<T>> work) => _console.Progress()
         .AutoClear(true)
         .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn(), new SpinnerColumn())
@@ -49,9 +49,9 @@ internal sealed class Printer
     /// <summary>Prints one line, as it is.</summary>
     public void Line(string text) => _output.WriteLine(text);
 
-    /// <summary>Prints one line that is no part of the result.</summary>
+    /// <summary>Prints a line that is not part of the result to standard error.</summary>
     public void Hint(string text) => _error.WriteLine(text);
 
-    /// <summary>Prints the result as the node's administration would.</summary>
+    /// <summary>Prints the result in the JSON format of the admin API.</summary>
     public void Json<T>(T result) => _output.WriteLine(JsonSerializer.Serialize(result, Indented));
 }

@@ -3,7 +3,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints what became of the replacement of a region, and what is left for an operator to do.</summary>
+/// <summary>Prints the outcome of a region's replacement, and the operator's remaining steps.</summary>
 internal static class ReplacementText
 {
     /// <summary>The last step after a region has left. The markers of two former regions open the key that was active then.</summary>

@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints how many subscribers there are, what they take, and how long the room lasts.</summary>
+/// <summary>Prints the storage capacity (room): used and free space, the time until it is full, and the count of subscribers.</summary>
 internal static class RoomTable
 {
     public static void Print(Printer printer, RoomReport room)

@@ -4,10 +4,10 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints <c>pim status</c> for people.</summary>
+/// <summary>Prints the human-readable output of <c>pim status</c>.</summary>
 internal static class StatusTable
 {
-    // A version and the beginning of its commit.
+    // Wide enough for a version and the start of its commit hash.
     private const int ReleaseWidth = 15;
 
     public static void Print(Printer printer, RegionsReport report)
@@ -31,7 +31,7 @@ internal static class StatusTable
         var findings = OlderReports.FindingsOf(report);
         if (report.SettingsFault is not null)
         {
-            // The regions may be whole: all else that this process says of them follows from this.
+            // The regions may be intact: every other problem that this process reports follows from its wrong settings.
             FindingText.Print(printer, findings);
             return;
         }
@@ -104,7 +104,7 @@ internal static class StatusTable
             + "Sealing rules out a rollback to a version without seal support. When you no longer need one, run pim region seal.",
     };
 
-    // Outside of the table, where a command in it can be copied as it is.
+    // Printed outside the table, so that a command in the text can be copied unbroken.
     private static void Explain(Printer printer, RegionReport region)
     {
         if (region.Diagnosis is { IsHealthy: false } diagnosis)
@@ -132,7 +132,7 @@ internal static class StatusTable
         _ => new Text("comparing", new Style(Color.Yellow)),
     };
 
-    /// <summary>How far the restore of everybody is.</summary>
+    /// <summary>Describes the progress of a full restore.</summary>
     public static string Describe(RestoreProgress restoring) =>
         $"RESTORING from the vault: {restoring.Describe()}{(restoring.IsStopped ? $" {restoring.DescribeNextStep()}" : string.Empty)}";
 

@@ -3,15 +3,15 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Says how the vault is.</summary>
+/// <summary>Describes the state of the backup (the vault) in sentences.</summary>
 internal static class VaultText
 {
-    /// <summary>One line: how far behind, and who was rehearsed last.</summary>
+    /// <summary>Summarizes the backup's lag, the last restore test and the estimated restore time in one line.</summary>
     public static string Summarize(VaultReport report) => report is { Gone: true, Error: { } gone }
         ? gone
         : $"{Describe(report)} {Rehearsals(report)}{(report.SecondsToRestore is null ? string.Empty : $" {RestoreTime(report)}")}";
 
-    /// <summary>When a restore was last rehearsed, and within how long that of everybody.</summary>
+    /// <summary>Describes the last restore test (rehearsal), and the period within which all subscribers were tested.</summary>
     public static string Rehearsals(VaultReport report) => report switch
     {
         { Rehearsed: null } => "No restore test has run yet.",

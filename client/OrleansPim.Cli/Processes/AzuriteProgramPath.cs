@@ -6,8 +6,8 @@ internal static class AzuriteProgramPath
     private const string Name = "azurite-blob";
     private const string InSources = "tests/azurite/node_modules/azurite/dist/src/blob/main.js";
 
-    /// <summary>Where its entry for blobs is: what was named, else on the PATH, else what the build of the tests installed.</summary>
-    /// <exception cref="CliException">Nowhere.</exception>
+    /// <summary>Finds Azurite's blob service: at the given path, else on the PATH, else where the build of the tests installed it.</summary>
+    /// <exception cref="CliException">The program was not found.</exception>
     public static string Find(string? given, CliEnvironment environment)
     {
         if (given is { Length: > 0 })

@@ -6,7 +6,7 @@ namespace OrleansPim.Cli.Processes;
 /// <summary>One process that <c>pim</c> started, with a log file of its own.</summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
-    /// <summary>How long a process may take to drain and end: a little more than a node grants itself.</summary>
+    /// <summary>How long a process may take to drain and exit: slightly longer than a node's own shutdown timeout.</summary>
     public static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(30);
 
     private readonly Process _process;
@@ -18,10 +18,10 @@ internal sealed class ChildProcess : IAsyncDisposable
         _process = process;
     }
 
-    /// <summary>What it is called, such as <c>silo-1</c>.</summary>
+    /// <summary>The name, such as <c>silo-1</c>.</summary>
     public string Name { get; }
 
-    /// <summary>Where its output is.</summary>
+    /// <summary>The path of the log file.</summary>
     public string Log { get; }
 
     /// <summary>Its process id.</summary>
@@ -30,18 +30,18 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <summary>Its exit code; <see langword="null"/> while it runs.</summary>
     public int? ExitCode => _process.HasExited ? _process.ExitCode : null;
 
-    /// <summary>Starts one.</summary>
-    /// <param name="name">What it is called.</param>
+    /// <summary>Starts a process.</summary>
+    /// <param name="name">The name for messages.</param>
     /// <param name="command">The program and its arguments.</param>
-    /// <param name="settings">Environment variables above those of this process.</param>
-    /// <param name="log">Where its output goes; what is there stays.</param>
-    /// <exception cref="CliException">It cannot be started.</exception>
+    /// <param name="settings">Environment variables that are added to those of this process, or override them.</param>
+    /// <param name="log">The log file, to which the output is appended.</param>
+    /// <exception cref="CliException">The process cannot be started.</exception>
     public static ChildProcess Start(string name, IReadOnlyList<string> command, IEnumerable<(string Name, string Value)> settings, string log)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(log)!);
 
-        // The shell only opens the log and then becomes the program: the process goes on writing when pim is gone. In a session of its
-        // own it does not hear the Ctrl+C of pim's terminal, which would end the regions before the silos have drained.
+        // The shell opens the log and then execs the program, so logging continues after pim has exited. A separate session shields the process from Ctrl+C in
+        // pim's terminal, which would stop the regions before the silos have drained.
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec $(command -v setsid) \"$@\" >>\"$0\" 2>&1", log, .. command]);
         foreach (var (variable, value) in settings)
             start.Environment[variable] = value;
@@ -55,7 +55,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for its end.</summary>
+    /// <summary>Waits until the process exits.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> WaitAsync(CancellationToken cancellationToken)
     {
@@ -63,8 +63,8 @@ internal sealed class ChildProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Asks it to drain and end, and ends it at once if it does not.</summary>
-    /// <returns>Whether it ended by itself.</returns>
+    /// <summary>Asks the process to drain and exit, and kills it if it does not exit in time.</summary>
+    /// <returns>Whether it exited without being killed.</returns>
     public async Task<bool> StopAsync(TimeProvider time)
     {
         if (_process.HasExited)
@@ -74,7 +74,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         {
             await SignalAsync("TERM", limit.Token).ConfigureAwait(false);
 
-            // One that somebody stopped hears nothing until it goes on.
+            // A process that was suspended with SIGSTOP handles SIGTERM only after it resumes.
             await SignalAsync("CONT", limit.Token).ConfigureAwait(false);
             await _process.WaitForExitAsync(limit.Token).ConfigureAwait(false);
             return true;
@@ -97,7 +97,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <summary>Ends it with SIGKILL, without the delay of starting <c>kill</c>; does nothing if it has ended.</summary>
     public void Kill() => _process.Kill();
 
-    /// <summary>Releases what is kept of a process that has ended.</summary>
+    /// <summary>Releases the handle of a process that has exited.</summary>
     public void Forget() => _process.Dispose();
 
     /// <summary>The last lines of its output.</summary>

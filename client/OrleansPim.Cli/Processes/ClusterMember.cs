@@ -2,12 +2,12 @@ using System.Net.Sockets;
 
 namespace OrleansPim.Cli.Processes;
 
-/// <summary>One process of a local cluster: how it is started, as often as needed, and where it is reached.</summary>
-/// <param name="name">What it is called, such as <c>silo-1</c>.</param>
-/// <param name="kind">What it is.</param>
+/// <summary>One restartable process of a local cluster, with its command and its addresses.</summary>
+/// <param name="name">The name, such as <c>silo-1</c>.</param>
+/// <param name="kind">The role in the cluster.</param>
 /// <param name="command">The program and its arguments.</param>
-/// <param name="settings">Environment variables above those of this process, enumerated at each start.</param>
-/// <param name="log">Where its output goes.</param>
+/// <param name="settings">Additional environment variables, enumerated at each start.</param>
+/// <param name="log">The path of the log file.</param>
 internal sealed class ClusterMember(
     string name, MemberKind kind, IReadOnlyList<string> command, IEnumerable<(string Name, string Value)> settings, string log) : IAsyncDisposable
 {
@@ -22,19 +22,19 @@ internal sealed class ClusterMember(
     private ChildProcess? _process;
     private volatile bool _isDestroyed;
 
-    /// <summary>What it is called.</summary>
+    /// <summary>The name, such as <c>silo-1</c>.</summary>
     public string Name => name;
 
-    /// <summary>What it is.</summary>
+    /// <summary>The role in the cluster.</summary>
     public MemberKind Kind => kind;
 
-    /// <summary>Where operators reach it, or where a region listens.</summary>
+    /// <summary>The URL of the admin API, or of a region's server.</summary>
     public required Uri Address { get; init; }
 
-    /// <summary>Where phones reach it; <see langword="null"/> unless it is a gateway.</summary>
+    /// <summary>The client URL; <see langword="null"/> unless the process is a gateway.</summary>
     public Uri? Phones { get; init; }
 
-    /// <summary>Where the client library reaches it; <see langword="null"/> unless it is a silo.</summary>
+    /// <summary>The endpoint for the client library; <see langword="null"/> unless the process is a silo.</summary>
     public string? Grains { get; init; }
 
     /// <summary>The process that was started last.</summary>
@@ -51,7 +51,7 @@ internal sealed class ClusterMember(
         await Process.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Starts it, again if it has ended; waits for nothing.</summary>
+    /// <summary>Starts or restarts the process, without waiting until it is ready.</summary>
     /// <exception cref="CliException">It cannot be started.</exception>
     public void Start()
     {
@@ -61,8 +61,8 @@ internal sealed class ClusterMember(
         _process = ChildProcess.Start(name, ReleaseChoice.Of(log).Apply(command), settings, log);
     }
 
-    /// <summary>Makes sure that nobody else listens where it is to be reached: their answers would be taken for its own.</summary>
-    /// <exception cref="CliException">Somebody does.</exception>
+    /// <summary>Checks that no other process listens on this member's addresses, because its responses would be mistaken for the member's.</summary>
+    /// <exception cref="CliException">An address is in use.</exception>
     public async Task EnsureFreeAsync(CancellationToken cancellationToken)
     {
         foreach (var address in new[] { Address, Phones }.OfType<Uri>())
@@ -76,7 +76,7 @@ internal sealed class ClusterMember(
         }
     }
 
-    /// <summary>What others may know of it.</summary>
+    /// <summary>Returns this member's entry for the cluster's state file.</summary>
     public MemberState Describe() => new(name, kind, Process.Id, log, Address, Phones, Grains);
 
     /// <summary>Waits until it is ready.</summary>
@@ -115,8 +115,8 @@ internal sealed class ClusterMember(
         }
     }
 
-    /// <summary>Stops it, in peace if it can be.</summary>
-    /// <returns>How it ended, for a person; <see langword="null"/> if it was never started.</returns>
+    /// <summary>Stops the process, gracefully if possible.</summary>
+    /// <returns>A message that describes how it exited; <see langword="null"/> if it was never started.</returns>
     public async Task<string?> StopAsync(TimeProvider time)
     {
         if (_process is null)
@@ -143,7 +143,7 @@ internal sealed class ClusterMember(
     public ValueTask DisposeAsync() => _process?.DisposeAsync() ?? ValueTask.CompletedTask;
 }
 
-/// <summary>What a process of a local cluster is.</summary>
+/// <summary>The role of a process in a local cluster.</summary>
 internal enum MemberKind
 {
     /// <summary>An Azurite or SeaweedFS process that stores one region.</summary>

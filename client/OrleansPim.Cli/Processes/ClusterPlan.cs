@@ -1,16 +1,16 @@
 namespace OrleansPim.Cli.Processes;
 
-/// <summary>What a local cluster consists of.</summary>
+/// <summary>The configuration of a local cluster.</summary>
 /// <param name="Program">The node's program.</param>
-/// <param name="Folder">Where everything lies; several clusters on one folder share its regions.</param>
+/// <param name="Folder">The data folder. Clusters with the same folder share its regions.</param>
 /// <param name="Name">The cluster's name.</param>
 /// <param name="Silos">How many silos.</param>
 /// <param name="Gateways">How many gateways.</param>
-/// <param name="AnyPort">Whether any free ports will do.</param>
+/// <param name="AnyPort">Whether to use arbitrary free ports instead of the default ones.</param>
 /// <param name="Restarts">Whether a process that ends is started again, as an orchestrator does.</param>
 internal sealed record ClusterPlan(string Program, string Folder, string Name, int Silos, int Gateways, bool AnyPort, bool Restarts)
 {
-    /// <summary>Settings of every node above the usual ones.</summary>
+    /// <summary>Additional settings for every node.</summary>
     public IReadOnlyList<(string Name, string Value)> Settings { get; init; } = [];
 
     /// <summary>Azurite's program, to store the regions in Azurite processes; <see langword="null"/> for folders.</summary>
@@ -37,7 +37,7 @@ internal sealed record ClusterPlan(string Program, string Folder, string Name, i
     /// <summary>The regions.</summary>
     public static IReadOnlyList<string> Regions { get; } = ["alpha", "beta", "gamma"];
 
-    /// <summary>Where the logs lie.</summary>
+    /// <summary>The folder of the log files.</summary>
     public string Logs => Path.Combine(Folder, "logs", Name);
 
     /// <summary>The folder for the files of Prometheus and Grafana.</summary>

@@ -4,9 +4,9 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Processes;
 
-/// <summary>A running local cluster, as others on this machine may know it, such as a drill that kills one of its processes.</summary>
+/// <summary>Describes a running local cluster to other programs on this machine, such as a drill that kills one of its processes.</summary>
 /// <param name="Cluster">The cluster's name.</param>
-/// <param name="Data">The folder in which everything lies, the administration's token among it.</param>
+/// <param name="Data">The data folder, which also contains the admin token.</param>
 /// <param name="Restarts">Whether a process that ends is started again.</param>
 /// <param name="Processes">Its processes: regions, silos, gateways.</param>
 /// <param name="Companions">The vault process and Prometheus. They are listed apart, because older versions reject their kinds among the processes.</param>
@@ -27,9 +27,9 @@ internal sealed class ClusterStateFile(string folder, string name)
     /// <summary>The file's full path.</summary>
     public string Path { get; } = System.IO.Path.Combine(System.IO.Path.GetFullPath(folder), "clusters", name + ".json");
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Reads the state.</summary>
     /// <returns><see langword="null"/> if no such cluster runs.</returns>
-    /// <exception cref="CliException">The file is there but cannot be understood.</exception>
+    /// <exception cref="CliException">The file cannot be parsed.</exception>
     public ClusterState? Read()
     {
         try
@@ -46,28 +46,28 @@ internal sealed class ClusterStateFile(string folder, string name)
         }
     }
 
-    /// <summary>Replaces it: whoever reads finds the old one or the new one.</summary>
+    /// <summary>Replaces the file atomically.</summary>
     public void Write(ClusterState state)
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
         AtomicFile.Replace(Path, JsonSerializer.SerializeToUtf8Bytes(state, Json));
     }
 
-    /// <summary>Removes it.</summary>
+    /// <summary>Deletes the file if it exists.</summary>
     public void Delete()
     {
-        // Without its folder there is nothing to remove.
+        // File.Delete throws if the folder is missing.
         if (File.Exists(Path))
             File.Delete(Path);
     }
 }
 
-/// <summary>One process of a running local cluster, as others may know it.</summary>
-/// <param name="Name">What it is called, such as <c>silo-1</c>.</param>
-/// <param name="Kind">What it is.</param>
-/// <param name="Id">Its process id now; another one after a restart.</param>
-/// <param name="Log">Where its output is.</param>
-/// <param name="Address">Where operators reach it, or where a region listens.</param>
-/// <param name="Phones">Where phones reach it; <see langword="null"/> unless it is a gateway.</param>
-/// <param name="Grains">Where the client library reaches it, as address and port; <see langword="null"/> unless it is a silo.</param>
+/// <summary>The entry of one process in a local cluster's state file.</summary>
+/// <param name="Name">The name, such as <c>silo-1</c>.</param>
+/// <param name="Kind">The role in the cluster.</param>
+/// <param name="Id">The current process id, which changes with a restart.</param>
+/// <param name="Log">The path of the log file.</param>
+/// <param name="Address">The URL of the admin API, or of a region's server.</param>
+/// <param name="Phones">The client URL; <see langword="null"/> unless the process is a gateway.</param>
+/// <param name="Grains">The address and port for the client library; <see langword="null"/> unless the process is a silo.</param>
 internal sealed record MemberState(string Name, MemberKind Kind, int Id, string Log, Uri Address, Uri? Phones, string? Grains = null);

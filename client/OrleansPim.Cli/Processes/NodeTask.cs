@@ -2,20 +2,20 @@ using System.Diagnostics;
 
 namespace OrleansPim.Cli.Processes;
 
-/// <summary>Runs the node's program in a role that does one thing and ends.</summary>
+/// <summary>Runs the node's program in a one-off role, such as restore or prune.</summary>
 internal static class NodeTask
 {
-    /// <summary>Runs it to its end; what it says goes to the console as it comes.</summary>
+    /// <summary>Runs the program until it exits, and streams its output to the console.</summary>
     /// <param name="program">The node's program.</param>
-    /// <param name="settings">Settings above those of this process.</param>
+    /// <param name="settings">Additional environment variables.</param>
     /// <param name="environment">The console.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="cancellationToken">Kills the process.</param>
     /// <returns>0, <see cref="ExitCode.Incomplete"/>, or <see cref="ExitCode.Failed"/>.</returns>
     public static Task<int> RunAsync(
         string program, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken) =>
         RunAsync(program, [], settings, environment, cancellationToken);
 
-    /// <summary>The same with arguments for the program.</summary>
+    /// <summary>Runs the program with arguments until it exits, and streams its output to the console.</summary>
     public static async Task<int> RunAsync(
         string program, string[] arguments, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
     {

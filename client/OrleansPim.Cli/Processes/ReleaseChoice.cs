@@ -1,14 +1,14 @@
 namespace OrleansPim.Cli.Processes;
 
-/// <summary>The program that a process of a local cluster is started with, where somebody chose another release for it: a file beside its log.</summary>
+/// <summary>Overrides the program and arguments of a local cluster's process, so that it runs another version. Stored in a file next to its log.</summary>
 /// <param name="path">The file; it holds the path of a program or an empty line, and then one argument on each line.</param>
 internal sealed class ReleaseChoice(string path)
 {
-    /// <summary>The choice for a process.</summary>
-    /// <param name="log">Its log.</param>
+    /// <summary>Returns the override of a process.</summary>
+    /// <param name="log">The path of the process's log file.</param>
     public static ReleaseChoice Of(string log) => new(Path.ChangeExtension(log, ".program"));
 
-    /// <summary>Chooses for its next starts.</summary>
+    /// <summary>Sets the override for all later starts of the process.</summary>
     /// <param name="program">The program; <see langword="null"/> for the cluster's own.</param>
     /// <param name="arguments">Further arguments.</param>
     public void Set(string? program, params IReadOnlyList<string> arguments)
@@ -19,7 +19,7 @@ internal sealed class ReleaseChoice(string path)
             File.WriteAllLines(path, [program ?? string.Empty, .. arguments]);
     }
 
-    /// <summary>A command with the program that was chosen.</summary>
+    /// <summary>Returns a command with the override applied.</summary>
     public IReadOnlyList<string> Apply(IReadOnlyList<string> command) =>
         !File.Exists(path) || File.ReadAllLines(path) is not [var program, .. var arguments] ? command
         : command is ["dotnet", _, ..] && program.Trim().Length > 0 ? ["dotnet", program.Trim(), .. command.Skip(2), .. arguments]
