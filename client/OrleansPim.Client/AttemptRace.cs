@@ -1,35 +1,36 @@
 namespace OrleansPim.Client;
 
 /// <summary>
-/// One attempt at a call: when nothing is heard of it for a while, or a silo was lost, the same call is made again beside it, and whichever
-/// answers first counts.
+/// Hedges one attempt at a call: if no response arrives in time, or a silo is lost, the same call is sent again in parallel, and the first response wins.
 /// </summary>
 /// <remarks>
-/// A silo that hangs says nothing, and nobody answers what was passed on to one that died: such a call would be waited for until Orleans
-/// gives it up after half a minute, long after another silo has taken over. The first call is not given up: one that is only slow still
-/// answers. Thread-safe.
+/// A call to a hung silo, or one that was forwarded to a crashed silo, gets no response. It would wait for the Orleans timeout of 30 seconds, long after
+/// another silo has taken over. The first call is not abandoned, because it may only be slow. Thread-safe.
 /// </remarks>
-/// <param name="patience">How long nothing may be heard.</param>
-/// <param name="retryDelay">The wait after a call made beside the first that was lost at once, doubled after each further one.</param>
-/// <param name="losses">Says when a silo was lost.</param>
-/// <param name="time">Measures it.</param>
+/// <param name="patience">How long to wait for a response before the first hedged call.</param>
+/// <param name="retryDelay">The delay after a hedged call that failed at once in transport. It doubles with each such failure.</param>
+/// <param name="losses">Signals the loss of a silo.</param>
+/// <param name="time">The clock.</param>
 internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLosses losses, TimeProvider time)
 {
     /// <summary>
-    /// How many calls there may be beside the first, unanswered: as many as it takes until Orleans gives up the first, after half a minute.
-    /// With fewer, all of them would be sent to the silo that hangs before it is declared dead, and nobody would ask the one that took over.
+    /// The maximum number of outstanding hedged calls per attempt: enough to span the Orleans timeout of 30 seconds. With fewer, all of them could go to a hung
+    /// silo before it is declared dead, and none to the silo that takes over.
     /// </summary>
     public const int MaximumExtras = 11;
 
-    /// <summary>How many of them follow each other twice as fast: a silo that hangs is declared dead soon, or something else is wrong.</summary>
+    /// <summary>How many hedged calls follow at half the interval. A hung silo is declared dead soon, so a longer silence has another cause.</summary>
     public const int QuickExtras = 4;
 
-    /// <summary>How many such calls there may be in a process at once: enough for several hundred calls that one silo swallowed; when everything is slow, more of them would make it slower.</summary>
+    /// <summary>
+    /// The maximum number of outstanding hedged calls in a process. It suffices for several hundred calls that one silo has lost; under general overload, more
+    /// would make the overload worse.
+    /// </summary>
     public const int MaximumExtrasInAll = 2_048;
 
     /// <summary>
-    /// How long calls are made beside each other: as long as Orleans waits for one. After that the next lost answer ends the attempt;
-    /// where all calls are lost slowly, another one is always under way.
+    /// The time after which the next transport failure ends the attempt; equal to the Orleans timeout. Without this limit, an attempt whose calls all fail
+    /// slowly would never end, because another call would always be outstanding.
     /// </summary>
     public static readonly TimeSpan LongestRace = TimeSpan.FromSeconds(30);
 
@@ -38,10 +39,13 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
     /// <summary>Makes the call.</summary>
     /// <param name="state">Handed to <paramref name="call"/>.</param>
     /// <param name="call">The call; must be safe to make several times at once.</param>
-    /// <param name="isChange">Whether a call that nothing is heard of may still do something.</param>
+    /// <param name="isChange">Whether a call without a response may still change data.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The first answer. A refusal of the grain is one; a lost answer is none as long as another may come, up to <see cref="LongestRace"/>.</returns>
-    /// <exception cref="UnknownOutcomeException">The grain refused one call, but another one of them may have been done.</exception>
+    /// <returns>
+    /// The first response, which may be a refusal by the grain. A transport failure is ignored while another call is outstanding, up to
+    /// <see cref="LongestRace"/>.
+    /// </returns>
+    /// <exception cref="UnknownOutcomeException">The grain refused one call, but another call may have taken effect.</exception>
     public async Task<TResult> RunAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken)
     {
@@ -84,7 +88,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
                 running.Remove(done);
                 Observe(done);
 
-                // Where nobody listens any more, calls are refused at once until another silo has taken over.
+                // Backs off, because calls to a crashed silo fail at once until another silo has taken over.
                 limit = delay < limit ? delay : limit;
                 delay = delay * 2 < CallPolicy.LongestDelay ? delay * 2 : CallPolicy.LongestDelay;
             }
@@ -103,7 +107,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
         }
         catch (Exception) when (task.IsCompleted)
         {
-            // Its failure is seen by who takes its result.
+            // The caller sees the exception when it awaits the task.
         }
 
         return false;
@@ -132,19 +136,19 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
 
     private static bool IsAnswer(Task call) => !call.IsFaulted || call.Exception.GetBaseException() is PimException;
 
-    /// <summary>Whoever lost the race may still fail; nobody needs to know.</summary>
+    /// <summary>Observes and discards a later failure of an abandoned call.</summary>
     internal static void Observe(Task task) => task.ContinueWith(
         static loser => _ = loser.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 }
 
-/// <summary>A change that is asked for several times while nothing is known of earlier attempts, with one answer in the end.</summary>
+/// <summary>Gives a change one consistent result, even if it is sent again while the outcome of earlier attempts is unknown.</summary>
 /// <remarks>
-/// A refusal is the answer only if none of the other attempts can be done after it: when there are none, or when the ledger remembers it. A silo that
-/// wakes up would otherwise delete, in the name of a deletion that was refused, what another phone has made meanwhile. Thread-safe.
+/// A refusal is returned only if no other attempt can commit later: either there is no other attempt, or the ledger has recorded the refusal. Otherwise a
+/// paused silo could resume, run a deletion that was reported as refused, and remove an item that another phone has since created. Thread-safe.
 /// </remarks>
 internal sealed class RepeatableChange(ISubscriberGrain grain, ChangeRequest request, SharePass? pass = null)
 {
-    // Far below zero once the only attempt was refused.
+    // Set to int.MinValue when the only attempt is refused, so that later attempts return that refusal without being sent.
     private int _attempts;
     private ChangeResult? _refused;
 

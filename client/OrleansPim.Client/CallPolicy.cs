@@ -9,13 +9,13 @@ namespace OrleansPim.Client;
 /// </remarks>
 public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses losses, TimeProvider time)
 {
-    // As long as nobody took over from a silo that died, its calls fail at once: each of them is not to be made a hundred times.
+    // Calls to a crashed silo fail at once until another silo takes over. Backing off up to this delay avoids a flood of retries.
     internal static readonly TimeSpan LongestDelay = TimeSpan.FromMilliseconds(500);
 
     private const string OtherRelease =
         "The silo and this client run different versions, and one cannot read the other's message. Run the same version on both, then retry.";
 
-    /// <summary>The clock of all waits.</summary>
+    /// <summary>The clock for all delays and timeouts.</summary>
     internal TimeProvider Time => time;
 
     /// <summary>The library's options.</summary>
@@ -24,7 +24,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     /// <summary>The connection that starts in the background, or <see langword="null"/> if the host connects before it serves.</summary>
     internal SiloConnection? Connection { get; init; }
 
-    /// <summary>Who makes the calls, or <see langword="null"/> if they have the credential of the caller's flow, as before 0.6.0.</summary>
+    /// <summary>The caller's identity, or <see langword="null"/> if calls use the credential of the current async flow, as before 0.6.0.</summary>
     internal CallerBinding? Binding { get; private set; }
 
     private readonly PimClientOptions _options = options.Value;
@@ -67,8 +67,8 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
         _ => null,
     };
 
-    /// <summary>Makes one call that may answer late because it waits for something: once, and given up as soon as a silo is lost or it is later than it may be.</summary>
-    /// <exception cref="UnavailableException">It was given up; the caller asks again.</exception>
+    /// <summary>Executes a long poll once. Abandons it as soon as a silo is lost or the response is overdue.</summary>
+    /// <exception cref="UnavailableException">The call was abandoned; the caller should poll again.</exception>
     internal async Task<TResult> ExecuteWaitingAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, TimeSpan wait, CancellationToken cancellationToken)
     {
@@ -177,7 +177,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
             await Task.Delay(delay, time, cancellationToken).ConfigureAwait(false);
             delay = delay * 2 < LongestDelay ? delay * 2 : LongestDelay;
 
-            // Until now no grain was there that could have waited for its regions.
+            // Restarts the refusal budget: the time so far was spent on reaching a grain, not by a grain that waited for its regions.
             if (isLost)
                 heard = time.GetTimestamp();
         }

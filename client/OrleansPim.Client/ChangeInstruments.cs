@@ -38,7 +38,7 @@ public sealed class ChangeInstruments
         _changes = meter.CreateCounter<long>("pim.client.changes", description: "Changes by the final outcome reported to the sender.");
         _duration = meter.CreateHistogram<double>("pim.client.change.duration", "s", "Time from sending a change to its outcome, including retries.");
 
-        // What never happened reads zero, so that its first time is an increase.
+        // Starts each series at zero, so that the first occurrence of an outcome shows as an increase.
         foreach (var outcome in Outcomes)
             _changes.Add(0, Label(outcome));
     }

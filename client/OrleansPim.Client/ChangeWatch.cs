@@ -5,12 +5,12 @@ namespace OrleansPim.Client;
 /// <summary>Follows a collection: each call waits at the silo until something changes.</summary>
 internal static class ChangeWatch
 {
-    /// <summary>The longest wait before it is asked again while the subscriber cannot be served.</summary>
+    /// <summary>The longest backoff between polls while the subscriber is unavailable.</summary>
     public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>So long passes at least between two answers that tell nothing: a silo of an older release gives them at once.</summary>
+    /// <summary>The minimum interval between polls that return no changes. A silo of an older version answers at once instead of waiting.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc cref="ISubscriberClient.WatchAsync"/>
@@ -42,7 +42,7 @@ internal static class ChangeWatch
             }
             catch (UnavailableException refusal)
             {
-                // Its silo has ended, too few regions answer, or it is held: whatever it is, nothing of the collection is known now, and nothing is missed.
+                // The silo has exited, there is no quorum, or the subscriber is on hold. Retrying with the same token misses no change.
                 wait = refusal.RetryAfter ?? pause;
             }
 

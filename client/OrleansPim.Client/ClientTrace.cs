@@ -13,8 +13,8 @@ public static class ClientTrace
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    /// <summary>Makes a call, traced if anybody listens.</summary>
-    /// <param name="method">The name of the method that makes it.</param>
+    /// <summary>Executes a call, in a span if there is a listener.</summary>
+    /// <param name="method">The name of the calling method.</param>
     /// <param name="state">Handed to <paramref name="call"/>.</param>
     /// <param name="call">The call.</param>
     internal static Task<TResult> RunAsync<TState, TResult>(string method, TState state, Func<TState, Task<TResult>> call) =>
@@ -35,31 +35,31 @@ public static class ClientTrace
     }
 }
 
-/// <summary>What <see cref="CallPolicy"/> does, with a span for each call.</summary>
+/// <summary>Wraps <see cref="CallPolicy"/> with a trace span for each call.</summary>
 /// <param name="policy">Makes the calls.</param>
-/// <param name="method">Whose call it is.</param>
+/// <param name="method">The name of the calling method, which names the span.</param>
 internal readonly struct TracedCalls(CallPolicy policy, string method)
 {
-    /// <summary>Makes one call, again if it failed in a way that may pass, and beside itself if nothing is heard of it.</summary>
+    /// <summary>Executes a call, with retries after transient failures and with parallel (hedged) attempts if no response arrives.</summary>
     public Task<TResult> ExecuteAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
         ClientTrace.RunAsync(
             method,
             (policy, state, call: Count(call, isChange), isChange, cancellationToken),
             static one => one.policy.ExecuteAsync(one.state, one.call, one.isChange, one.cancellationToken));
 
-    /// <summary>The same, but never beside itself.</summary>
+    /// <summary>Executes a call with retries, but without parallel attempts.</summary>
     public Task<TResult> ExecuteAloneAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
         ClientTrace.RunAsync(
             method,
             (policy, state, call: Count(call, isChange), isChange, cancellationToken),
             static one => one.policy.ExecuteAloneAsync(one.state, one.call, one.isChange, one.cancellationToken));
 
-    /// <summary>Makes one call once.</summary>
+    /// <summary>Executes a call without retries.</summary>
     public Task<TResult> ExecuteOnceAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, CancellationToken cancellationToken) =>
         ClientTrace.RunAsync(
             method, (policy, state, call, cancellationToken), static one => one.policy.ExecuteOnceConnectedAsync(one.state, one.call, one.cancellationToken));
 
-    /// <summary>Makes one call that may answer late.</summary>
+    /// <summary>Executes a long poll.</summary>
     public Task<TResult> ExecuteWaitingAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, TimeSpan wait, CancellationToken cancellationToken) =>
         ClientTrace.RunAsync(method, (policy, state, call, wait, cancellationToken), static one => one.policy.ExecuteWaitingAsync(one.state, one.call, one.wait, one.cancellationToken));
 

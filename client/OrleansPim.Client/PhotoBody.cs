@@ -4,7 +4,7 @@ namespace OrleansPim.Client;
 
 /// <summary>A photo that was read from a stream, ready to be stored: short ones inline, longer ones uploaded already.</summary>
 /// <param name="Body">The bytes when they go inline; otherwise <see langword="null"/>.</param>
-/// <param name="Content">Where they were uploaded to; otherwise <see langword="null"/>.</param>
+/// <param name="Content">The reference to the uploaded bytes; <see langword="null"/> if they are inline.</param>
 /// <param name="TakenAt">When it was taken; <see langword="null"/> if the file does not record that.</param>
 /// <param name="Format">The media type that its first bytes show; <see langword="null"/> if they show none.</param>
 internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string? TakenAt, string? Format)

@@ -22,7 +22,7 @@ public static class PimClientServiceCollectionExtensions
         services.TryAddSingleton<IValidateOptions<PimClientOptions>, PimClientOptionsValidator>();
         services.TryAddSingleton(TimeProvider.System);
 
-        // Silos send what Orleans gave up with, which may be an exception of Polly's.
+        // A silo returns the exception with which Orleans failed a call, and that may be a Polly exception.
         services.Configure<ExceptionSerializationOptions>(serialization => serialization.SupportedNamespacePrefixes.Add("Polly"));
         services.AddMetrics();
         services.TryAddSingleton<ChangeInstruments>();

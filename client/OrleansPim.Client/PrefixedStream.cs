@@ -1,6 +1,6 @@
 namespace OrleansPim.Client;
 
-/// <summary>Reads what was read already, then the rest.</summary>
+/// <summary>A stream that returns bytes that were already read from another stream, and then the rest of that stream.</summary>
 internal sealed class PrefixedStream(ReadOnlyMemory<byte> prefix, Stream rest) : ForwardStream
 {
     private ReadOnlyMemory<byte> _prefix = prefix;

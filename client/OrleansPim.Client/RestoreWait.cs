@@ -1,6 +1,6 @@
 namespace OrleansPim.Client;
 
-/// <summary>Waits for a restore by asking for it again. If its silo has ended, another one continues it.</summary>
+/// <summary>Waits for a restore by repeating its request. If its silo has exited, another silo continues the restore.</summary>
 internal static class RestoreWait
 {
     public static async Task<RestoreResult> RunAsync<TState>(
@@ -13,7 +13,7 @@ internal static class RestoreWait
         while (result.UnderWay is not null)
             result = await calls.ExecuteAloneAsync(state, call, isChange: true, cancellationToken).ConfigureAwait(false);
 
-        // Asked once more after its end, a silo takes for a repetition what this call has begun.
+        // A poll after the restore has finished is reported as a repetition, even if this call started the restore.
         return result with { IsRepeated = result.IsRepeated && result.Sequence <= start };
     }
 }

@@ -1,9 +1,9 @@
 namespace OrleansPim.Client;
 
-/// <summary>Tells calls that wait for an answer that the connection to a silo was lost: what was sent through it, or to it, may never be answered.</summary>
+/// <summary>Signals pending calls when the connection to a silo is lost, because calls sent to or through that silo may never get a response.</summary>
 /// <remarks>
-/// The connection to a silo that dies is lost at once; that to one that hangs, when it is declared dead and leaves the list of silos that take
-/// calls. Orleans says nothing to the calls themselves: those that another silo had passed on are answered by nobody. Thread-safe.
+/// The connection to a crashed silo is lost at once. The connection to a hung silo is lost when that silo is declared dead and leaves the Orleans gateway list.
+/// Orleans does not notify the pending calls, and those that another silo had forwarded get no response. Thread-safe.
 /// </remarks>
 #pragma warning disable CA1001 // A source without a timer holds nothing, and calls may wait for it until the process ends.
 public sealed class SiloLosses : IClusterConnectionStatusObserver
@@ -20,7 +20,7 @@ public sealed class SiloLosses : IClusterConnectionStatusObserver
         if (currentNumberOfGateways >= previousNumberOfGateways)
             return;
 
-        // Hundreds of calls may go on now: not on the thread that Orleans tells us on.
+        // Cancels asynchronously, so that hundreds of continuations do not run on the Orleans notification thread.
         _ = Interlocked.Exchange(ref _next, new CancellationTokenSource()).CancelAsync();
     }
 

@@ -11,7 +11,10 @@ public partial class SubscriberClient
     /// <summary>Gets the observer that <see cref="ObservedBy"/> attached.</summary>
     internal CallObserver? Observer { get; private init; }
 
-    /// <summary>Gets the client for a sync that leaves the library. Whoever has signed in, it makes a device delete what the account lacks (rule L8).</summary>
+    /// <summary>
+    /// Gets the client for a sync whose result leaves the library. Such a sync counts as a device's for every caller, because it can make a device delete the
+    /// items that the account lacks (rule L8).
+    /// </summary>
     internal SubscriberClient ForDevice =>
         _policy.Binding is { IsForPerson: true } caller ? Copy(_view, _batch, Observer, _policy.For(caller with { IsForPerson = false })) : this;
 
@@ -26,7 +29,7 @@ public partial class SubscriberClient
 
     Task<SyncPage?> ISubscriberClient.SyncAsync(SyncRequest request, CancellationToken cancellationToken) => ForDevice.SyncAsync(request, cancellationToken);
 
-    /// <summary>Returns a client whose calls an observer sees, as do those of all clients that are made from it.</summary>
+    /// <summary>Returns a client that reports its calls to an observer. Clients that are derived from it do the same.</summary>
     internal SubscriberClient ObservedBy(CallObserver? observer) => Copy(_view, _batch, observer);
 
     /// <summary>Reports a failed check, and returns the exception that replaces the result.</summary>
@@ -46,11 +49,11 @@ public partial class SubscriberClient
         ? Calls().ExecuteWaitingAsync((_grain, read), static (call, token) => call._grain.ReadSharedAsync(call.read, token), read.Sync.Wait, cancellationToken)
         : Calls().ExecuteAsync((_grain, read), static (call, token) => call._grain.ReadSharedAsync(call.read, token), isChange: false, cancellationToken));
 
-    /// <summary>Commits changes of the subscriber, or of somebody who comes with a pass.</summary>
+    /// <summary>Commits changes for the subscriber, or for a share recipient who presents a pass.</summary>
     internal Task<ChangeResult> ChangeAsync(SharePass? pass, ChangeRequest request, CancellationToken cancellationToken) =>
         _instruments.MeasureAsync(NameAsync(request.RequestId, SendAsync(pass, request, cancellationToken)));
 
-    /// <summary>Why a change of somebody with a pass would be refused; nothing is committed.</summary>
+    /// <summary>Returns the refusal that a share recipient's change would get, without committing anything.</summary>
     internal async Task<ChangeRefusal?> FindRefusalAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken)
     {
         if (_checksItems)

@@ -10,7 +10,7 @@ namespace OrleansPim.Client;
 /// </remarks>
 public sealed class SubscriberHistory : IUndoableHistory
 {
-    // Far below what Orleans waits for an answer.
+    // How long one call waits for an undo; well below the Orleans response timeout.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private static readonly RequestIdSource PreviewIds = new();

@@ -3,7 +3,7 @@ namespace OrleansPim.Client;
 /// <summary>Restores a subscriber's earlier data as new changes, which all devices receive.</summary>
 public static class SubscriberRestores
 {
-    // Each call is an order of its own: what was done a moment ago may be wanted again.
+    // Each call gets a new id, because the caller may want to run an identical restore again.
     private static readonly RequestIdSource Orders = new();
 
     /// <summary>Restores one item to its state at a given time, whether it has since been changed or deleted.</summary>

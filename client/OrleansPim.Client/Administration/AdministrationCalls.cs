@@ -7,13 +7,13 @@ using System.Text.Json;
 
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Sends one request to the administration of a node, and turns what can go wrong into an <see cref="AdministrationException"/>.</summary>
+/// <summary>Sends requests to a node's admin API, and turns failures into an <see cref="AdministrationException"/>.</summary>
 /// <remarks>Thread-safe. Never retries.</remarks>
 internal sealed class AdministrationCalls(HttpClient http, string token, string? list = null)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
-    /// <summary>The same calls, each of which names the whole list of which it has a part.</summary>
+    /// <summary>Returns an instance for sending a subscriber list in parts. Each request identifies the whole list by the digests of all parts.</summary>
     public AdministrationCalls ForList(IEnumerable<ListDigest> parts) => new(http, token, string.Join(',', parts));
 
     public async Task<HttpStatusCode> TellAsync(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
@@ -22,7 +22,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
         return response.StatusCode;
     }
 
-    /// <summary>A part of an address. Dots alone would lead to another address, whatever is done there, and nothing to the one above.</summary>
+    /// <summary>Escapes a URL path segment. Rejects an empty segment, "." and "..", which would send the request to a different route.</summary>
     public static string Segment(string text) => text is "" or "." or ".."
         ? throw new AdministrationException(AdministrationError.Invalid, $"'{text}' is not a valid name.")
         : Uri.EscapeDataString(text);
@@ -56,7 +56,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
         }
         catch (Exception exception) when (exception is HttpRequestException or SocketException)
         {
-            // The second: a connection that was reset while it was made, which HttpClient does not translate.
+            // HttpClient does not wrap the SocketException of a connection that is reset while it is being established.
             throw new AdministrationException(
                 AdministrationError.Unreachable,
                 exception.InnerException is AuthenticationException distrust
@@ -86,7 +86,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => AdministrationError.Denied,
             HttpStatusCode.NotFound => AdministrationError.NotFound,
 
-            // A job that repeats its requests takes Exists for a success.
+            // A deleted account is not reported as Exists, because a job that retries its requests treats Exists as a success.
             HttpStatusCode.Conflict when problem?.Reason == "deleted" => AdministrationError.Refused,
             HttpStatusCode.Conflict => AdministrationError.Exists,
             HttpStatusCode.PreconditionFailed or HttpStatusCode.TooManyRequests => AdministrationError.Refused,

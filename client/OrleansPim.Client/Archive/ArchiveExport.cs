@@ -2,11 +2,11 @@ using OrleansPim.Contracts.History;
 
 namespace OrleansPim.Client.Archive;
 
-/// <summary>Everything a subscriber has, as one archive: the copy of their own.</summary>
+/// <summary>Exports all of a subscriber's data as one archive, as a personal copy.</summary>
 /// <remarks>All items are listed before the first byte is written. Chunks are immutable and outlive their items, so later changes do not affect it.</remarks>
 internal static class ArchiveExport
 {
-    /// <summary>How often everything is listed again because something changed meanwhile, and because something left its place.</summary>
+    /// <summary>The limits on listing passes: the first applies after any concurrent change, the second after a move or deletion.</summary>
     private const int ExactPasses = 3, MaximumPasses = 100;
 
     /// <summary>How many pages of the history are read to find an earlier archive again.</summary>
@@ -19,7 +19,7 @@ internal static class ArchiveExport
         await new ExportWriter(client, layout, destination, (0, layout.Length), checksums: null).WriteAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lists what the subscriber has now.</summary>
+    /// <summary>Lists the subscriber's current items, and lays out the archive.</summary>
     /// <param name="client">The subscriber's client.</param>
     /// <param name="reserve">Gets the memory that the list has so far, in bytes.</param>
     /// <param name="cancellationToken">Cancels the export.</param>
@@ -39,7 +39,7 @@ internal static class ArchiveExport
                 }
             }
 
-            // What left a place that was still to be listed may have come to one that was listed before. Other changes only keep a download from resuming.
+            // A moved item is missed if it went from the unlisted part to the listed part. Other changes only keep a download from resuming.
             var after = await ReadInfoAsync(client, cancellationToken).ConfigureAwait(false);
             if (after.Sequence == before.Sequence
                 || (pass >= ExactPasses && !await Departures.AnyAsync(client, before, cancellationToken).ConfigureAwait(false)))
@@ -87,7 +87,7 @@ internal static class ArchiveExport
             ? info
             : throw AccountDeletion.Refusal();
 
-    /// <summary>What each path that some entries changed held before them; <see langword="null"/> if the history is too long or gone.</summary>
+    /// <summary>Returns the earlier file at each path that a span of entries changed; <see langword="null"/> if the history is too long or gone.</summary>
     private static async Task<Dictionary<string, ExportFile?>?> ReadPastAsync(
         SubscriberClient client, ChangeSpan span, Action<long> reserve, CancellationToken cancellationToken)
     {
@@ -120,13 +120,13 @@ internal static class ArchiveExport
     }
 }
 
-/// <summary>Whether anything left its place while somebody went over all collections: deleted, or moved where it was not seen.</summary>
+/// <summary>Detects whether an item was deleted or moved during a listing of all collections, which may then have missed it.</summary>
 internal static class Departures
 {
-    /// <param name="subscriber">Whose collections.</param>
-    /// <param name="before">How everything was before.</param>
-    /// <param name="cancellationToken">Stops the look.</param>
-    /// <returns><see langword="false"/> only if everything that was there before is where it was, changed or not.</returns>
+    /// <param name="subscriber">The subscriber's client.</param>
+    /// <param name="before">The subscriber's state before the listing.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
+    /// <returns><see langword="false"/> only if every earlier item still has its collection and name, whether or not it was changed.</returns>
     public static async Task<bool> AnyAsync(SubscriberClient subscriber, SubscriberInfo before, CancellationToken cancellationToken)
     {
         foreach (var collection in before.Collections)
@@ -144,7 +144,7 @@ internal static class Departures
         var request = new SyncRequest { Collection = collection, Since = before.Sequence, Epoch = before.Epoch };
         while (true)
         {
-            // A collection that is gone or was made anew has no page, or none that goes on from there.
+            // A deleted collection returns no page, and a recreated one rejects the token.
             var page = await subscriber.SyncAsync(request, cancellationToken).ConfigureAwait(false);
             if (page is not { Token: SyncTokenState.Valid } || page.Changes.Any(change => change.Info is null))
                 return true;

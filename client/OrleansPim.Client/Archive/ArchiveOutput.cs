@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Archive;
 
-/// <summary>An archive's destination. The little that an archive writes synchronously, after each file, waits for the next asynchronous write.</summary>
-/// <remarks>So that no thread is blocked by a slow client; the archive writes contents asynchronously, of any length.</remarks>
+/// <summary>An archive's output stream. It buffers the small synchronous writes after each file until the next asynchronous write.</summary>
+/// <remarks>A slow client therefore blocks no thread. File contents, which can have any length, are written asynchronously.</remarks>
 internal sealed class ArchiveOutput(Stream body) : Stream
 {
     private readonly MemoryStream _waiting = new();
@@ -41,7 +41,7 @@ internal sealed class ArchiveOutput(Stream body) : Stream
 
     public override void Flush()
     {
-        // What waits goes out with the next asynchronous write or flush.
+        // The buffer is sent with the next asynchronous write or flush.
     }
 
     public override async Task FlushAsync(CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansPim.Client.Archive;
 
-/// <summary>Where an item lies in an archive: kind, collection and name, each segment escaped, so that no name leads elsewhere.</summary>
+/// <summary>The path of an item in an archive: kind, collection and name. Each segment is escaped to prevent path traversal.</summary>
 internal static class ArchivePath
 {
     private const string AddressBooks = "contacts";
@@ -17,7 +17,7 @@ internal static class ArchivePath
         return string.Join('/', [RootOf(collection.Kind), .. folders.Select(Escape), Escape(name.Value)]);
     }
 
-    /// <returns><see langword="null"/> if the path is none that <see cref="Write"/> makes.</returns>
+    /// <returns><see langword="null"/> if the path does not have the format of <see cref="Write"/>.</returns>
     public static (CollectionId Collection, ItemName Name)? Read(string path)
     {
         var parts = path.Split('/');
@@ -35,7 +35,7 @@ internal static class ArchivePath
         return collection.IsValid && ItemName.IsValid(name) ? (collection, new ItemName(name)) : null;
     }
 
-    /// <summary>Whether a path begins as one of an export does, whatever follows.</summary>
+    /// <summary>Whether a path is under one of an export's top-level folders.</summary>
     public static bool IsOfExport(string path) =>
         path.Split('/', 2) is [AddressBooks or Calendars or Photos, _];
 
@@ -46,8 +46,8 @@ internal static class ArchivePath
         _ => Photos,
     };
 
-    // Only what systems do not take in a name, or take for something else; a name of dots is a folder above. The rest stays as it is: escaped, a
-    // letter that is not Latin takes up to nine characters, and a name would soon be too long to be unpacked.
+    // Escapes only characters that file systems reject or interpret, and names that consist of dots, such as "..". Other characters stay unchanged: an escaped
+    // non-Latin letter takes up to nine characters, so names would soon be too long to unpack.
     private static string Escape(string segment)
     {
         var isOfDots = segment.Trim('.').Length == 0;

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace OrleansPim.Client.Archive;
 
-/// <summary>The list of what an archive holds: the last file that is written, so that an archive without it is incomplete.</summary>
-/// <param name="Subscriber">Whose data.</param>
+/// <summary>An archive's table of contents. It is written last, so an archive without it is incomplete.</summary>
+/// <param name="Subscriber">The subscriber's id.</param>
 /// <param name="ExportedAt">The time of the newest change in it. Before version 0.6.0, when the export began.</param>
 /// <param name="Collections">All collections, also empty ones.</param>
 /// <param name="Entries">All files.</param>
@@ -13,7 +13,7 @@ internal sealed record Manifest(
     public const string Path = "manifest.json";
 }
 
-/// <summary>What the archive's list says of one collection. The members are those of <see cref="CollectionInfo"/>.</summary>
+/// <summary>The manifest's entry for one collection. The members are those of <see cref="CollectionInfo"/>.</summary>
 internal sealed record ManifestCollection(
     string Kind, string Name, int ItemCount, long Sequence, IReadOnlyList<string> Components, IReadOnlyDictionary<string, string>? Properties = null)
 {
@@ -23,11 +23,11 @@ internal sealed record ManifestCollection(
         info.Components, info.Properties);
 }
 
-/// <summary>What the archive's list says of one file.</summary>
-/// <param name="Path">Where it is.</param>
+/// <summary>The manifest's entry for one file.</summary>
+/// <param name="Path">Its path in the archive.</param>
 /// <param name="ContentType">Its media type.</param>
-/// <param name="ETag">The tag that it had: the first half of its SHA-256 in hexadecimal digits.</param>
-/// <param name="Properties">What clients have said about it, by <c>{namespace}local</c>: text, or one XML element; absent if nothing.</param>
+/// <param name="ETag">Its ETag: the first half of its SHA-256 in hexadecimal digits.</param>
+/// <param name="Properties">The properties that clients have set, by <c>{namespace}local</c>: text, or one XML element. Absent if there are none.</param>
 internal sealed record ManifestEntry(string Path, string ContentType, string ETag, IReadOnlyDictionary<string, string>? Properties = null)
 {
     /// <summary>The time of a photo's file, or of its upload if that is its only date.</summary>

@@ -4,7 +4,7 @@ namespace OrleansPim.Client.Queries;
 /// <param name="subscriber">The client that serves the collection.</param>
 /// <param name="collection">The collection.</param>
 /// <param name="withBodies">Whether inline bodies are wanted.</param>
-/// <param name="memory">Is told of each page.</param>
+/// <param name="memory">Reserves memory for each page.</param>
 /// <param name="cancellationToken">Cancels the listing.</param>
 internal sealed class CollectionScan(
     SubscriberClient subscriber, CollectionId collection, bool withBodies, IReadMemory? memory, CancellationToken cancellationToken)
@@ -17,7 +17,7 @@ internal sealed class CollectionScan(
     private bool _isPaged;
     private long _seen;
 
-    /// <summary>The first page, to be had before an answer is begun.</summary>
+    /// <summary>Reads the first page. Call it before the response starts.</summary>
     /// <returns><see langword="null"/> if there is no such collection.</returns>
     public async Task<ItemPage?> FirstAsync()
     {
@@ -28,12 +28,12 @@ internal sealed class CollectionScan(
         return page;
     }
 
-    /// <summary>The next page. The last ones hold the items that got an earlier name meanwhile, because they may have left a later one.</summary>
+    /// <summary>Reads the next page. The last pages hold items that appeared behind the cursor meanwhile, so that no renamed item is missed.</summary>
     /// <returns><see langword="null"/> after the last.</returns>
     /// <exception cref="UnavailableException">The collection went away meanwhile: the listing must not look complete.</exception>
     public async ValueTask<ItemPage?> NextAsync(ItemPage page)
     {
-        // What fits into one page was read at one moment.
+        // A single page is a consistent snapshot.
         if (page.After is null && !_isPaged)
             return null;
         _isPaged = true;
@@ -42,7 +42,7 @@ internal sealed class CollectionScan(
         if (next is null && page.After is not null)
             throw new UnavailableException("The collection was deleted while it was being listed.");
 
-        // Another activation may have answered, which was behind.
+        // The page may come from another activation with an older state.
         _seen = Math.Min(_seen, next?.Collection.Sequence ?? _seen);
         memory?.ReservePage(next?.Items ?? [], withBodies, (long)ListedNameBytes * _listed.Count);
         return next;
@@ -82,7 +82,7 @@ internal sealed class CollectionScan(
             _arrivals = [.. sync.Changes.Where(change => change.Info is not null && !_listed.Contains(change.Name)).Select(change => change.Name)];
         }
 
-        // An answer may have no room for all of them, and one entry may have brought more than can be asked for at once: the rest is for the next page.
+        // One ledger entry can add more items than one request may name or one response can hold. The rest is left for the next page.
         var items = await subscriber.GetItemsAsync(collection, [.. _arrivals.Take(ListRequest.MaximumLimit)], cancellationToken).ConfigureAwait(false);
         _arrivals.RemoveRange(0, items.Count);
         return last with { Items = [.. items.OfType<Item>()], After = null, Collection = last.Collection with { Sequence = _seen } };

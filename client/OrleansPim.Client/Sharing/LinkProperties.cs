@@ -35,10 +35,10 @@ public static class LinkProperties
     /// <param name="name">The property's expanded name, <c>{namespace}local</c>.</param>
     public static bool IsAccepted(string name) => IsPersonal(name) || name == TimeZone;
 
-    /// <summary>The collection as it is at a link.</summary>
-    /// <param name="link">The link.</param>
-    /// <param name="answer">What the owner's grain has told of an open grant; <see langword="null"/> if it cannot be read now.</param>
-    /// <param name="language">The reader's language, for its name.</param>
+    /// <summary>Describes a shared collection as the recipient sees it at the mount.</summary>
+    /// <param name="link">The mount.</param>
+    /// <param name="answer">The response of the owner's grain for an open grant; <see langword="null"/> if it cannot be read now.</param>
+    /// <param name="language">The recipient's language, for the collection's name.</param>
     internal static CollectionInfo Describe(ShareLink link, SharedAnswer? answer, string? language)
     {
         var now = answer?.Offer ?? link;
@@ -58,7 +58,7 @@ public static class LinkProperties
         };
     }
 
-    /// <summary>Whose collection is at a link, and whether it can be changed.</summary>
+    /// <summary>Returns the owner of a mounted collection, and whether it is read-only.</summary>
     internal static CollectionOrigin OriginOf(ShareLink link, SharedAnswer? answer) =>
         new() { Owner = link.Owner, IsReadOnly = (answer?.Offer ?? link).Access == ShareAccess.Read, Epoch = answer?.Offer?.Epoch };
 }

@@ -2,12 +2,12 @@ using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Client.Sharing;
 
-/// <summary>Another person's collection at its link. Every call goes to the owner's grain, which looks at the grant; nothing is copied.</summary>
-/// <param name="shares">Those of the person who has the link.</param>
-/// <param name="holder">That person.</param>
-/// <param name="owner">Whose collection it is.</param>
-/// <param name="link">The link.</param>
-/// <param name="filter">Removes what a reader may not see.</param>
+/// <summary>Another subscriber's collection at its mount (link). Calls go to the owner's grain, which checks the grant; nothing is copied.</summary>
+/// <param name="shares">The recipient's shares.</param>
+/// <param name="holder">The recipient's client.</param>
+/// <param name="owner">The owner's client.</param>
+/// <param name="link">The mount.</param>
+/// <param name="filter">Removes the data that the recipient may not see.</param>
 internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient holder, SubscriberClient owner, ShareLink link, ReaderFilter filter)
     : ICollectionSource
 {
@@ -66,7 +66,7 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         }
     }
 
-    // Its name is known only from an item that the grant has let through.
+    // No grant is checked here: the recipient can learn a chunk id only from an item that the grant has let them read.
     public Task<byte[]?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken) => owner.ReadChunkAsync(chunk, cancellationToken);
 
     public Task<ChunkId> WriteChunkAsync(byte[] chunk, CancellationToken cancellationToken) => _writes.WriteChunkAsync(chunk, cancellationToken);
@@ -83,7 +83,7 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
             items.AddRange(await GetAsync(rest, withBodies: false, cancellationToken).ConfigureAwait(false));
         }
 
-        // What has become private is removed. A first sync has nothing to remove; an unproven token has what changed after its position.
+        // An item that became private is reported as removed. A first sync gets no removals, and an unproven token only those after its position.
         var claimed = request.IsUnproven && request.Epoch == page.Epoch ? request.AtLeast : long.MaxValue;
         var shown = items.OfType<Item>().ToDictionary(item => item.Info.Name, item => item.Info);
 
@@ -98,7 +98,7 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
             ? new ShareCheck(holder, answer).Verify(await ShowAsync(answer.Grant!, items, withBodies, cancellationToken).ConfigureAwait(false))
             : new Item?[names.Count];
 
-    /// <returns><see langword="null"/> if there is nothing at the link any more.</returns>
+    /// <returns><see langword="null"/> if the share has ended or its collection is gone.</returns>
     private async Task<SharedAnswer?> AskAsync(SharedRead read, CancellationToken cancellationToken)
     {
         var answer = await owner.ReadSharedAsync(read, cancellationToken).ConfigureAwait(false);
@@ -108,7 +108,7 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         if (isOpen)
             return _last = answer;
 
-        // The rest of an answer that has begun would look as if its items were deleted.
+        // In a response that has already started, null would make the remaining items look deleted.
         return read.Names is null || _last is null ? null : throw new UnavailableException("The share ended while it was being read.");
     }
 
@@ -130,14 +130,14 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
     }
 }
 
-/// <summary>An address that only a link can have, while none is there.</summary>
+/// <summary>The source for an address that is reserved for mounts, but has no accepted share. It reports the collection as missing.</summary>
 internal sealed class NoCollection(CollectionId id) : ICollectionSource
 {
     public CollectionId Id => id;
 
     public CollectionOrigin Origin { get; } = new() { IsReadOnly = true };
 
-    /// <summary>The answer to one change that is in no entry of the collection's ledger.</summary>
+    /// <summary>Builds the result of one change that wrote no entry to the collection's ledger.</summary>
     public static ChangeResult Answer(RefusalReason? refusal) =>
         refusal is { } reason ? new() { Sequence = 0, Refusal = new ChangeRefusal(0, reason) } : new() { Sequence = 0, Outcomes = [default] };
 

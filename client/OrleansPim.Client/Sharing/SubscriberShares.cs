@@ -8,7 +8,7 @@ namespace OrleansPim.Client.Sharing;
 /// </remarks>
 public sealed class SubscriberShares
 {
-    /// <summary>For so long somebody else's ledger may keep a subscriber waiting for what can be done without it.</summary>
+    /// <summary>The timeout of optional calls, so that another subscriber's ledger cannot keep this subscriber waiting.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly PimClient _client;
@@ -83,7 +83,7 @@ public sealed class SubscriberShares
             return false;
         var result = await _own.ShareAsync(requestId, device, new MoveLink(share, state), cancellationToken).ConfigureAwait(false);
 
-        // If the owner is not told, only a word on the owner's page is out of date.
+        // Notifying the owner is best effort: a failure only leaves an outdated status on the owner's page.
         if (state != ShareState.Accepted)
             await TryAsync(async stop => await TellAsync(link, answer, stop).ConfigureAwait(false) ? link : null, cancellationToken).ConfigureAwait(false);
         return result.Refusal is null;
@@ -240,7 +240,7 @@ public sealed class SubscriberShares
         {
             { Standing: ShareStanding.Ended } => new MoveLink(link.Id, null),
 
-            // The deletion could not reach this ledger.
+            // The owner's account was deleted, but the notification did not reach the recipient's ledger.
             { OwnerDeletion: { } deletion } when link.State == ShareState.Accepted && !(link.OwnerDeletedAt >= deletion.At) =>
                 new NoteOwnerDeletion(link.Id, deletion),
             _ => null,
@@ -266,7 +266,7 @@ public sealed class SubscriberShares
         };
     }
 
-    /// <returns><see langword="null"/> if there is no answer in time.</returns>
+    /// <returns><see langword="null"/> if the call fails or times out.</returns>
     private async Task<T?> TryAsync<T>(Func<CancellationToken, Task<T?>> call, CancellationToken cancellationToken)
         where T : class
     {
