@@ -9,12 +9,12 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Client.Testing;
 
-/// <summary>One subscriber's grain without Orleans around it: its calls take turns, and fail when a test wants them to.</summary>
+/// <summary>Hosts one subscriber's grain without Orleans. Calls run one turn at a time, and fail when a test injects a failure.</summary>
 /// <param name="grain">The grain.</param>
 /// <param name="failures">The injected failures.</param>
 internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFailures failures) : ISubscriberGrain, IAsyncDisposable
 {
-    // What a call awaits goes on here as well: one step at a time, as on a grain's own scheduler.
+    // Continuations also run on this scheduler, one at a time, as on a grain's own scheduler.
     private readonly TaskFactory _turns = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
 
     /// <inheritdoc/>
