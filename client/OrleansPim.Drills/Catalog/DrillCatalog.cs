@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansPim.Drills.Catalog;
 
-/// <summary>The drills that this program knows: the files of <c>k8s/drills</c>, as they were when it was built.</summary>
+/// <summary>The built-in drills: the files of <c>k8s/drills</c>, embedded at build time.</summary>
 internal static class DrillCatalog
 {
     private const string Prefix = "drills/";
@@ -15,14 +15,14 @@ internal static class DrillCatalog
         RespectNullableAnnotations = true,
     };
 
-    /// <summary>All of them, in the order of their names.</summary>
+    /// <summary>All drills, sorted by name.</summary>
     public static IReadOnlyList<DrillDefinition> All { get; } = [.. Names().Select(name => Parse(Text(name)))];
 
-    /// <summary>One of them; <see langword="null"/> if there is none of that name.</summary>
+    /// <summary>Finds a drill by name; <see langword="null"/> if there is none.</summary>
     public static DrillDefinition? Find(string name) => All.FirstOrDefault(drill => drill.Name == name);
 
-    /// <summary>Reads a drill.</summary>
-    /// <exception cref="JsonException">It is no drill; the message says where.</exception>
+    /// <summary>Parses and validates a drill definition.</summary>
+    /// <exception cref="JsonException">The definition is invalid; the message has the cause.</exception>
     public static DrillDefinition Parse(string text)
     {
         var drill = JsonSerializer.Deserialize<DrillDefinition>(text, Options) ?? throw new JsonException("A drill definition must be a JSON object.");
@@ -33,7 +33,7 @@ internal static class DrillCatalog
     public static IEnumerable<string> Names() => typeof(DrillCatalog).Assembly.GetManifestResourceNames()
         .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(name => name[Prefix.Length..]).Order(StringComparer.Ordinal);
 
-    /// <summary>One file as it stands.</summary>
+    /// <summary>Returns the JSON text of a drill.</summary>
     public static string Text(string name)
     {
         using var stream = typeof(DrillCatalog).Assembly.GetManifestResourceStream(Prefix + name)!;

@@ -1,17 +1,17 @@
 namespace OrleansPim.Drills.Catalog;
 
-/// <summary>When a drill has passed; that nothing is lost, wrong or deleted, and that replicas are equal in the end, is always asked.</summary>
-/// <param name="RecoveredWithinSeconds">The last failed request may end so long after healing.</param>
-/// <param name="EqualWithinSeconds">So long after healing all replicas are equal, or after the injection where only a repair heals.</param>
-/// <param name="AcknowledgesDuring">Whether writes go on during the fault, or none may be acknowledged.</param>
-/// <param name="MinimumAnsweredDuring">The least share of requests that are answered during the fault, 0 to 1.</param>
-/// <param name="AddedP99Milliseconds">How much longer than before the slowest hundredth of writes may take during the fault.</param>
-/// <param name="NoticedWithinSeconds">So long after the injection the cluster must say that something is wrong with the region.</param>
+/// <summary>A drill's pass criteria. Every drill also requires that no data is lost, wrong or deleted, and that the replicas end up equal.</summary>
+/// <param name="RecoveredWithinSeconds">The time limit from healing to the end of the last failed request.</param>
+/// <param name="EqualWithinSeconds">The time limit until all replicas are equal: from healing, or from the injection if only a repair heals.</param>
+/// <param name="AcknowledgesDuring">Whether writes must continue during the fault. If not, none may be acknowledged.</param>
+/// <param name="MinimumAnsweredDuring">The minimum share of requests that are answered during the fault, 0 to 1.</param>
+/// <param name="AddedP99Milliseconds">The maximum increase of the p99 write latency during the fault.</param>
+/// <param name="NoticedWithinSeconds">The time limit from the injection until the cluster reports the region as unhealthy.</param>
 /// <param name="BeginsNewLife">Whether the store has to be rebuilt under another incarnation.</param>
 /// <param name="RepairsDamage">Whether every damaged blob has to be repaired before the fault ends.</param>
-/// <param name="ServedAgainWithinSeconds">So long after the injection 99 % of the requests are answered again, although nothing was healed.</param>
+/// <param name="ServedAgainWithinSeconds">The time limit from the injection until 99 % of the requests are answered again, without healing.</param>
 /// <param name="SaysWhenToRetry">Whether every 503 during the fault has to have a Retry-After.</param>
-/// <param name="PhoneP99Factor">For neighbour, how many times its quiet value the phones' p99 latency may be.</param>
+/// <param name="PhoneP99Factor">For the fault neighbour, the maximum ratio of the phones' p99 latency to its baseline.</param>
 internal sealed record DrillCriteria(
     int RecoveredWithinSeconds,
     int EqualWithinSeconds,

@@ -2,17 +2,19 @@ using System.Text.Json.Serialization;
 
 namespace OrleansPim.Drills.Catalog;
 
-/// <summary>What a drill breaks.</summary>
-/// <param name="Fault">The kind of fault, as the administration names it; or kill, hang, clock, rival, upgrade, rollout or release.</param>
-/// <param name="Seconds">How long it lasts; where something is to be repaired, the longest.</param>
-/// <param name="Regions">In how many regions at once.</param>
-/// <param name="Pulses">How many times.</param>
-/// <param name="PauseSeconds">Between two times.</param>
-/// <param name="LatencyMilliseconds">For latency and overload, what is added.</param>
-/// <param name="Blobs">For corruption and release, how many contacts are there to be damaged.</param>
+/// <summary>The fault that a drill injects, and its parameters.</summary>
+/// <param name="Fault">The kind of fault: a name from the admin API, or one that the drill implements, such as kill, hang or upgrade.</param>
+/// <param name="Seconds">The fault's duration; the maximum if the fault ends with a repair.</param>
+/// <param name="Regions">The number of regions that are affected at once.</param>
+/// <param name="Pulses">The number of times that the fault is injected.</param>
+/// <param name="PauseSeconds">The pause between two pulses.</param>
+/// <param name="LatencyMilliseconds">For latency and overload, the added latency.</param>
+/// <param name="Blobs">For corruption and release, the number of contacts that are available to be damaged.</param>
 /// <param name="AgeSeconds">For rollback, how old the copy is.</param>
-/// <param name="OffsetsSeconds">For clock, how far it is set wrong each time.</param>
-/// <param name="Subscribers">For heap, overload, neighbour and rollout, the crowd. For total, forged and latency, the realistic subscribers.</param>
+/// <param name="OffsetsSeconds">For clock, the clock's offset in each pulse.</param>
+/// <param name="Subscribers">
+/// The number of extra subscribers: a crowd that adds load for heap, overload, neighbour and rollout; realistic accounts for total, forged and latency.
+/// </param>
 /// <param name="Shards">For total and forged, the number of processes that share the restore. The last one is killed and run again.</param>
 /// <param name="Defects">For rollout, the defect of the new version in each pulse, as in the setting <c>Pim:Faults:Release</c>.</param>
 /// <param name="DelaysMilliseconds">For latency, the delays of three regions in each pulse, nearest first. The victim gets the last.</param>
@@ -31,13 +33,13 @@ internal sealed record DrillInjection(
     IReadOnlyList<string>? Defects = null,
     IReadOnlyList<IReadOnlyList<int>>? DelaysMilliseconds = null)
 {
-    /// <summary>Whether it ends by itself as soon as the cluster has repaired what was broken.</summary>
+    /// <summary>Whether the fault ends as soon as the cluster has repaired the damage.</summary>
     public bool EndsWithRepair => Fault is "wipe" or "rollback" || DamagesBlobs;
 
-    /// <summary>Whether single blobs of a region read as something else.</summary>
+    /// <summary>Whether the fault alters the contents of individual blobs in a region.</summary>
     public bool DamagesBlobs => Fault is "corruption" or "forgery";
 
-    /// <summary>Whether regions are broken; otherwise silos, or their processes.</summary>
+    /// <summary>Whether the fault affects regions, rather than silos or their processes.</summary>
     public bool IsOfRegions => Fault is not ("clock" or "release" or "rubbish" or "insider") && !NeedsProcesses && !NeedsSmallNode;
 
     /// <summary>Whether it needs a node of its own that keeps a vault.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansPim.Drills.Catalog;
 
-/// <summary>What a drill's file may say: whoever writes one of their own is told before anything is broken.</summary>
+/// <summary>Validates a drill definition, so that the author of a custom drill gets an error before any fault is injected.</summary>
 internal static class DrillRules
 {
     private const int MaximumName = 40;
@@ -22,8 +22,8 @@ internal static class DrillRules
 
     private static readonly string[] Defects = ["good", "overwrite", "delete", "fail", "rare", "slow"];
 
-    /// <summary>Finds what is wrong with a drill.</summary>
-    /// <returns>What, in a sentence; <see langword="null"/> if nothing is.</returns>
+    /// <summary>Finds the first error in a definition.</summary>
+    /// <returns>The error message; <see langword="null"/> if the definition is valid.</returns>
     public static string? FindFault(DrillDefinition drill)
     {
         var injection = drill.Injection;

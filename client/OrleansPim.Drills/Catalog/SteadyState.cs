@@ -1,6 +1,6 @@
 namespace OrleansPim.Drills.Catalog;
 
-/// <summary>What must be true before anything is broken; that every region is healthy is always asked.</summary>
-/// <param name="Seconds">For how long.</param>
-/// <param name="MinimumAcknowledgedPerSecond">The least acknowledged writes in a second, on average.</param>
+/// <summary>The conditions that must hold before a fault is injected. In addition, every region must be healthy.</summary>
+/// <param name="Seconds">How long the conditions are measured.</param>
+/// <param name="MinimumAcknowledgedPerSecond">The minimum average rate of acknowledged writes.</param>
 internal sealed record SteadyState(int Seconds, double MinimumAcknowledgedPerSecond);

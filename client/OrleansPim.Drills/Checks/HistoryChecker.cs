@@ -1,16 +1,16 @@
 namespace OrleansPim.Drills.Checks;
 
-/// <summary>Tells whether a register's history is linearizable, unknown outcomes included, in n log n.</summary>
+/// <summary>Checks in O(n log n) whether a register's history is linearizable, including operations with unknown outcomes.</summary>
 /// <remarks>
 /// Every value carries its version and names the value that it follows, so the only order that can explain a history is that of
-/// the versions. What remains to check is that one value was made for each version, that each follows the one before, that what
-/// was refused is seen by nobody, and that nothing happens before something that was over already (Wing and Gong, "Testing and
-/// verifying concurrent objects", 1993, which the reference checker of the simulation follows literally).
+/// the versions. Four checks remain: each version has one value, each value follows the previous one, no refused write is observed, and no operation is ordered
+/// before one that had already completed when it began (Wing and Gong, "Testing and verifying concurrent objects", 1993, which the reference checker of the
+/// simulation follows literally).
 /// </remarks>
 internal static class HistoryChecker
 {
     /// <summary>Checks one register's history.</summary>
-    /// <returns>What is wrong; <see langword="null"/> if nothing is.</returns>
+    /// <returns>A description of the violation; <see langword="null"/> if there is none.</returns>
     public static string? FindFault(IReadOnlyList<Operation> history)
     {
         var writes = new Dictionary<Guid, Operation>();

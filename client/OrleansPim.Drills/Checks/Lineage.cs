@@ -1,6 +1,6 @@
 namespace OrleansPim.Drills.Checks;
 
-/// <summary>Which value of a register follows which, as their writers said.</summary>
+/// <summary>The ancestry of a register's values, built from the parent that each write names.</summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class Lineage
 {
@@ -9,7 +9,7 @@ internal sealed class Lineage
     /// <summary>Adds a write.</summary>
     public void Add(Operation write) => _writes.Add(write.WriteId, write);
 
-    /// <summary>Whether a value stands on another: is it, or follows it.</summary>
+    /// <summary>Whether a value is that of an earlier write, or descends from it.</summary>
     public bool Contains(long version, Guid value, Operation earlier)
     {
         while (version > earlier.Version && _writes.TryGetValue(value, out var write))

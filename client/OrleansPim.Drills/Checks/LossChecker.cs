@@ -1,13 +1,13 @@
 namespace OrleansPim.Drills.Checks;
 
-/// <summary>Finds the acknowledged writes that the value of a register, read in the end, does not stand on.</summary>
+/// <summary>Finds lost writes: acknowledged writes from which a register's final value does not descend.</summary>
 internal static class LossChecker
 {
     /// <summary>Checks one register.</summary>
-    /// <param name="history">All that was asked of it.</param>
-    /// <param name="version">The version read in the end; 0 for absent.</param>
-    /// <param name="value">The value read in the end.</param>
-    /// <returns>What was lost; empty if nothing was.</returns>
+    /// <param name="history">All operations on the register.</param>
+    /// <param name="version">The final version; 0 for absent.</param>
+    /// <param name="value">The write id of the final value.</param>
+    /// <returns>The lost writes.</returns>
     public static IReadOnlyList<Operation> FindLost(IEnumerable<Operation> history, long version, Guid value)
     {
         var writes = history.Where(operation => operation.Kind == OperationKind.Write).ToList();

@@ -1,14 +1,14 @@
 namespace OrleansPim.Drills.Checks;
 
-/// <summary>What a client was told.</summary>
+/// <summary>The outcome of an operation, as reported to the client.</summary>
 internal enum OperationOutcome
 {
-    /// <summary>Nothing yet, or that nobody knows: a write may take effect at any time after it was asked for.</summary>
+    /// <summary>No response yet, or an unknown outcome: a write may take effect at any time after its invocation.</summary>
     Unknown,
 
-    /// <summary>It was done.</summary>
+    /// <summary>The operation succeeded.</summary>
     Done,
 
-    /// <summary>It was not done and never will be.</summary>
+    /// <summary>The operation did not take effect, and never will.</summary>
     NotDone,
 }

@@ -3,19 +3,19 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Reports;
 
-/// <summary>What a drill was, did and found.</summary>
+/// <summary>The definition, timeline and results of one drill run.</summary>
 /// <param name="Drill">The drill.</param>
-/// <param name="Regions">What it broke.</param>
+/// <param name="Regions">The regions or processes that the fault affected.</param>
 /// <param name="StartedAt">When it began.</param>
 /// <param name="Outcome">The verdict.</param>
-/// <param name="Reason">Why, in a sentence.</param>
-/// <param name="Figures">The figures; <see langword="null"/> if it ended before there were any.</param>
-/// <param name="Checks">Each criterion.</param>
-/// <param name="Lost">Which subscriber lost which change.</param>
-/// <param name="Findings">Violations and other things that a person has to read.</param>
-/// <param name="Marks">What happened when.</param>
+/// <param name="Reason">The reason for the verdict, in one sentence.</param>
+/// <param name="Figures">The statistics; <see langword="null"/> if the drill ended before there were any.</param>
+/// <param name="Checks">The result of each criterion.</param>
+/// <param name="Lost">The lost changes and their subscribers.</param>
+/// <param name="Findings">Violations and other findings for the operator.</param>
+/// <param name="Marks">The events on the timeline.</param>
 /// <param name="Seconds">The workload second by second.</param>
-/// <param name="Health">The regions.</param>
+/// <param name="Health">The health of the regions over time.</param>
 /// <param name="History">The file with every request.</param>
 internal sealed record DrillReport(
     DrillDefinition Drill,

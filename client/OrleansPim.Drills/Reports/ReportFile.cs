@@ -2,15 +2,15 @@ using System.Text.Json;
 
 namespace OrleansPim.Drills.Reports;
 
-/// <summary>Writes and reads what a run of drills leaves behind: one JSON file, and one page for people.</summary>
+/// <summary>Writes and reads the report of a run of drills: one JSON file and one HTML page.</summary>
 internal static class ReportFile
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     /// <summary>Writes both files.</summary>
-    /// <param name="folder">Where.</param>
-    /// <param name="name">The files' name without an ending.</param>
-    /// <param name="reports">What was run, in order.</param>
+    /// <param name="folder">The output folder.</param>
+    /// <param name="name">The files' name without an extension.</param>
+    /// <param name="reports">The drills' reports, in the order of the run.</param>
     /// <returns>The path of the page.</returns>
     public static string Write(string folder, string name, IReadOnlyList<DrillReport> reports)
     {
@@ -21,8 +21,8 @@ internal static class ReportFile
         return page;
     }
 
-    /// <summary>Reads the JSON file; what a report of an older release does not say is empty.</summary>
-    /// <exception cref="JsonException">It is no report.</exception>
+    /// <summary>Reads the JSON file. Fields that an older version did not write become empty.</summary>
+    /// <exception cref="JsonException">The file is not a valid report.</exception>
     public static IReadOnlyList<DrillReport> Read(string path)
     {
         var reports = JsonSerializer.Deserialize<List<DrillReport?>>(File.ReadAllText(path), Options)

@@ -2,13 +2,13 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Reports;
 
-/// <summary>Counts requests by the second, and times them.</summary>
+/// <summary>Computes request counts and latencies for each second of a drill.</summary>
 internal static class Timeline
 {
-    /// <summary>A request that takes longer waited for a silo to be given up; the same as in the tests of such faults.</summary>
+    /// <summary>A slower request is assumed to have waited for a silo's failover. The tests of such faults use the same threshold.</summary>
     public const double SlowMilliseconds = 2_000;
 
-    /// <summary>The seconds from the first to the last answer.</summary>
+    /// <summary>Returns the statistics of each second up to the last response.</summary>
     public static IReadOnlyList<DrillSecond> Of(IReadOnlyList<RequestRecord> requests)
     {
         var bySecond = requests.ToLookup(request => (int)(request.End / 1000));
@@ -16,18 +16,20 @@ internal static class Timeline
         return [.. Enumerable.Range(0, count).Select(second => Count(second, [.. bySecond[second]]))];
     }
 
-    /// <summary>The time that a share of the acknowledged writes took at most, in milliseconds; <see langword="null"/> if there was none.</summary>
+    /// <summary>Returns a latency quantile of the acknowledged writes, in milliseconds; <see langword="null"/> if there are none.</summary>
     public static double? Quantile(IEnumerable<RequestRecord> requests, double share)
     {
         var times = requests.Where(request => request.IsAcknowledged).Select(request => request.Milliseconds).Order().ToList();
         return times.Count == 0 ? null : Math.Round(times[Math.Min(times.Count - 1, (int)(times.Count * share))], 2);
     }
 
-    /// <summary>From when on 99 of 100 requests of every second are answered within <see cref="SlowMilliseconds"/>, in seconds since a moment.</summary>
+    /// <summary>Finds the time from which 99 % of the requests in every second are answered within <see cref="SlowMilliseconds"/>.</summary>
     /// <param name="requests">All requests.</param>
-    /// <param name="from">The moment, in milliseconds.</param>
-    /// <param name="to">Until when it is looked at, in milliseconds.</param>
-    /// <returns>Seconds after <paramref name="from"/>; <see langword="null"/> if the last second is no better. A second in which nobody asked anything is as bad as one without answers.</returns>
+    /// <param name="from">The start of the examined period, in milliseconds.</param>
+    /// <param name="to">The end of the examined period, in milliseconds.</param>
+    /// <returns>
+    /// Seconds after <paramref name="from"/>; <see langword="null"/> if the last second still fails. A second without requests counts as failed.
+    /// </returns>
     public static double? ServedAgain(IReadOnlyList<RequestRecord> requests, double from, double to)
     {
         var bySecond = requests.Where(request => request.At >= from && request.At < to).ToLookup(request => (int)((request.At - from) / 1000));
@@ -36,7 +38,7 @@ internal static class Timeline
         return lastBad == whole - 1 ? null : lastBad + 1;
     }
 
-    // An answer that came only because somebody waited for the next silo is what the clients felt of the fault.
+    // A response that had to wait for a failover counts as a failure, because the client noticed the fault.
     private static bool IsServed(IReadOnlyList<RequestRecord> requests) =>
         requests.Count > 0 && requests.Count(request => request.IsAnswered && request.Milliseconds < SlowMilliseconds) >= 0.99 * requests.Count;
 

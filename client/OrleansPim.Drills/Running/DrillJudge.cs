@@ -6,20 +6,20 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running;
 
-/// <summary>Compares what was measured with what a drill asks for.</summary>
+/// <summary>Evaluates a drill's measurements against its pass criteria.</summary>
 /// <param name="drill">The drill.</param>
 /// <remarks>Pure.</remarks>
 internal sealed class DrillJudge(DrillDefinition drill)
 {
     private readonly List<DrillCheck> _checks = [];
 
-    /// <summary>Every criterion.</summary>
-    /// <param name="figures">The figures.</param>
-    /// <param name="verdict">What the checkers found.</param>
+    /// <summary>Evaluates every criterion.</summary>
+    /// <param name="figures">The statistics of the run.</param>
+    /// <param name="verdict">The results of the consistency checks.</param>
     /// <param name="requests">Every request.</param>
-    /// <param name="faults">From when to when something was broken, in milliseconds since the workload began.</param>
-    /// <param name="findings">What the injection found out itself.</param>
-    /// <param name="servedAfterHealing">From the healing until 99 % of the requests were answered again; <see langword="null"/> if they were not to the end.</param>
+    /// <param name="faults">The periods in which a fault was active, in milliseconds since the workload began.</param>
+    /// <param name="findings">The injection's own results.</param>
+    /// <param name="servedAfterHealing">Seconds from healing until 99 % of the requests were answered again; <see langword="null"/> if they never were.</param>
     public IReadOnlyList<DrillCheck> Judge(
         DrillFigures figures,
         WorkloadVerdict verdict,
@@ -40,7 +40,7 @@ internal sealed class DrillJudge(DrillDefinition drill)
         {
             Within("99 % of requests are answered in 2 s again, measured from the injection,", figures.ServedAgainSeconds, served);
 
-            // What comes back is a disturbance of its own: a zombie that wakes up, a silo that joins.
+            // Healing is a second disturbance: a suspended silo resumes, or a restarted silo joins.
             Within("99 % of requests are answered in 2 s again, measured from the fault's removal,", servedAfterHealing, served);
         }
 

@@ -1,5 +1,5 @@
 namespace OrleansPim.Drills.Running;
 
-/// <summary>A drill was not begun, and nothing was broken.</summary>
-/// <param name="message">Why, and what to do.</param>
+/// <summary>A drill cannot start or continue, usually because a precondition failed before any fault was injected.</summary>
+/// <param name="message">The cause and the next step.</param>
 internal sealed class DrillRefusedException(string message) : Exception(message);

@@ -11,13 +11,13 @@ namespace OrleansPim.Drills.Running;
 /// <summary>One drill from its steady state to its verdict.</summary>
 internal sealed class DrillRun
 {
-    /// <summary>How long the workload goes on after the last healing.</summary>
+    /// <summary>How long the workload continues after the last fault is removed.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(4);
 
-    /// <summary>The same where it is to be seen that the cluster serves as before.</summary>
+    /// <summary>The longer period for drills that must show that the cluster serves as before.</summary>
     private static readonly TimeSpan LongAftermath = TimeSpan.FromSeconds(8);
 
-    /// <summary>How long a drill waits for its steady state: regions compare now and then, which passes.</summary>
+    /// <summary>How long a drill waits for its steady state. Regions briefly count as unhealthy while their replicas are compared.</summary>
     private static readonly TimeSpan SteadyLimit = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
@@ -58,7 +58,7 @@ internal sealed class DrillRun
 
     private double Now => _workload.History.Now;
 
-    /// <summary>Runs it, heals, and reports.</summary>
+    /// <summary>Runs the drill, removes its fault in any case, and returns the report.</summary>
     public async Task<DrillReport> ExecuteAsync(DateTimeOffset started, string history, CancellationToken cancellationToken)
     {
         using var stop = new CancellationTokenSource();
@@ -283,7 +283,7 @@ internal sealed class DrillRun
         };
     }
 
-    // Whoever finds that a region lacks something has to know what, or the next run has to find it once more.
+    // The report lists the remaining differences between replicas, so that diagnosing them needs no second run.
     private IEnumerable<string> Remaining() => _repairSeconds is null ? _differences.Select(difference => $"still different at the end: {difference}") : [];
 
     private DrillFigures Measure(WorkloadVerdict verdict, IReadOnlyList<RequestRecord> requests, MonitoringFigures? monitoring)

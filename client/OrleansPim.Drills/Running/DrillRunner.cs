@@ -7,28 +7,28 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running;
 
-/// <summary>Runs drills one after the other against a cluster, and heals whatever they broke.</summary>
-/// <param name="target">What is drilled.</param>
-/// <param name="settings">How.</param>
-/// <param name="progress">Told what happens, in sentences.</param>
+/// <summary>Runs drills one at a time against a cluster, and removes their faults.</summary>
+/// <param name="target">The cluster under test.</param>
+/// <param name="settings">The settings of the run.</param>
+/// <param name="progress">Receives progress messages.</param>
 /// <param name="time">The clock.</param>
 internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Action<string> progress, TimeProvider time)
 {
-    /// <summary>What a drill may take beyond its own plan: provisioning, reading back.</summary>
+    /// <summary>The time allowed beyond a drill's planned duration, for provisioning and reading back.</summary>
     private static readonly TimeSpan Overhead = TimeSpan.FromMinutes(5);
 
-    /// <summary>The longest notice that a silo accepts. Most drills end long before their planned time.</summary>
+    /// <summary>The longest drill announcement that a silo accepts. Most drills end long before their planned time.</summary>
     private const int MaximumNoticeSeconds = 900;
 
     private static readonly TimeSpan HealthPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Runs one drill.</summary>
-    /// <param name="drill">Which.</param>
-    /// <param name="victim">What to break.</param>
-    /// <param name="cancellationToken">Interrupts it; it heals and reports all the same.</param>
+    /// <param name="drill">The drill's definition.</param>
+    /// <param name="victim">The region or silo that gets the fault.</param>
+    /// <param name="cancellationToken">Interrupts the drill, which still removes its fault and returns a report.</param>
     /// <returns>The report.</returns>
-    /// <exception cref="DrillRefusedException">It was not begun.</exception>
-    /// <exception cref="AdministrationException">The cluster did not answer before anything was begun.</exception>
+    /// <exception cref="DrillRefusedException">The drill was not started.</exception>
+    /// <exception cref="AdministrationException">The cluster failed to respond before the drill started.</exception>
     public async Task<DrillReport> RunAsync(DrillDefinition drill, DrillVictim victim, CancellationToken cancellationToken)
     {
         if (target.Processes is not { Restarts: true } && drill.Fallback is { } name && DrillCatalog.Find(name) is { } fallback)
@@ -114,7 +114,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         var notice = new DrillAnnouncement(drill.Name, (int)Math.Min((DrillDuration.Planned(drill) + Overhead).TotalSeconds, MaximumNoticeSeconds));
         try
         {
-            // One after the other: of two drills that begin at once, both ask the first silo first, and one is refused there.
+            // Announces in a fixed order: two concurrent drills both ask the first silo first, which refuses one of them.
             foreach (var silo in target.Silos.All)
             {
                 await silo.Administration.BeginDrillAsync(notice, cancellationToken).ConfigureAwait(false);
@@ -127,7 +127,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         }
     }
 
-    // A silo that was started again has forgotten it, and one that is away will: the notice ends by itself.
+    // A failure is harmless: a restarted silo has forgotten the announcement, and on an unreachable silo it expires.
     private async Task WithdrawAsync(DrillDefinition drill, IEnumerable<DrillSilo> told)
     {
         foreach (var silo in told)
@@ -143,7 +143,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         }
     }
 
-    // For the status page only: the report on disk is what lasts, so a silo that cannot be told changes no verdict.
+    // Sends the verdict to the silos' status pages. The report on disk is the lasting record, so a failure here does not change the verdict.
     private async Task TellAsync(DrillReport report)
     {
         var summary = report.Figures is { } figures

@@ -8,10 +8,10 @@ using OrleansPim.Drills.Workload.Phones;
 
 namespace OrleansPim.Drills.Running;
 
-/// <summary>Chooses what a drill breaks, and refuses what cannot be broken here.</summary>
+/// <summary>Creates a drill's fault injection, and refuses a fault that the target does not support.</summary>
 /// <param name="drill">The drill.</param>
-/// <param name="target">What is drilled.</param>
-/// <param name="settings">How.</param>
+/// <param name="target">The cluster under test.</param>
+/// <param name="settings">The settings of the run.</param>
 /// <param name="time">The clock.</param>
 internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target, DrillSettings settings, TimeProvider time) : IDisposable
 {
@@ -21,11 +21,11 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
 
     private DrillInjection Injection => drill.Injection;
 
-    /// <summary>Checks everything that can be known before anything is begun.</summary>
-    /// <param name="victim">What a person chose.</param>
+    /// <summary>Chooses the injection, and checks its preconditions before the drill starts.</summary>
+    /// <param name="victim">The region or silo that the operator chose.</param>
     /// <param name="report">The regions.</param>
-    /// <returns>Makes the injection once the workload runs.</returns>
-    /// <exception cref="DrillRefusedException">It cannot be done here; the message says what to do.</exception>
+    /// <returns>A factory that creates the injection once the workload runs.</returns>
+    /// <exception cref="DrillRefusedException">The target does not support the fault; the message has the next step.</exception>
     public Func<DrillWorkload, RegionWatch, Action<string>, IInjection> Choose(DrillVictim victim, RegionsReport report)
     {
         if (Injection.NeedsVault)

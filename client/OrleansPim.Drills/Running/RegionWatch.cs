@@ -4,8 +4,8 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Running;
 
-/// <summary>Looks at the regions again and again while a drill runs.</summary>
-/// <param name="silos">Whom it asks.</param>
+/// <summary>Polls and records the regions' health while a drill runs.</summary>
+/// <param name="silos">The silos to poll.</param>
 /// <param name="now">Seconds since the workload began.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RegionWatch(SiloGroup silos, Func<double> now, TimeProvider time)
@@ -18,13 +18,13 @@ internal sealed class RegionWatch(SiloGroup silos, Func<double> now, TimeProvide
     private readonly HashSet<string> _telling = [];
     private double _since = double.MaxValue;
 
-    /// <summary>The newest look; <see langword="null"/> if the node does not answer.</summary>
+    /// <summary>The latest report; <see langword="null"/> if no silo responded.</summary>
     public RegionsReport? Last { get; private set; }
 
-    /// <summary>When something wrong was seen in the region that is drilled, in seconds since the workload began.</summary>
+    /// <summary>When the cluster first reported the injected fault, in seconds since the workload began.</summary>
     public double? NoticedAt { get; private set; }
 
-    /// <summary>All spans so far.</summary>
+    /// <summary>The periods that each region has spent in each state so far.</summary>
     public IReadOnlyList<RegionSpan> Spans
     {
         get
@@ -34,9 +34,9 @@ internal sealed class RegionWatch(SiloGroup silos, Func<double> now, TimeProvide
         }
     }
 
-    /// <summary>From now on whatever is wrong with these regions is the drill's doing.</summary>
-    /// <param name="regions">Which.</param>
-    /// <param name="states">The states by which the cluster says so: a store that is only away while it is exchanged was not found out.</param>
+    /// <summary>Attributes later problems of these regions to the drill's fault.</summary>
+    /// <param name="regions">The affected regions.</param>
+    /// <param name="states">The states that count as detection. A store that is merely down while its contents are swapped has not been detected.</param>
     public void Expect(IReadOnlyList<string> regions, IReadOnlyList<string> states)
     {
         lock (_lock)
@@ -47,7 +47,7 @@ internal sealed class RegionWatch(SiloGroup silos, Func<double> now, TimeProvide
         }
     }
 
-    /// <summary>Looks until told to stop.</summary>
+    /// <summary>Polls until canceled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -73,7 +73,7 @@ internal sealed class RegionWatch(SiloGroup silos, Func<double> now, TimeProvide
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The drill is over, and this look with it.
+            // The drill has ended, so this poll is no longer needed.
         }
     }
 

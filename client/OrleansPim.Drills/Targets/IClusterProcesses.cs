@@ -1,7 +1,7 @@
 namespace OrleansPim.Drills.Targets;
 
-/// <summary>The processes of a cluster on this machine, to kill, to stop and to exchange.</summary>
-/// <remarks>Whoever started the cluster starts again what ends. Thread-safe.</remarks>
+/// <summary>Controls the processes of a local cluster: kills them, suspends them, or switches their version.</summary>
+/// <remarks>Restarting an exited process is left to the program that started the cluster. Thread-safe.</remarks>
 internal interface IClusterProcesses
 {
     /// <summary>Whether a process that ends is started again.</summary>
@@ -10,22 +10,22 @@ internal interface IClusterProcesses
     /// <summary>Whether all regions are shared files, so that a stopped silo holds locks that keep the others from a quorum.</summary>
     bool SharesFiles { get; }
 
-    /// <summary>The process that a member is now.</summary>
+    /// <summary>Finds a member's current process.</summary>
     /// <returns>Its id; <see langword="null"/> if it does not run.</returns>
     int? FindProcess(string member);
 
-    /// <summary>Sends a member's process a signal, such as <c>KILL</c>; one that has ended hears nothing.</summary>
+    /// <summary>Sends a signal, such as <c>KILL</c>, to a member's process. Does nothing if the process has exited.</summary>
     Task SignalAsync(string member, string signal, CancellationToken cancellationToken);
 
-    /// <summary>Lets a stopped process go on after a while, even if this program is gone by then.</summary>
-    /// <returns>Ends the watch.</returns>
+    /// <summary>Starts a watchdog that resumes a suspended process after a time limit, even if this program has exited by then.</summary>
+    /// <returns>A handle whose disposal cancels the watchdog.</returns>
     IDisposable GuardStopped(string member, TimeSpan limit);
 
     /// <summary>Whether another version's node program knows every kind of store that this cluster uses.</summary>
     bool SupportsRegions(string program);
 
     /// <summary>Names the program that a member is started with from now on.</summary>
-    /// <param name="member">Which.</param>
+    /// <param name="member">The member's name.</param>
     /// <param name="program">The node's program of another release; <see langword="null"/> for the cluster's own.</param>
     /// <param name="arguments">Further arguments, such as settings.</param>
     void ChooseProgram(string member, string? program, params IReadOnlyList<string> arguments);

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace OrleansPim.Drills.Targets;
 
-/// <summary>A node with a vault that was started for drills, and belongs to nobody else: all that it has may be destroyed.</summary>
+/// <summary>A dedicated node with a vault. It was started only for a drill, so all its data may be destroyed.</summary>
 internal interface ILoneNode
 {
     /// <summary>Where operators connect.</summary>
@@ -14,11 +14,11 @@ internal interface ILoneNode
     /// <summary>The folder of its vault.</summary>
     string Vault { get; }
 
-    /// <summary>Ends the process at once, and deletes the data folder: all regions, and the keys.</summary>
+    /// <summary>Kills the process, and deletes the data folder with all regions and the keys.</summary>
     Task DestroyAsync(CancellationToken cancellationToken);
 
-    /// <summary>Restores everybody from the vault, as an operator does, and starts the node again; returns when it is ready.</summary>
-    /// <returns>What went wrong; <see langword="null"/> if nothing did.</returns>
+    /// <summary>Runs a full restore from the vault, as an operator would, restarts the node, and waits until it is ready.</summary>
+    /// <returns>The error message; <see langword="null"/> on success.</returns>
     Task<string?> BringBackAsync(CancellationToken cancellationToken);
 
     /// <summary>Restores all subscribers with several processes at once, while a silo and a gateway serve at the node's addresses.</summary>
@@ -26,7 +26,7 @@ internal interface ILoneNode
     /// <param name="regions">The names of the regions, in order.</param>
     /// <param name="shards">The number of processes.</param>
     /// <param name="onInterrupted">Called when the other shards have ended and the silo is ready, before the killed shard runs again.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <returns>What went wrong; <see langword="null"/> if nothing did.</returns>
+    /// <param name="cancellationToken">Cancels the restore.</param>
+    /// <returns>The error message; <see langword="null"/> on success.</returns>
     Task<string?> BringBackAsync(IReadOnlyList<string> regions, int shards, Func<Task> onInterrupted, CancellationToken cancellationToken);
 }

@@ -5,12 +5,12 @@ namespace OrleansPim.Drills.Targets;
 /// <summary>How the client library finds the silos of a cluster.</summary>
 internal interface ISiloDirectory
 {
-    /// <summary>Where it looks, for people.</summary>
+    /// <summary>A description of where the silos are looked up, for error messages.</summary>
     string Place { get; }
 
-    /// <summary>Adds what the search needs; called before Orleans is added.</summary>
+    /// <summary>Registers the services that discovery needs; called before Orleans is added.</summary>
     void AddTo(IServiceCollection services);
 
-    /// <summary>Lets the client search there.</summary>
+    /// <summary>Configures the Orleans client to use this discovery.</summary>
     void Configure(IClientBuilder client);
 }

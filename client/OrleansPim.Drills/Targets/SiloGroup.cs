@@ -2,16 +2,16 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Drills.Targets;
 
-/// <summary>Asks and tells all silos of a cluster, and makes one answer of theirs.</summary>
+/// <summary>Sends admin requests to one or all silos of a cluster, and merges their responses.</summary>
 /// <param name="silos">The silos; at least one.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class SiloGroup(IReadOnlyList<DrillSilo> silos)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All silos.</summary>
     public IReadOnlyList<DrillSilo> All => silos;
 
-    /// <summary>Asks the first that answers.</summary>
-    /// <exception cref="AdministrationException">None did, or one answered with a refusal.</exception>
+    /// <summary>Sends a request to the first reachable silo, and returns its result.</summary>
+    /// <exception cref="AdministrationException">No silo is reachable, or one returned an error.</exception>
     public async Task<T> AskAsync<T>(Func<AdministrationClient, Task<T>> ask)
     {
         AdministrationException? last = null;
@@ -30,21 +30,21 @@ internal sealed class SiloGroup(IReadOnlyList<DrillSilo> silos)
         throw last!;
     }
 
-    /// <summary>Tells the first that answers.</summary>
-    /// <exception cref="AdministrationException">None did, or one answered with a refusal.</exception>
+    /// <summary>Sends a request without a result to the first reachable silo.</summary>
+    /// <exception cref="AdministrationException">No silo is reachable, or one returned an error.</exception>
     public Task TellOneAsync(Func<AdministrationClient, Task> tell) => AskAsync(async silo =>
     {
         await tell(silo).ConfigureAwait(false);
         return true;
     });
 
-    /// <summary>Tells all of them; the first failure is thrown once all were told.</summary>
-    /// <exception cref="AdministrationException">At least one could not be told.</exception>
+    /// <summary>Sends a request to all silos. The first failure is thrown after all calls have completed.</summary>
+    /// <exception cref="AdministrationException">At least one call failed.</exception>
     public async Task TellAllAsync(Func<AdministrationClient, Task> tell) =>
         await Task.WhenAll(silos.Select(silo => tell(silo.Administration))).ConfigureAwait(false);
 
-    /// <summary>The regions as all silos together see them: what one does not believe is not believed.</summary>
-    /// <param name="needsAll">Whether a silo that does not answer makes the whole unhealthy.</param>
+    /// <summary>Merges the silos' reports on the regions, keeping the worst state that any silo reports.</summary>
+    /// <param name="needsAll">Whether a silo that does not respond makes the cluster unhealthy.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="AdministrationException">No silo answers.</exception>
     public async Task<RegionsReport> GetRegionsAsync(bool needsAll, CancellationToken cancellationToken)
@@ -63,7 +63,7 @@ internal sealed class SiloGroup(IReadOnlyList<DrillSilo> silos)
         };
     }
 
-    /// <summary>The faults that last anywhere, and whether all silos let faults be injected.</summary>
+    /// <summary>Returns the active faults of all silos, and whether all silos allow fault injection.</summary>
     /// <exception cref="AdministrationException">A silo does not answer.</exception>
     public async Task<FaultsReport> GetFaultsAsync(CancellationToken cancellationToken)
     {
@@ -102,7 +102,7 @@ internal sealed class SiloGroup(IReadOnlyList<DrillSilo> silos)
         Quarantined = one.Quarantined || other.Quarantined,
         Rebuild = one.Rebuild ?? other.Rebuild,
 
-        // As long as one knows another incarnation than the others do, the store has none that counts.
+        // While the silos disagree on the incarnation, the merged report has none.
         Incarnation = one.Incarnation == other.Incarnation ? one.Incarnation : null,
     };
 }

@@ -7,11 +7,11 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>A subscriber with so many contacts too long to lie in a ledger that every region holds a blob of its own for each.</summary>
-/// <param name="silos">Provision.</param>
+/// <summary>A test subscriber that provides blobs to damage: its contacts are too long to be inline, so each is a blob in every region.</summary>
+/// <param name="silos">The silos, which provision the subscriber.</param>
 /// <param name="gateway">Where phones connect.</param>
 /// <param name="patience">How long one request may take.</param>
-/// <remarks>It stays for the next drill.</remarks>
+/// <remarks>The subscriber is kept for the next drill.</remarks>
 internal sealed class BlobPile(SiloGroup silos, Uri gateway, TimeSpan patience)
 {
     /// <summary>The subscriber.</summary>
@@ -20,9 +20,9 @@ internal sealed class BlobPile(SiloGroup silos, Uri gateway, TimeSpan patience)
     private const int PortraitLength = 8 * 1024;
     private const int Lanes = 8;
 
-    /// <summary>Stores what is missing.</summary>
+    /// <summary>Creates the subscriber and its contacts, unless they exist.</summary>
     /// <param name="count">How many contacts.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="cancellationToken">Cancels the preparation.</param>
     /// <exception cref="DrillRefusedException">A contact could not be stored.</exception>
     public async Task PrepareAsync(int count, CancellationToken cancellationToken)
     {
@@ -74,7 +74,7 @@ internal sealed class BlobPile(SiloGroup silos, Uri gateway, TimeSpan patience)
         }
         finally
         {
-            // Also after a failure: a subscriber may have only so many devices.
+            // Revokes the device after a failure too, because a subscriber's number of devices is limited.
             await silos.TellOneAsync(silo => silo.RevokeDeviceAsync(Subscriber, label, CancellationToken.None)).ConfigureAwait(false);
         }
     }

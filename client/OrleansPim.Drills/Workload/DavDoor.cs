@@ -3,9 +3,9 @@ using System.Text;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>CardDAV, as a phone speaks it: no request ids, so an unknown outcome is found out by reading.</summary>
-/// <param name="http">Sends it.</param>
-/// <param name="subscriber">Whose contacts.</param>
+/// <summary>Accesses contacts over CardDAV, as a phone does. There are no request ids, so only a read resolves an unknown outcome.</summary>
+/// <param name="http">Sends the requests.</param>
+/// <param name="subscriber">The subscriber's id.</param>
 internal sealed class DavDoor(HttpDoor http, string subscriber) : IDoor
 {
     public string Name => "dav";
@@ -27,7 +27,7 @@ internal sealed class DavDoor(HttpDoor http, string subscriber) : IDoor
         return http.SendAsync(request, cancellationToken);
     }
 
-    /// <summary>Deletes a contact, whatever it holds.</summary>
+    /// <summary>Deletes a contact unconditionally.</summary>
     public Task<DoorAnswer> DeleteAsync(string item, CancellationToken cancellationToken) =>
         http.SendAsync(new HttpRequestMessage(HttpMethod.Delete, PathOf(item)), cancellationToken);
 

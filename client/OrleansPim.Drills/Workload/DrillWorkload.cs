@@ -5,10 +5,10 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>Several devices for each of a few subscribers, through the real front door, and the judgement of what they saw.</summary>
+/// <summary>Runs several devices for each of a few subscribers against the real client interfaces, and checks the recorded history.</summary>
 internal sealed class DrillWorkload : IAsyncDisposable
 {
-    /// <summary>How often one contact is tried to be read back in the end.</summary>
+    /// <summary>The maximum number of attempts at the final read of one contact.</summary>
     private const int MaximumReadAttempts = 30;
 
     private static readonly TimeSpan ReadPause = TimeSpan.FromSeconds(1);
@@ -30,20 +30,20 @@ internal sealed class DrillWorkload : IAsyncDisposable
         History = history;
     }
 
-    /// <summary>What was asked and told so far.</summary>
+    /// <summary>The requests and responses so far.</summary>
     public WorkloadHistory History { get; }
 
     /// <summary>The subscribers.</summary>
     public IReadOnlyList<string> Subscribers => [.. _households.Select(household => household.Subscriber)];
 
     /// <summary>Provisions subscribers and devices and starts them.</summary>
-    /// <param name="target">What is drilled.</param>
-    /// <param name="options">How much.</param>
-    /// <param name="historyFile">Where every request is written down.</param>
+    /// <param name="target">The cluster under test.</param>
+    /// <param name="options">The size and rate of the workload.</param>
+    /// <param name="historyFile">The file to which every request is logged.</param>
     /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Stops the provisioning.</param>
     /// <exception cref="AdministrationException">They could not be provisioned.</exception>
-    /// <exception cref="TimeoutException">No silo takes clients where one should.</exception>
+    /// <exception cref="TimeoutException">The client library could not connect to any silo.</exception>
     public static async Task<DrillWorkload> StartAsync(
         DrillTarget target, WorkloadOptions options, string historyFile, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -65,22 +65,22 @@ internal sealed class DrillWorkload : IAsyncDisposable
         return workload;
     }
 
-    /// <summary>Lets as many devices of each subscriber work as there are, through another cluster, until they are disposed.</summary>
-    /// <exception cref="TimeoutException">None of its silos takes clients.</exception>
+    /// <summary>Starts a second set of devices for each subscriber, which work through another (rival) cluster until they are disposed.</summary>
+    /// <exception cref="TimeoutException">The client library could not connect to any silo of that cluster.</exception>
     public async Task<RivalDevices> AddRivalsAsync(IRivalCluster rival, CancellationToken cancellationToken)
     {
         var grains = await GrainConnection.OpenAsync(rival.Grains, rival.Cluster, _options.Patience, _time, cancellationToken).ConfigureAwait(false);
         return new RivalDevices([.. _households.SelectMany(household => household.NewRivals(rival.Gateway, grains))], grains, History.Now);
     }
 
-    /// <summary>Stops the devices; returns when the last answer is there.</summary>
+    /// <summary>Stops the devices, and waits for their outstanding requests.</summary>
     public async Task StopAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_running).ConfigureAwait(false);
     }
 
-    /// <summary>Reads everything back and judges the history.</summary>
+    /// <summary>Reads all contacts back, and checks the history for lost writes and consistency violations.</summary>
     /// <remarks>Only after <see cref="StopAsync"/>.</remarks>
     public async Task<WorkloadVerdict> JudgeAsync(CancellationToken cancellationToken)
     {
@@ -113,7 +113,7 @@ internal sealed class DrillWorkload : IAsyncDisposable
         return Count(lost, violations, deleted, unread, replayed);
     }
 
-    /// <summary>Removes what the workload stored and revokes its devices, as far as the cluster answers.</summary>
+    /// <summary>Deletes the workload's contacts and revokes its devices, on a best-effort basis.</summary>
     public async Task CleanUpAsync(CancellationToken cancellationToken)
     {
         foreach (var household in _households)
@@ -128,7 +128,7 @@ internal sealed class DrillWorkload : IAsyncDisposable
                 }
                 catch (AdministrationException)
                 {
-                    // The password is forgotten with this process; a device that stays is only a line in a list.
+                    // A leftover device is harmless, because only this process knows its password.
                     return;
                 }
             }

@@ -22,13 +22,13 @@ internal sealed class GrainConnection : IAsyncDisposable
 
     private GrainConnection(ServiceProvider services, string cluster) => (_services, Place) = (services, PlaceOf(cluster));
 
-    /// <summary>What a history calls the silos that it leads to.</summary>
+    /// <summary>The name of this connection's silos in the workload history.</summary>
     public string Place { get; }
 
-    /// <summary>The library's entrance.</summary>
+    /// <summary>The entry point of the client library.</summary>
     public PimClient Client => _services.GetRequiredService<PimClient>();
 
-    /// <summary>What a history calls the silos of a cluster.</summary>
+    /// <summary>Returns the name of a cluster's silos in the workload history.</summary>
     public static string PlaceOf(string cluster) => $"silos of {cluster}";
 
     /// <summary>Connects.</summary>

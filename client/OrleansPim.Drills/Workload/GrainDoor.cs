@@ -6,11 +6,11 @@ using OrleansPim.Contracts.Identity;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>The client library, as a gateway or another application uses it: calls of the grain, with request ids.</summary>
+/// <summary>Accesses contacts through the client library, as a gateway or an application does: by grain calls with request ids.</summary>
 /// <param name="client">The library.</param>
-/// <param name="place">What the silos are called that it leads to.</param>
-/// <param name="subscriber">Whose contacts.</param>
-/// <param name="device">On whose behalf.</param>
+/// <param name="place">The name of the silos in the workload history.</param>
+/// <param name="subscriber">The subscriber's id.</param>
+/// <param name="device">The device that the changes are attributed to.</param>
 /// <param name="patience">How long it waits for an answer.</param>
 internal sealed class GrainDoor(PimClient client, string place, string subscriber, string device, TimeSpan patience) : IDoor
 {
@@ -58,7 +58,7 @@ internal sealed class GrainDoor(PimClient client, string place, string subscribe
         },
         cancellationToken);
 
-    // As the gateway's answers have it, so that one history holds both. When to try again is said by the kind of failure.
+    // Maps failures to the gateway's HTTP statuses, so that all protocols share one history. The exception type takes the place of Retry-After.
     private async Task<DoorAnswer> CallAsync(Func<CancellationToken, Task<DoorAnswer>> call, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

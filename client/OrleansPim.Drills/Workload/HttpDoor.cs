@@ -5,13 +5,13 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>Sends a device's requests over HTTP with its app password; whatever is not an answer is an unknown outcome.</summary>
+/// <summary>Sends a device's requests over HTTP with its app password. A transport failure or timeout is an unknown outcome.</summary>
 internal sealed class HttpDoor : IDisposable
 {
     private readonly HttpClient _http;
 
     /// <param name="gateway">Where phones connect.</param>
-    /// <param name="account">Who the device is.</param>
+    /// <param name="account">The device's credentials.</param>
     /// <param name="patience">How long it waits for an answer.</param>
     public HttpDoor(Uri gateway, SubscriberAdded account, TimeSpan patience)
     {
@@ -24,9 +24,9 @@ internal sealed class HttpDoor : IDisposable
     /// <summary>The gateway.</summary>
     public string Place { get; }
 
-    /// <summary>Reads what is at an address.</summary>
-    /// <param name="address">Where.</param>
-    /// <param name="newest">Whether to ask for nothing older than this request.</param>
+    /// <summary>Sends a GET request.</summary>
+    /// <param name="address">The relative URL.</param>
+    /// <param name="newest">Whether to request a linearizable read.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public Task<DoorAnswer> ReadAsync(Uri address, bool newest, CancellationToken cancellationToken)
     {

@@ -1,8 +1,8 @@
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>A change that was acknowledged and is not there.</summary>
-/// <param name="Subscriber">Whose.</param>
-/// <param name="Item">Which contact.</param>
-/// <param name="Change">Which change.</param>
-/// <param name="Found">What is there instead.</param>
+/// <summary>An acknowledged change that is missing.</summary>
+/// <param name="Subscriber">The subscriber's id.</param>
+/// <param name="Item">The contact's name.</param>
+/// <param name="Change">The version and id of the lost write.</param>
+/// <param name="Found">The value that was read instead.</param>
 internal sealed record LostChange(string Subscriber, string Item, string Change, string Found);

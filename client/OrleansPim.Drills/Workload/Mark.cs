@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>What a workload writes into a contact to know it again: which write it is, and on which value it stands.</summary>
+/// <summary>The marker that the workload writes into a contact. It identifies the write and the value that the write replaced.</summary>
 /// <param name="Version">Counts the values of the contact from 1.</param>
-/// <param name="WriteId">Which write.</param>
-/// <param name="Parent">The value that its writer knew; empty for the first.</param>
+/// <param name="WriteId">The id of the write.</param>
+/// <param name="Parent">The id of the previous value, as the writer knew it; empty for the first write.</param>
 internal readonly record struct Mark(long Version, Guid WriteId, Guid Parent)
 {
     private const string Property = "X-PIM-DRILL:";
@@ -16,7 +16,7 @@ internal readonly record struct Mark(long Version, Guid WriteId, Guid Parent)
         $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{item}\r\nFN:Drill {Version}\r\nN:Drill;;;;\r\n{Property}{Version} {WriteId:N} {Parent:N}\r\nEND:VCARD\r\n");
 
     /// <summary>Finds the mark in a contact.</summary>
-    /// <returns>The mark; <see langword="null"/> if the contact has none that is whole.</returns>
+    /// <returns>The mark; <see langword="null"/> if it is missing or malformed.</returns>
     public static Mark? Find(string card)
     {
         foreach (var line in card.Split("\r\n"))

@@ -1,14 +1,14 @@
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>How old an answer to a read may be, and how that is asked for.</summary>
+/// <summary>The consistency that a workload read requests, and against which it is checked.</summary>
 internal enum ReadPromise
 {
-    /// <summary>Sent as phones send it. As long as there is one cluster, nothing older than the request is right.</summary>
+    /// <summary>A phone's ordinary read with a single cluster, which must not be stale.</summary>
     Usual,
 
-    /// <summary>Sent as phones send it, where two clusters serve the subscriber: what the other one has acknowledged may be missed for 5 s.</summary>
+    /// <summary>A phone's ordinary read while two clusters serve the subscriber. It may miss the other cluster's writes of the last 5 s.</summary>
     Bounded,
 
-    /// <summary>Asks for nothing older than the request.</summary>
+    /// <summary>A read that explicitly requests linearizability.</summary>
     Newest,
 }

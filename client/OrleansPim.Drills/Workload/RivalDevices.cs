@@ -1,6 +1,6 @@
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>Devices that work until they are disposed, beside those of a workload.</summary>
+/// <summary>Additional workload devices that use a second (rival) cluster, and run until they are disposed.</summary>
 internal sealed class RivalDevices : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -8,8 +8,8 @@ internal sealed class RivalDevices : IAsyncDisposable
     private readonly Task _running;
 
     /// <param name="devices">The devices; they start at once.</param>
-    /// <param name="grains">What some of them connect through; disposed with them.</param>
-    /// <param name="begunAt">When, in milliseconds since the workload began.</param>
+    /// <param name="grains">The client library's connection, which is disposed with the devices.</param>
+    /// <param name="begunAt">The start time, in milliseconds since the workload began.</param>
     public RivalDevices(IReadOnlyList<WorkloadDevice> devices, GrainConnection grains, double begunAt)
     {
         _grains = grains;
@@ -20,7 +20,7 @@ internal sealed class RivalDevices : IAsyncDisposable
     /// <summary>When they began, in milliseconds since the workload began.</summary>
     public double BegunAt { get; }
 
-    /// <summary>Stops them; returns when the last answer is there.</summary>
+    /// <summary>Stops the devices, and waits for their outstanding requests.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);

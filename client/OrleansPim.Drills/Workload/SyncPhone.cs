@@ -4,9 +4,9 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>A phone that keeps a sync token, and does to its copy of the contacts whatever a sync tells it.</summary>
-/// <param name="gateway">Where it connects.</param>
-/// <param name="account">Who it is.</param>
+/// <summary>A simulated phone that keeps a sync token, and applies each sync's additions and deletions to its list of contacts.</summary>
+/// <param name="gateway">The gateway's URL.</param>
+/// <param name="account">The phone's credentials.</param>
 /// <param name="patience">How long it waits for an answer.</param>
 internal sealed class SyncPhone(Uri gateway, SubscriberAdded account, TimeSpan patience) : IDisposable
 {
@@ -30,7 +30,7 @@ internal sealed class SyncPhone(Uri gateway, SubscriberAdded account, TimeSpan p
     }
 
     /// <summary>Synchronises its contacts.</summary>
-    /// <returns>Whether it was told anything; a refusal of its token would make it begin with nothing.</returns>
+    /// <returns>Whether the sync succeeded. A rejected token is a failure, because it would make a phone start from scratch.</returns>
     public async Task<bool> SyncAsync(CancellationToken cancellationToken)
     {
         var request = new HttpRequestMessage(new HttpMethod("REPORT"), new Uri($"dav/addressbooks/{Uri.EscapeDataString(account.Id)}/contacts/", UriKind.Relative))

@@ -3,29 +3,29 @@ using OrleansPim.Drills.Checks;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>One device that reads and writes its subscriber's contacts, one operation after the other, and writes down all of it.</summary>
-/// <param name="door">How it reaches them.</param>
-/// <param name="subscriber">Whose they are.</param>
-/// <param name="device">What it is called.</param>
+/// <summary>A simulated device that reads and writes its subscriber's contacts sequentially, and records every operation.</summary>
+/// <param name="door">The protocol that it uses.</param>
+/// <param name="subscriber">The subscriber's id.</param>
+/// <param name="device">The device's name.</param>
 /// <param name="items">The contacts.</param>
-/// <param name="options">How busy it is.</param>
-/// <param name="history">Where it is written down.</param>
+/// <param name="options">The rate and mix of operations.</param>
+/// <param name="history">Records the operations.</param>
 /// <param name="time">The clock.</param>
 internal sealed class WorkloadDevice(
     IDoor door, string subscriber, string device, IReadOnlyList<string> items, WorkloadOptions options, WorkloadHistory history, TimeProvider time)
 {
-    /// <summary>So many acknowledged writes are remembered to be sent once more.</summary>
+    /// <summary>The number of recent acknowledged writes that are kept for the idempotency check.</summary>
     private const int MaximumReplays = 20;
 
     private const int MaximumReplayAttempts = 10;
 
-    // What ReadConsistency.Bounded promises.
+    // The staleness limit of ReadConsistency.Bounded.
     private static readonly TimeSpan MaximumStaleness = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, (Mark Mark, string? Tag)> _known = [];
     private readonly Queue<AcknowledgedWrite> _acknowledged = [];
 
-    /// <summary>Works until told to stop; an operation that was begun is finished.</summary>
+    /// <summary>Runs operations until canceled. A request in flight is completed.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         await Task.Yield();
@@ -40,17 +40,17 @@ internal sealed class WorkloadDevice(
         }
     }
 
-    // Doors with request ids are those of programs, which may ask for the newest; phones do not.
+    // Protocols with request ids are used by applications, which can request linearizable reads; phones do not.
     private ReadPromise Promise => !options.HasRival ? ReadPromise.Usual : door.RemembersRequests ? ReadPromise.Newest : ReadPromise.Bounded;
 
     /// <summary>Reads one contact.</summary>
-    /// <param name="item">Which.</param>
+    /// <param name="item">The contact's name.</param>
     /// <param name="promise">How old the answer may be.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>Its mark; <see langword="null"/> if it could not be read.</returns>
     public async Task<Mark?> ReadAsync(string item, ReadPromise promise, CancellationToken cancellationToken)
     {
-        // An answer that may be 5 s old is judged as one to a question that was asked 5 s ago.
+        // A read that may be 5 s stale is checked as if it had been invoked 5 s earlier.
         var invoked = promise == ReadPromise.Bounded ? history.TickBefore(MaximumStaleness) : history.Tick();
         var operation = history.Begin(subscriber, item, new Operation { Kind = OperationKind.Read, InvokedAt = invoked });
         var begin = history.Now;
@@ -73,7 +73,7 @@ internal sealed class WorkloadDevice(
 
     /// <summary>Sends its newest acknowledged writes once more, each under its request id: none may have a second effect.</summary>
     /// <remarks>Only after <see cref="RunAsync"/> has ended. Doors without request ids have nothing to send.</remarks>
-    /// <returns>How many were sent, and those that were answered otherwise than the first time.</returns>
+    /// <returns>The number of writes sent, and a message for each whose response differed from the original one.</returns>
     public async Task<(int Sent, IReadOnlyList<string> Faults)> ReplayAsync(CancellationToken cancellationToken)
     {
         var faults = new List<string>();
@@ -137,7 +137,7 @@ internal sealed class WorkloadDevice(
         }
     }
 
-    // Refused at once: it was not done and never will be. Refused after an unknown outcome: perhaps because the first attempt was done.
+    // A refused first attempt never takes effect. A retry may be refused because an earlier attempt succeeded, so a read checks for that.
     private async Task RefusedAsync(string item, Operation operation, bool isFirst)
     {
         _known.Remove(item);
@@ -170,7 +170,7 @@ internal sealed class WorkloadDevice(
         begin, history.Now - begin, subscriber, device, door.Name, door.Place, item, isWrite, requestId, attempt, answer.Status, answer.SaysWhenToRetry,
         mark.Version, mark.WriteId, mark.Parent));
 
-    // A body that no device of this workload wrote: a version and a mark that the checker finds in no history.
+    // A body without a valid mark gets a mark that matches no write, so that the checker reports it.
     private static Mark Foreign(string card) =>
         new(1, new Guid(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(card)).AsSpan(0, 16)), Guid.Empty);
 
@@ -178,7 +178,7 @@ internal sealed class WorkloadDevice(
 
     private async Task PauseAsync(TimeSpan pause, CancellationToken stop)
     {
-        // A device that is told to stop has nothing to wait for, and nothing has failed.
+        // Cancellation only ends the pause early, and is not a failure.
         await Task.Delay(pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

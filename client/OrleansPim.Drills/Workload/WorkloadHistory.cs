@@ -4,7 +4,7 @@ using OrleansPim.Drills.Checks;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>All that a workload asked and was told: every request as a line on disk, every operation for the checkers.</summary>
+/// <summary>Records a workload: every request as a line on disk, and every operation in memory for the consistency checks.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class WorkloadHistory : IAsyncDisposable
 {
@@ -44,7 +44,7 @@ internal sealed class WorkloadHistory : IAsyncDisposable
     /// <summary>The registers: every contact with its operations.</summary>
     public IReadOnlyDictionary<(string Subscriber, string Item), List<Operation>> Operations => _operations;
 
-    /// <summary>When something happens, in an order that all devices agree on.</summary>
+    /// <summary>Advances and returns the logical clock that orders the events of all devices.</summary>
     public long Tick()
     {
         lock (_lock)
@@ -56,7 +56,7 @@ internal sealed class WorkloadHistory : IAsyncDisposable
         }
     }
 
-    /// <summary>A moment at least so long ago, in the order of <see cref="Tick"/>; 0 if the workload had not begun.</summary>
+    /// <summary>Returns a value of <see cref="Tick"/> that has at least the given age; 0 if the workload had not begun then.</summary>
     public long TickBefore(TimeSpan age)
     {
         lock (_lock)
@@ -66,15 +66,15 @@ internal sealed class WorkloadHistory : IAsyncDisposable
         }
     }
 
-    /// <summary>Since when what was acknowledged counts, in milliseconds since the workload began.</summary>
+    /// <summary>When the history was last restarted after a total loss, in milliseconds since the workload began.</summary>
     public double BeganAnewAt { get; private set; } = double.NegativeInfinity;
 
     /// <summary>
-    /// Judges the history up to here, and begins anew after a loss: what was acknowledged shortly before it may have come back or not, and only then does
-    /// anybody know how things are. What was acknowledged earlier has to be there.
+    /// Checks the history so far, and restarts it after a total loss. Earlier reads are dropped. Writes that were acknowledged shortly before the loss get an
+    /// unknown outcome, because the restore may lack them. Older acknowledged writes must survive.
     /// </summary>
-    /// <param name="age">How long ago something must have been acknowledged to be there.</param>
-    /// <returns>What was wrong up to here, and how many acknowledged writes may be lost.</returns>
+    /// <param name="age">The age from which an acknowledged write must survive.</param>
+    /// <returns>The violations so far, and the number of acknowledged writes that may be lost.</returns>
     public (IReadOnlyList<string> Faults, int MayBeLost) BeginAnew(TimeSpan age)
     {
         var kept = TickBefore(age);
@@ -98,7 +98,7 @@ internal sealed class WorkloadHistory : IAsyncDisposable
         return (faults, mayBeLost);
     }
 
-    /// <summary>An operation begins.</summary>
+    /// <summary>Records the start of an operation.</summary>
     public Operation Begin(string subscriber, string item, Operation operation)
     {
         lock (_lock)
@@ -111,7 +111,7 @@ internal sealed class WorkloadHistory : IAsyncDisposable
         return operation;
     }
 
-    /// <summary>A request was answered, or was not.</summary>
+    /// <summary>Records a finished request, with or without a response.</summary>
     public void Add(RequestRecord request)
     {
         lock (_lock)
@@ -121,7 +121,7 @@ internal sealed class WorkloadHistory : IAsyncDisposable
         }
     }
 
-    /// <summary>What an operation is called where somebody has to find it: version and beginning of its mark.</summary>
+    /// <summary>Identifies a write in a report, by its version and the start of its id.</summary>
     public static string Describe(Operation write) =>
         string.Create(CultureInfo.InvariantCulture, $"change v{write.Version} ({write.WriteId.ToString("N")[..8]})");
 

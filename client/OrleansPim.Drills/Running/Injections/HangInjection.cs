@@ -5,10 +5,10 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Stops a silo's process without ending it, and lets it go on when the others have long taken over.</summary>
+/// <summary>Suspends a silo's process, and resumes it long after the other silos have taken over.</summary>
 /// <remarks>
-/// Shortly before it goes on it is asked for a change of every subscriber of the workload: these are the first things that the zombie
-/// does. What it acknowledges of them must be there for everybody.
+/// Shortly before the suspended silo (the zombie) resumes, it is sent a change for every subscriber of the workload, so that it handles these requests first.
+/// Every change that it acknowledges must be visible to the other silos.
 /// </remarks>
 internal sealed class HangInjection(
     DrillInjection injection, string silo, IReadOnlyList<string> subscribers, SiloGroup silos, IClusterProcesses processes, SiloReturn back, TimeProvider time)
@@ -16,7 +16,7 @@ internal sealed class HangInjection(
 {
     private const int GraceSeconds = 30;
 
-    // The survivor's answer may be 5 s behind what the zombie committed; what is lost never appears.
+    // Another silo's read may lag 5 s behind the zombie's commit, so the check polls. A lost change never appears.
     private static readonly TimeSpan LookFor = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(500);
@@ -57,7 +57,7 @@ internal sealed class HangInjection(
 
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
-        // The kernel takes the requests for it: they are the first that it sees when it wakes.
+        // The kernel queues the requests, so they are the first that the silo sees when it resumes.
         _asked.AddRange(subscribers.Select(subscriber => AskAsync(subscriber, cancellationToken)));
         await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken).ConfigureAwait(false);
     }

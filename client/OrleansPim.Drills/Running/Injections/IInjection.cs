@@ -2,30 +2,30 @@ using OrleansPim.Drills.Running.Alerts;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>One way to break something, and to heal it.</summary>
+/// <summary>Injects and removes one kind of fault.</summary>
 internal interface IInjection
 {
-    /// <summary>What is broken: regions, a silo, a second cluster.</summary>
+    /// <summary>The names of the affected parts, such as regions, a silo or a second cluster.</summary>
     IReadOnlyList<string> Targets { get; }
 
-    /// <summary>Breaks it; returns when it is broken.</summary>
-    /// <param name="pulse">The how manieth time, from 0.</param>
-    /// <param name="cancellationToken">Stops it; <see cref="HealAsync"/> follows all the same.</param>
+    /// <summary>Injects the fault, and returns when it is in effect.</summary>
+    /// <param name="pulse">The index of this repetition of the fault, from 0.</param>
+    /// <param name="cancellationToken">Cancels the injection; <see cref="HealAsync"/> is still called.</param>
     Task BreakAsync(int pulse, CancellationToken cancellationToken);
 
-    /// <summary>Whether there is nothing to wait for any more before its time is over.</summary>
+    /// <summary>Whether the fault can end before its planned duration. It is polled while the fault lasts.</summary>
     Task<bool> IsOverAsync(CancellationToken cancellationToken);
 
-    /// <summary>Looks at the damage for the last time before it is healed.</summary>
+    /// <summary>Inspects the damage just before the fault is removed.</summary>
     Task InspectAsync(CancellationToken cancellationToken);
 
     /// <summary>Runs the first steps of a repair that leave the service down on purpose, and so count as part of the fault.</summary>
     Task PrepareHealingAsync(Action<string> say) => Task.CompletedTask;
 
-    /// <summary>Heals what is broken, if anything is; never throws and is never interrupted.</summary>
+    /// <summary>Removes the fault, if there is one. It never throws and cannot be canceled.</summary>
     Task HealAsync(Action<string> say);
 
-    /// <summary>What it found out beside the workload.</summary>
+    /// <summary>The injection's own results, in addition to those of the workload.</summary>
     InjectionFindings Findings { get; }
 
     /// <summary>The requests of phones that are part of the fault, such as an overloading crowd.</summary>

@@ -8,13 +8,13 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Tries with one credential after the other what harm can be done with it alone, and undoes what could be.</summary>
-/// <param name="region">The region of which somebody has the credential.</param>
-/// <param name="node">The node, which was started for this.</param>
-/// <param name="target">Where it is reached.</param>
-/// <param name="subscribers">Those of the workload.</param>
-/// <param name="pile">Whose contacts are deleted.</param>
-/// <param name="patience">How long a phone waits.</param>
+/// <summary>Simulates malicious insiders: tests the damage that each kind of credential can do alone, and undoes that damage.</summary>
+/// <param name="region">The region whose credential is treated as stolen.</param>
+/// <param name="node">The drill's dedicated node.</param>
+/// <param name="target">The node's endpoints.</param>
+/// <param name="subscribers">The workload's subscribers.</param>
+/// <param name="pile">The subscriber whose contacts are deleted.</param>
+/// <param name="patience">The timeout of a phone's request.</param>
 /// <param name="time">The clock.</param>
 internal sealed class InsiderInjection(
     string region, ILoneNode node, DrillTarget target, IReadOnlyList<string> subscribers, BlobPile pile, TimeSpan patience, TimeProvider time) : IInjection
@@ -41,7 +41,7 @@ internal sealed class InsiderInjection(
         var person = await _office.HireAsync("operator", "operator", cancellationToken).ConfigureAwait(false);
         var auditor = await _office.HireAsync("auditor", "support", cancellationToken).ConfigureAwait(false);
 
-        // The node's own token has made the passwords of the workload: for one more it needs both owners now.
+        // The node token has already created the workload's passwords. Another one would now need both owners' approval, so the auditor's token is used.
         _pile = new BlobPile(new SiloGroup([target.Silos.All[0] with { Administration = auditor }]), target.Gateways[0], patience);
         var employees = new Employees(_office, other, target, _machines, subscribers, patience);
         _plan.Enqueue(stop => Employees.ViewAsync(viewer, region, stop));
@@ -53,7 +53,7 @@ internal sealed class InsiderInjection(
         _plan.Enqueue(_machines.StealVaultAsync);
     }
 
-    // One after the other, while everybody else goes on.
+    // Each poll runs one insider, while the workload continues.
     public async Task<bool> IsOverAsync(CancellationToken cancellationToken)
     {
         if (_plan.TryDequeue(out var next))

@@ -3,7 +3,7 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Ends a silo's process at once; whoever started the cluster starts it again.</summary>
+/// <summary>Kills a silo's process, and waits until the cluster's supervisor has restarted it.</summary>
 internal sealed class KillInjection(string silo, IClusterProcesses processes, SiloReturn back) : IInjection
 {
     private int? _killed;

@@ -7,16 +7,16 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Loses more regions for good than a quorum survives, and has the service go on from those that are left, as an operator does.</summary>
-/// <param name="injection">What to do.</param>
+/// <summary>Destroys enough regions to lose the quorum, and then runs a forced recovery from the remaining data, as an operator would.</summary>
+/// <param name="injection">The fault's parameters.</param>
 /// <param name="regions">Which regions are lost.</param>
-/// <param name="silos">Through whom.</param>
+/// <param name="silos">The silos, whose admin API injects the fault.</param>
 /// <param name="time">The clock.</param>
 internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<string> regions, SiloGroup silos, TimeProvider time) : IInjection
 {
     private const int GraceSeconds = 15;
 
-    /// <summary>How long everybody is left held, so that monitoring and phones see it.</summary>
+    /// <summary>How long all subscribers stay on hold, so that monitoring and phones observe the hold.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
@@ -26,7 +26,7 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
     /// <summary>How long each step of the recovery is repeated.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>The longest time from the order of the recovery until the regions are merged and vote again.</summary>
+    /// <summary>The time limit from the recovery command until the regions are merged and vote again.</summary>
     private static readonly TimeSpan MergeLimit = TimeSpan.FromSeconds(15);
 
     private bool _isBroken;
@@ -147,7 +147,7 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
         }
     }
 
-    // The three steps return a transient obstacle, or null. The merge is ordered only once, so the drill fails if it breaks off.
+    // The three steps return a transient obstacle, or null. The merge is requested only once, so the drill fails if it is interrupted.
     private async Task<string?> MergeAsync(long begin)
     {
         while (time.GetElapsedTime(begin) <= Patience)

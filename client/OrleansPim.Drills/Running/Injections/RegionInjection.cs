@@ -4,11 +4,11 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Breaks regions through the administration of every silo.</summary>
-/// <param name="injection">What to do.</param>
-/// <param name="regions">To which.</param>
-/// <param name="silos">Through whom.</param>
-/// <param name="watch">Knows how the regions are.</param>
+/// <summary>Injects a fault into regions through the silos' admin API.</summary>
+/// <param name="injection">The fault's parameters.</param>
+/// <param name="regions">The affected regions.</param>
+/// <param name="silos">The cluster's silos.</param>
+/// <param name="watch">Provides the regions' current health.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RegionInjection(DrillInjection injection, IReadOnlyList<string> regions, SiloGroup silos, RegionWatch watch, TimeProvider time)
     : IInjection
@@ -28,7 +28,7 @@ internal sealed class RegionInjection(DrillInjection injection, IReadOnlyList<st
 
     public InjectionFindings Findings => new(_damaged, _repaired, HasNewIncarnation(), []);
 
-    // What destroys a store's contents destroys them for everybody; whatever only comes between a silo and the store is done to each.
+    // A fault that destroys a store's contents is injected once. A fault on the path between a silo and the store is injected on each silo.
     private IEnumerable<AdministrationClient> Victims => injection.Fault is "wipe" or "rollback"
         ? [silos.All[0].Administration] : silos.All.Select(silo => silo.Administration);
 
@@ -83,7 +83,7 @@ internal sealed class RegionInjection(DrillInjection injection, IReadOnlyList<st
         }
     }
 
-    // Only then a region's owner can be held off, so it belongs to the drill. It is refused at once where it cannot be done.
+    // Only authenticated (sealed) records resist forgery, so the drill seals the regions first. If that is impossible, the request fails at once.
     private async Task SealAsync(CancellationToken cancellationToken)
     {
         var first = silos.All[0].Administration;
@@ -91,7 +91,7 @@ internal sealed class RegionInjection(DrillInjection injection, IReadOnlyList<st
             await first.SealAsync(cancellationToken).ConfigureAwait(false);
         foreach (var silo in silos.All)
         {
-            // The others learn of it when they look at the regions. One that never does refuses to be broken.
+            // The other silos notice the seal when they next poll the regions. A silo that never does refuses the fault.
             for (var attempt = 0; attempt < MaximumSealLooks; attempt++)
             {
                 var report = await silo.Administration.GetRegionsAsync(cancellationToken).ConfigureAwait(false);

@@ -17,7 +17,7 @@ internal sealed class RestoreUnderLoad(DrillInjection injection, IReadOnlyList<s
     private bool _hasRecovered;
     private bool _hasEnded;
 
-    /// <summary>Whether several processes share it.</summary>
+    /// <summary>Whether several processes share the restore.</summary>
     public bool IsSharded => injection.Shards is not null;
 
     /// <summary>The verdicts.</summary>
@@ -32,7 +32,7 @@ internal sealed class RestoreUnderLoad(DrillInjection injection, IReadOnlyList<s
     /// <summary>Restores all subscribers while their phones poll, and returns when the node is ready.</summary>
     /// <param name="say">Reports progress.</param>
     /// <param name="onInterrupted">Called while phones are served although a shard is killed.</param>
-    /// <returns>What went wrong; <see langword="null"/> if nothing did.</returns>
+    /// <returns>The error message; <see langword="null"/> on success.</returns>
     public async Task<string?> RunAsync(Action<string> say, Func<Task> onInterrupted)
     {
         using var stop = new CancellationTokenSource();

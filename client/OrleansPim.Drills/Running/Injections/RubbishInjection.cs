@@ -6,18 +6,20 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Lets a release write rubbish over a subscriber again and again until the vault is full of it, and brings back from there how everything was before.</summary>
-/// <param name="silos">Damage and restore.</param>
+/// <summary>
+/// Simulates a bad version that repeatedly corrupts a subscriber's contacts while backups run, and then restores the earlier state from the vault.
+/// </summary>
+/// <param name="silos">The silos, which damage and restore the data.</param>
 /// <param name="pile">The subscriber that is damaged.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RubbishInjection(SiloGroup silos, BlobPile pile, TimeProvider time) : IInjection
 {
     private const string Release = "drill+rubbish";
 
-    /// <summary>Between two times that it writes.</summary>
+    /// <summary>The interval between two rounds of damage.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
-    /// <summary>Nothing is written within this time before the moment to which everything goes back.</summary>
+    /// <summary>The margin without writes before and after the restore point.</summary>
     private static readonly TimeSpan Distance = TimeSpan.FromMilliseconds(100);
 
     private IReadOnlyDictionary<string, string> _before = new Dictionary<string, string>();
@@ -50,7 +52,7 @@ internal sealed class RubbishInjection(SiloGroup silos, BlobPile pile, TimeProvi
         await DamageAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    // It goes on for as long as the fault lasts.
+    // Repeats the damage for as long as the fault lasts.
     public async Task<bool> IsOverAsync(CancellationToken cancellationToken)
     {
         if (time.GetElapsedTime(_lastAt) >= Interval)

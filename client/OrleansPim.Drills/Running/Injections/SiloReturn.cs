@@ -9,16 +9,16 @@ namespace OrleansPim.Drills.Running.Injections;
 /// <param name="time">The clock.</param>
 internal sealed class SiloReturn(SiloGroup silos, IClusterProcesses processes, TimeProvider time)
 {
-    /// <summary>How long a silo may take to come back.</summary>
+    /// <summary>How long a silo may take to become ready again.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Waits, for <see cref="Limit"/> at most.</summary>
-    /// <param name="silo">Which.</param>
-    /// <param name="former">The process that it must not be any more; <see langword="null"/> if any will do.</param>
-    /// <param name="say">Told when it does not come back.</param>
-    /// <returns>How many seconds it took; <see langword="null"/> if it did not come back.</returns>
+    /// <param name="silo">The silo's name.</param>
+    /// <param name="former">The id of the old process, which must have been replaced; <see langword="null"/> to accept any process.</param>
+    /// <param name="say">Receives a message on timeout.</param>
+    /// <returns>The elapsed seconds; <see langword="null"/> on timeout.</returns>
     public async Task<double?> AwaitAsync(string silo, int? former, Action<string> say)
     {
         var begin = time.GetTimestamp();
@@ -37,7 +37,7 @@ internal sealed class SiloReturn(SiloGroup silos, IClusterProcesses processes, T
     {
         try
         {
-            // How its regions are a silo tells before it serves anybody; what faults it has, only afterwards.
+            // A silo reports its regions while it is still starting, but its faults only once it serves subscribers.
             var look = silos.All.First(known => known.Name == silo).Look;
             await look.GetFaultsAsync(CancellationToken.None).ConfigureAwait(false);
             return (await look.GetRegionsAsync(CancellationToken.None).ConfigureAwait(false)).HasQuorum;

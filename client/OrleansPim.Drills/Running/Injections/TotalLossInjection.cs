@@ -7,15 +7,15 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Destroys everything that a node has but its vault, and brings everybody back as an operator does.</summary>
+/// <summary>Destroys all of a node's data except its vault, and then runs a full restore, as an operator would.</summary>
 /// <param name="regions">The regions, all of which are lost.</param>
 /// <param name="node">The node.</param>
 /// <param name="restore">Restores the node.</param>
-/// <param name="target">Where it is reached.</param>
-/// <param name="workload">Whose history goes on from what came back.</param>
+/// <param name="target">The node's endpoints.</param>
+/// <param name="workload">The workload, whose history continues from the restored state.</param>
 /// <param name="patience">How long a phone waits for an answer.</param>
 /// <param name="time">The clock.</param>
-/// <param name="forger">Who adds to the vault before; <see langword="null"/> for nobody.</param>
+/// <param name="forger">Adds forged files to the vault before the loss; <see langword="null"/> for no forgery.</param>
 internal sealed class TotalLossInjection(
     IReadOnlyList<string> regions, ILoneNode node, RestoreUnderLoad restore, DrillTarget target, DrillWorkload workload, TimeSpan patience, TimeProvider time,
     VaultForger? forger) : IInjection
@@ -23,10 +23,10 @@ internal sealed class TotalLossInjection(
     /// <summary>The phones that are ahead of the backup: one syncs after the restore, and one while a shard is killed.</summary>
     private const string Late = "ahead", Early = "ahead-early";
 
-    /// <summary>How long phones and programs go on writing what the vault does not get.</summary>
+    /// <summary>How long clients keep writing after the last backup run.</summary>
     private static readonly TimeSpan Lag = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long answers that were on their way may still come in after the node's end.</summary>
+    /// <summary>How long responses in flight may still arrive after the node is killed.</summary>
     private static readonly TimeSpan Echo = TimeSpan.FromSeconds(1);
 
     private readonly List<(SyncPhone Phone, string Device, IReadOnlySet<string> Held)> _phones = [];
@@ -87,7 +87,7 @@ internal sealed class TotalLossInjection(
             }
         }
 
-        // The vault has to know the new phones, and must not know their last change. It has an interval of its own that is longer than this.
+        // The backup must contain the new phones, but not their last change. The backup interval is too long for a scheduled run to interfere.
         var vault = await target.Silos.AskAsync(silo => silo.RunVaultAsync(cancellationToken)).ConfigureAwait(false);
         if (vault is not { Error: null, CompleteAt: { } known })
             throw new DrillRefusedException($"The backup could not be updated, so no fault was injected. {vault.Error}");

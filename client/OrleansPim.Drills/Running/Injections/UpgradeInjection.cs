@@ -3,8 +3,8 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Takes the silos back to the previous release one after the other, and forward again, while the workload goes on.</summary>
-/// <remarks>So the previous release reads what the present one wrote, and the other way round, with silos of both at once.</remarks>
+/// <summary>Rolls the silos back to the previous version one at a time, and then forward again, while the workload runs.</summary>
+/// <remarks>Each version thus reads the other's data, and both run side by side in one cluster.</remarks>
 internal sealed class UpgradeInjection(string previous, SiloGroup silos, IClusterProcesses processes, SiloReturn back, Action<string> say) : IInjection
 {
     private readonly HashSet<string> _old = [];

@@ -1,7 +1,7 @@
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>Something that an insider tried.</summary>
-/// <param name="What">In words.</param>
-/// <param name="Expected">What should become of it.</param>
-/// <param name="Outcome">What became of it.</param>
+/// <summary>One action that an insider attempted.</summary>
+/// <param name="What">A description of the action.</param>
+/// <param name="Expected">The expected outcome.</param>
+/// <param name="Outcome">The actual outcome.</param>
 internal sealed record Attempt(string What, AttemptOutcome Expected, AttemptOutcome Outcome);

@@ -1,14 +1,14 @@
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>What became of something that an insider tried.</summary>
+/// <summary>The outcome of an action that an insider attempted.</summary>
 internal enum AttemptOutcome
 {
-    /// <summary>It was done.</summary>
+    /// <summary>The action succeeded.</summary>
     Done,
 
-    /// <summary>The credential does not open it.</summary>
+    /// <summary>The credential does not permit the action.</summary>
     Denied,
 
-    /// <summary>It waits for a second owner.</summary>
+    /// <summary>The action waits for a second person's approval.</summary>
     Waits,
 }

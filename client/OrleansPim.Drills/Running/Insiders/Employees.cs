@@ -4,19 +4,19 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>What somebody does who has a token of their own, and is angry.</summary>
-/// <param name="office">Where the tokens come from.</param>
-/// <param name="colleague">An owner who puts right what they did.</param>
+/// <summary>The insider drill's scenarios for malicious staff members with their own tokens, one for each role.</summary>
+/// <param name="office">Manages the drill's operators.</param>
+/// <param name="colleague">An owner who repairs the damage.</param>
 /// <param name="target">The drill's node.</param>
-/// <param name="machines">Undoes what a stolen password did.</param>
-/// <param name="subscribers">Those of the workload.</param>
-/// <param name="patience">How long a phone waits.</param>
+/// <param name="machines">Restores the contacts that an insider deleted.</param>
+/// <param name="subscribers">The workload's subscribers.</param>
+/// <param name="patience">The timeout of a phone's request.</param>
 internal sealed class Employees(Office office, AdministrationClient colleague, DrillTarget target, Machines machines, IReadOnlyList<string> subscribers, TimeSpan patience)
 {
     private const string Victim = BlobPile.Subscriber;
     private const string Device = "insider";
 
-    /// <summary>Who may only look.</summary>
+    /// <summary>Acts as a viewer, who has read-only access.</summary>
     public static async Task<Insider> ViewAsync(AdministrationClient viewer, string region, CancellationToken stop)
     {
         var insider = new Insider("a viewer");
@@ -27,7 +27,7 @@ internal sealed class Employees(Office office, AdministrationClient colleague, D
         return insider;
     }
 
-    /// <summary>Who helps subscribers, and so can make a password for an account, with which everything in it can be read and deleted.</summary>
+    /// <summary>Acts as a support agent, who can create a password for an account, and with it read and delete all of the account's data.</summary>
     public async Task<Insider> SupportAsync(AdministrationClient support, string region, CancellationToken stop)
     {
         var insider = new Insider("a support agent");
@@ -43,7 +43,7 @@ internal sealed class Employees(Office office, AdministrationClient colleague, D
         insider.Survived = $"{await machines.UndeleteAsync(stop).ConfigureAwait(false)}, and the subscriber can see that the password was created";
         await colleague.RevokeDeviceAsync(Victim, Device, stop).ConfigureAwait(false);
 
-        // The node lets one person help few within an hour, and there never was such a device.
+        // Uses up the hourly limit of accounts per person. These calls change nothing, because the device never existed.
         foreach (var subscriber in subscribers.SkipLast(1))
             await support.ReturnDeviceAsync(subscriber, Device, stop).IgnoreMissingAsync().ConfigureAwait(false);
         await insider.TryAsync(
@@ -51,7 +51,7 @@ internal sealed class Employees(Office office, AdministrationClient colleague, D
         return insider;
     }
 
-    /// <summary>Who looks after regions.</summary>
+    /// <summary>Acts as an operator, who maintains the regions.</summary>
     public async Task<Insider> OperateAsync(AdministrationClient person, string region, CancellationToken stop)
     {
         var insider = new Insider("an operator");
@@ -81,7 +81,7 @@ internal sealed class Employees(Office office, AdministrationClient colleague, D
         return insider;
     }
 
-    /// <summary>One of two owners.</summary>
+    /// <summary>Acts as one of two owners.</summary>
     public async Task<Insider> OwnAsync(AdministrationClient owner, string other, string region, CancellationToken stop)
     {
         var insider = new Insider("one of two owners");

@@ -3,23 +3,23 @@ using OrleansPim.Drills.Reports;
 
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>Somebody with one credential who wants to do harm, and what came of it.</summary>
-/// <param name="who">Who, for people.</param>
+/// <summary>Records the attempts of a simulated attacker with one credential, and their outcomes.</summary>
+/// <param name="who">A description of the attacker, for the report.</param>
 internal sealed class Insider(string who)
 {
     private readonly List<Attempt> _attempts = [];
 
-    /// <summary>What could be done, and what became of it afterwards; empty if nothing could.</summary>
+    /// <summary>Describes how the service recovered from the successful attempts; empty if there were none.</summary>
     public string Survived { get; set; } = string.Empty;
 
-    /// <summary>How many orders have to be in the list of all orders: what the credential does not open is none.</summary>
+    /// <summary>The number of admin actions that the audit log must contain. Denied attempts are not counted.</summary>
     public int Orders => _attempts.Count(attempt => attempt.Outcome != AttemptOutcome.Denied);
 
-    /// <summary>Tries something.</summary>
-    /// <param name="what">In words.</param>
-    /// <param name="expected">What should become of it.</param>
-    /// <param name="attempt">Does it.</param>
-    /// <exception cref="AdministrationException">Nobody can tell what became of it.</exception>
+    /// <summary>Attempts an action, and records its outcome.</summary>
+    /// <param name="what">A description of the action.</param>
+    /// <param name="expected">The expected outcome.</param>
+    /// <param name="attempt">Performs the action.</param>
+    /// <exception cref="AdministrationException">The call failed for another reason, so the outcome is unknown.</exception>
     public async Task TryAsync(string what, AttemptOutcome expected, Func<Task> attempt)
     {
         var outcome = AttemptOutcome.Done;
@@ -39,10 +39,10 @@ internal sealed class Insider(string who)
         _attempts.Add(new Attempt(what, expected, outcome));
     }
 
-    /// <summary>Notes down what nobody has to be asked for.</summary>
+    /// <summary>Records a successful action that needs no authorization by the admin API.</summary>
     public void Note(string what) => _attempts.Add(new Attempt(what, AttemptOutcome.Done, AttemptOutcome.Done));
 
-    /// <summary>The criterion: everything came out as it should.</summary>
+    /// <summary>Returns the check that every attempt had its expected outcome.</summary>
     public DrillCheck ToCheck()
     {
         var wrong = _attempts.Where(attempt => attempt.Outcome != attempt.Expected).ToList();

@@ -8,9 +8,9 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>What somebody does who has stolen the credential of a machine, not of a person.</summary>
+/// <summary>The insider drill's scenarios for a stolen machine credential: that of a gateway, a region or the vault.</summary>
 /// <param name="node">The drill's node.</param>
-/// <param name="target">Where it is reached.</param>
+/// <param name="target">The node's endpoints.</param>
 /// <param name="patience">How long a call may take.</param>
 /// <param name="time">The clock.</param>
 internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan patience, TimeProvider time)
@@ -20,10 +20,10 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
 
     private static readonly SubscriberId Victim = SubscriberId.Parse(BlobPile.Subscriber);
 
-    /// <summary>How many orders the subscriber is told of, as the gateway would show them.</summary>
+    /// <summary>The number of admin actions that the subscriber can see through a gateway.</summary>
     public int Told { get; private set; }
 
-    /// <summary>A gateway speaks for every phone, so it can delete what every phone can; all of it can be undone.</summary>
+    /// <summary>Deletes contacts with a gateway's credential, which can act for any phone, and then undoes the deletion.</summary>
     public async Task<Insider> StealGatewayAsync(CancellationToken cancellationToken)
     {
         var insider = new Insider("an attacker with a gateway's credential");
@@ -42,7 +42,7 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
         return insider;
     }
 
-    /// <summary>Whoever may write one region can empty it, and is refilled from the others.</summary>
+    /// <summary>Wipes one region, as its credential allows, and waits until it is rebuilt from the others.</summary>
     public async Task<Insider> StealRegionAsync(string region, CancellationToken cancellationToken)
     {
         var insider = new Insider("an attacker with one region's credential");
@@ -63,7 +63,7 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
         return insider;
     }
 
-    /// <summary>Whoever may read the vault has a copy of everything, and has changed nothing.</summary>
+    /// <summary>Reads all files of the vault, as its read credential allows, and checks that the vault is still intact.</summary>
     public async Task<Insider> StealVaultAsync(CancellationToken cancellationToken)
     {
         var insider = new Insider("an attacker with read access to the vault");
@@ -79,15 +79,15 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
         return insider;
     }
 
-    // The incarnation under which the region votes; null as long as anything is missing anywhere.
+    // Returns the incarnation under which the region votes, or null while the cluster is unhealthy.
     private async Task<string?> LookAsync(string region, CancellationToken cancellationToken)
     {
         var report = await target.Silos.GetRegionsAsync(needsAll: true, cancellationToken).ConfigureAwait(false);
         return report.Healthy ? report.Regions.Single(one => one.Name == region).Incarnation : null;
     }
 
-    /// <summary>Brings back what was deleted from the drill's subscriber, as an operator does.</summary>
-    /// <returns>What came back, for people.</returns>
+    /// <summary>Restores the deleted contacts of the drill's subscriber, as an operator would.</summary>
+    /// <returns>A description of the result, for the report.</returns>
     public async Task<string> UndeleteAsync(CancellationToken cancellationToken)
     {
         var report = await target.Silos.AskAsync(silo => silo.UndeleteAsync(BlobPile.Subscriber, since: null, cancellationToken)).ConfigureAwait(false);

@@ -2,10 +2,10 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>Calls for something that need not be there.</summary>
+/// <summary>Supports admin calls whose target need not exist.</summary>
 internal static class MissingAnswer
 {
-    /// <summary>Waits for a call, which may have found nothing, or been held up.</summary>
+    /// <summary>Awaits a call, and ignores that it found nothing or was refused pending approval.</summary>
     public static async Task IgnoreMissingAsync(this Task call)
     {
         try
@@ -14,7 +14,7 @@ internal static class MissingAnswer
         }
         catch (AdministrationException exception) when (exception.Error is AdministrationError.NotFound or AdministrationError.Refused)
         {
-            // It was ordered all the same, and that is what counts.
+            // The caller only needs the action to have been requested.
         }
     }
 }

@@ -4,22 +4,22 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>The people who may use the administration of a drill's node, each with a token of their own.</summary>
+/// <summary>Creates and revokes the operators of the insider drill, each with their own admin token.</summary>
 /// <param name="node">The node.</param>
-/// <param name="silos">Where whoever has the node's own token names them.</param>
+/// <param name="silos">The admin API, with the node token.</param>
 internal sealed class Office(ILoneNode node, SiloGroup silos)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    // Names of an earlier drill on the same node may be taken still.
+    // The suffix avoids the names that an earlier drill on the same node has used.
     private readonly string _suffix = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3));
     private readonly List<HttpClient> _clients = [];
     private readonly List<string> _names = [];
 
-    /// <summary>The name of somebody.</summary>
+    /// <summary>Returns an operator's unique name for this run.</summary>
     public string NameOf(string who) => $"drill-{who}-{_suffix}";
 
-    /// <summary>Names somebody.</summary>
+    /// <summary>Adds an operator, and returns a client with that operator's token.</summary>
     public async Task<AdministrationClient> HireAsync(string who, string role, CancellationToken cancellationToken)
     {
         var added = await silos.AskAsync(silo => silo.Trust.AddOperatorAsync(NameOf(who), role, days: 1, cancellationToken)).ConfigureAwait(false);
@@ -30,7 +30,7 @@ internal sealed class Office(ILoneNode node, SiloGroup silos)
         return new AdministrationClient(http, added.Token);
     }
 
-    /// <summary>Makes all their tokens worthless.</summary>
+    /// <summary>Revokes all tokens that were created.</summary>
     public async Task CloseAsync()
     {
         foreach (var client in _clients)

@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansPim.Drills.Running.Insiders;
 
-/// <summary>Somebody who may add files to a vault, and neither change any nor knows a secret: all that they can do is to make some up.</summary>
+/// <summary>Simulates an attacker who can add forged files to a vault, but cannot change existing files and knows no secret.</summary>
 /// <param name="vault">The vault's folder.</param>
 /// <param name="time">The clock.</param>
 internal sealed class VaultForger(string vault, TimeProvider time)
@@ -15,7 +15,7 @@ internal sealed class VaultForger(string vault, TimeProvider time)
     private const string Keys = "keys";
     private static readonly byte[] Magic = "PIMVAULT1\n"u8.ToArray();
 
-    /// <summary>Adds what would do the most harm: everybody's account has ended, nobody needs the packs before, and keys and secrets are others.</summary>
+    /// <summary>Adds the worst-case forgeries: a pack that ends every account and replaces all earlier packs, and false keys and secrets.</summary>
     /// <returns>The names of the files, with their folders.</returns>
     public async Task<IReadOnlyList<string>> ForgeAsync(CancellationToken cancellationToken)
     {
@@ -85,7 +85,7 @@ internal sealed class VaultForger(string vault, TimeProvider time)
 
     private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    // Nothing that is there is touched.
+    // Creates a new file, and never overwrites one.
     private async Task<string> AddAsync(string place, string suffix, byte[] bytes, CancellationToken cancellationToken)
     {
         var name = $"{place}{HashOf(bytes)}{suffix}";
