@@ -33,11 +33,11 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
         if (root.Name != "VCALENDAR")
             throw new ContentFormatException("The body is not an iCalendar object.");
 
-        // Where none is named it is this one: whatever reads calendars takes it for that.
+        // A missing VERSION is accepted, because calendar clients assume 2.0.
         if (root.Lines.Any(line => line.Name == "VERSION" && line.Value.Trim() != "2.0"))
             throw new ContentFormatException("Version 2.0 is supported; an import rewrites older ones.", ContentRule.Supported);
 
-        // Calendars that are published say so in each of their events. Every other method makes a message of one.
+        // Events from published calendars carry METHOD:PUBLISH. Any other method makes the object an iTIP message.
         if (!mayBeMessage && root.Lines.Any(line => line.Name == "METHOD" && !line.Value.Trim().Equals("PUBLISH", StringComparison.OrdinalIgnoreCase)))
             throw new ContentFormatException("The object has a METHOD, so it is an invitation or a reply, not a calendar event.", ContentRule.ObjectResource);
         var (name, uid) = ReadIdentity(root);
@@ -45,7 +45,7 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
         return new CalendarObject(uid, name, root);
     }
 
-    /// <summary>The same, with <see langword="null"/> for a body that holds none.</summary>
+    /// <summary>Parses a body, or returns <see langword="null"/> if it is not a valid calendar object.</summary>
     internal static CalendarObject? TryRead(ReadOnlyMemory<byte> body)
     {
         try
@@ -85,13 +85,13 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
     }
 }
 
-/// <summary>Checks what clients and queries rely on: when something is, and which of its instances is meant.</summary>
-/// <remarks>When somebody made or changed it is no such thing: whatever stands there costs nobody an event.</remarks>
+/// <summary>Validates the properties that clients and queries rely on: dates, durations, recurrence rules and recurrence ids.</summary>
+/// <remarks>Creation and modification times are not validated, because a malformed one is no reason to reject an event.</remarks>
 internal static class CalendarObjectRules
 {
     private static readonly HashSet<string> Dates = ["DTSTART", "DTEND", "DUE", "RECURRENCE-ID"];
 
-    /// <exception cref="ContentFormatException">A value that has a meaning here is malformed.</exception>
+    /// <exception cref="ContentFormatException">One of these properties is malformed, missing or duplicated.</exception>
     public static void Check(Component root, string componentName)
     {
         var masters = 0;

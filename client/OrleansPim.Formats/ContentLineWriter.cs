@@ -9,7 +9,7 @@ internal static class ContentLineWriter
     /// <summary>Writes a line as it was read, folds and all.</summary>
     public static void WriteSource(ArrayBufferWriter<byte> output, ContentLine line) => WriteSource(output, line.Source.Span);
 
-    /// <summary>Writes a component as it was read, with all that is in it.</summary>
+    /// <summary>Writes a component as it was read, including its subcomponents.</summary>
     public static void WriteSource(ArrayBufferWriter<byte> output, Component component)
     {
         WriteSource(output, component.Begin);
@@ -21,7 +21,7 @@ internal static class ContentLineWriter
             WriteSource(output, end);
     }
 
-    /// <summary>Writes a line of ours, shorter than where lines are folded.</summary>
+    /// <summary>Writes a generated line that is short enough to need no folding.</summary>
     public static void Write(ArrayBufferWriter<byte> output, string line)
     {
         output.Write(Encoding.UTF8.GetBytes(line));
@@ -31,9 +31,9 @@ internal static class ContentLineWriter
     /// <summary>Writes a line of any length, folded.</summary>
     public static void WriteFolded(ArrayBufferWriter<byte> output, string line) => WriteFolded(output, Encoding.UTF8.GetBytes(line));
 
-    /// <summary>The same with a value of perhaps megabytes, which need not become text for it.</summary>
-    /// <param name="output">Where.</param>
-    /// <param name="header">All that stands before the value, the colon too.</param>
+    /// <summary>Writes a folded line with a UTF-8 value, so that a value of megabytes need not be converted to a string.</summary>
+    /// <param name="output">The destination.</param>
+    /// <param name="header">The name and parameters, including the colon.</param>
     /// <param name="value">The value.</param>
     public static void WriteFolded(ArrayBufferWriter<byte> output, string header, ReadOnlySpan<byte> value) =>
         WriteFolded(output, (byte[])[.. Encoding.UTF8.GetBytes(header), .. value]);
@@ -43,7 +43,7 @@ internal static class ContentLineWriter
         const int MaximumLength = 75;
         for (var room = MaximumLength; rest.Length > room; room = MaximumLength - 1)
         {
-            // Not within a character: RFC 5545 allows it, and many programs do not read it.
+            // Never folds inside a UTF-8 sequence: RFC 5545 allows it, but many programs cannot read it.
             var end = room;
             while ((rest[end] & 0xC0) == 0x80)
                 end--;
@@ -55,7 +55,7 @@ internal static class ContentLineWriter
         output.Write("\r\n"u8);
     }
 
-    /// <summary>Writes lines as they were read, and ends the last one.</summary>
+    /// <summary>Writes lines as they were read, and adds a final line break if it is missing.</summary>
     public static void WriteSource(ArrayBufferWriter<byte> output, ReadOnlySpan<byte> source)
     {
         output.Write(source);

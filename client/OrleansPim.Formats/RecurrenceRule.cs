@@ -7,7 +7,7 @@ internal sealed record RecurrenceRule
 {
     public RecurrenceFrequency Frequency { get; init; }
 
-    /// <summary>Every how many periods.</summary>
+    /// <summary>The number of periods between repetitions (<c>INTERVAL</c>).</summary>
     public int Interval { get; init; } = 1;
 
     /// <summary>How many instances; <see langword="null"/> when not limited by number.</summary>
@@ -35,16 +35,16 @@ internal sealed record RecurrenceRule
 
     public IReadOnlyList<int> Months { get; init; } = [];
 
-    /// <summary>Which of the instances of a period count, from 1, or from -1 backwards.</summary>
+    /// <summary>The selected positions among a period's instances (<c>BYSETPOS</c>), from 1, or from -1 backwards.</summary>
     public IReadOnlyList<int> Positions { get; init; } = [];
 
-    /// <summary>What becomes of a day that its month does not have (RFC 7529 section 4.1).</summary>
+    /// <summary>How a day that does not exist in a month is handled (RFC 7529 section 4.1).</summary>
     public RecurrenceSkip Skip { get; init; }
 
-    /// <summary>Whether it counts by another calendar than ours, or skips days in a way of its own: nobody here knows when its instances are.</summary>
+    /// <summary>Whether the rule has a non-Gregorian <c>RSCALE</c> or an unknown <c>SKIP</c>, so that its instances cannot be computed.</summary>
     public bool IsForeign { get; init; }
 
-    /// <summary>Whether some part chooses days.</summary>
+    /// <summary>Whether the rule has a <c>BY</c> part that selects days.</summary>
     public bool ChoosesDays => Days.Count + MonthDays.Count + YearDays.Count + Weeks.Count > 0;
 
     /// <summary>Whether every period has exactly one instance.</summary>
@@ -71,16 +71,16 @@ internal enum RecurrenceFrequency
 /// <param name="Ordinal">Which one of the month or year, from 1, or from -1 backwards; 0 for every one.</param>
 internal readonly record struct RecurrenceDay(DayOfWeek Day, int Ordinal);
 
-/// <summary>What becomes of the instance of a rule on a day that there is not, such as 30 February.</summary>
+/// <summary>How a rule handles an instance on a nonexistent date, such as 30 February.</summary>
 internal enum RecurrenceSkip
 {
-    /// <summary>There is none.</summary>
+    /// <summary>The instance is omitted.</summary>
     Omit,
 
-    /// <summary>It is on the last day of that month.</summary>
+    /// <summary>The instance moves to the last day of that month.</summary>
     Backward,
 
-    /// <summary>It is on the first day of the next month.</summary>
+    /// <summary>The instance moves to the first day of the next month.</summary>
     Forward,
 }
 
@@ -152,11 +152,11 @@ internal static class RecurrenceRuleReader
         "BYSETPOS" => Numbers(value, -366, 366) is { } numbers ? rule with { Positions = numbers } : null,
         "BYDAY" => Days(value) is { } days ? rule with { Days = days } : null,
 
-        // Extensions, and names of our future, are kept in the body and have no effect here.
+        // Extensions and future rule parts stay in the body, and are ignored here.
         _ => rule,
     };
 
-    // The leap months of other calendars, as in 5L (RFC 7529 section 4.2), are no reason to refuse a rule that is not followed here anyway.
+    // Accepts the leap months of other calendars, such as 5L (RFC 7529 section 4.2), because such rules are stored but not expanded.
     private static List<int>? Numbers(ReadOnlySpan<char> value, int minimum, int maximum, bool mayBeLeap = false)
     {
         var numbers = new SortedSet<int>();

@@ -4,12 +4,12 @@ using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>Replaces, adds and removes single lines of a body. Every other byte stays, and new lines end as their neighbours do.</summary>
+/// <summary>Replaces, adds and removes single lines of a body. All other bytes are preserved, and new lines use their neighbours' line ending.</summary>
 /// <remarks>
 /// An edit of a series repeats its text in every exception. So the edit counts what it writes, and every method throws <see cref="ItemTooLargeException"/>
 /// as soon as that passes a limit. Not thread-safe.
 /// </remarks>
-/// <param name="body">What all lines that are named here were read from.</param>
+/// <param name="body">The original body. Every line and component that is passed to a method must have been parsed from it.</param>
 /// <param name="maximumBytes">How many bytes the edit may write; by default <see cref="MaximumBytes"/>, or the length of a longer body.</param>
 internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = null)
 {
@@ -25,7 +25,7 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
     private readonly Dictionary<(int Component, string Name), int> _places = [];
     private long _written;
 
-    /// <summary>Gives a line another value, which is escaped already, and perhaps another header.</summary>
+    /// <summary>Replaces a line's value with an already escaped one, and optionally its header.</summary>
     public void Replace(ContentLine line, string value, LineHeader? header = null) =>
         Replace(line, Fold($"{(header ?? LineHeader.Of(line)).Without("ENCODING", "CHARSET")}:{value}", line));
 
@@ -37,7 +37,7 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
     /// <summary>Removes a component, whatever else is changed in it.</summary>
     public void Remove(Component component) => _replaced[StartOf(component.Begin)] = (EndOf(component.End!), []);
 
-    /// <summary>Adds a property behind the last one of its name, or else behind all: those of a component come before the components in it.</summary>
+    /// <summary>Adds a property after the last one of the same name, or else after the other properties and before the subcomponents.</summary>
     public void Add(Component component, string line) => Insert(PlaceOf(component, line[..line.AsSpan().IndexOfAny(';', ':')]), Fold(line, component.Begin));
 
     /// <summary>Adds whole components before a line.</summary>
@@ -50,7 +50,7 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
     /// <summary>Adds lines as they were written.</summary>
     public void AddBefore(ContentLine next, byte[] source) => Insert(StartOf(next), source);
 
-    /// <summary>Makes the first property of a name say a text: adds it if there is none, and removes it for an empty text.</summary>
+    /// <summary>Sets the text of the first property with a name. Adds the property if it is missing, and removes it if the text is empty.</summary>
     public void Set(Component component, string name, string text)
     {
         var line = component.Find(name);
@@ -64,10 +64,10 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
             Replace(line, Encode($"{LineHeader.Of(line).Without("ALTREP", "ENCODING", "CHARSET")}", text, line));
     }
 
-    /// <summary>The body with all that was changed.</summary>
+    /// <summary>Returns the edited body.</summary>
     public byte[] ToArray() => Write(0, body.Length);
 
-    /// <summary>One of its components with all that was changed in it.</summary>
+    /// <summary>Returns one component of the body, with its edits applied.</summary>
     public byte[] ToArray(Component component) => Write(StartOf(component.Begin), EndOf(component.End!));
 
     private byte[] Write(int position, int end)
@@ -75,7 +75,7 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
         var output = new ArrayBufferWriter<byte>(end - position + (int)_written + 1);
         var changes = _added.Select(added => (added.Start, End: added.Start, added.Bytes)).Concat(_replaced.Select(pair => (Start: pair.Key, pair.Value.End, pair.Value.Bytes)));
 
-        // The order is stable: what is added at one place stays in its order, and before the line that is replaced there.
+        // The sort is stable: insertions at one position keep their order, and precede a replacement at that position.
         foreach (var change in changes.OrderBy(change => change.Start))
         {
             // The change is inside a removed component.

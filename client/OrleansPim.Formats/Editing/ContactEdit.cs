@@ -6,7 +6,8 @@ namespace OrleansPim.Formats.Editing;
 
 /// <summary>Changes the lines of the fields of a contact that were edited, and the lines that depend on them.</summary>
 /// <remarks>
-/// What was edited is the difference between what was shown and what is wanted. The card may be newer than what was shown: all that a phone changed in other fields stays.
+/// The edit is the difference between the fields that the user was shown and those that the user submitted (wanted). The card may have changed since it was
+/// shown; a phone's changes to other fields are preserved.
 /// </remarks>
 internal sealed class ContactEdit
 {
@@ -31,7 +32,7 @@ internal sealed class ContactEdit
 
     /// <param name="body">The card as it is now.</param>
     /// <param name="shown">The fields before they were edited.</param>
-    /// <param name="wanted">The fields afterwards. Numbers and addresses have the places that they had; an empty one is removed, and new ones come last.</param>
+    /// <param name="wanted">The edited fields. Numbers and addresses keep their list positions; an empty one is removed, and new ones come last.</param>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static byte[] Apply(ReadOnlyMemory<byte> body, ContactFields shown, ContactFields wanted)
     {
@@ -88,7 +89,7 @@ internal sealed class ContactEdit
             _edit.Set(_card, "FN", name);
     }
 
-    /// <summary>Sets the parts of the name. Keys for sorting follow if they were made of the old name.</summary>
+    /// <summary>Sets the parts of the name, and updates the sort keys that were derived from the old name.</summary>
     private void SetNameParts(ContactFields now, ContactFields next)
     {
         var line = _card.Find("N");
@@ -104,7 +105,7 @@ internal sealed class ContactEdit
         }
     }
 
-    /// <summary>The whole name keeps its titles and its order where the old parts are found in it.</summary>
+    /// <summary>Updates a formatted name. If it contains the old given and family names, its titles and word order are preserved.</summary>
     private static string Rename(string whole, ContactFields now, ContactFields next)
     {
         var (given, family) = (whole.IndexOf(now.Given, StringComparison.Ordinal), whole.LastIndexOf(now.Family, StringComparison.Ordinal));
@@ -116,7 +117,7 @@ internal sealed class ContactEdit
         return whole;
     }
 
-    /// <summary>Sets some parts of a value. Those that say the same, and all others, stay as they are written.</summary>
+    /// <summary>Sets some parts of a structured value. Unchanged parts keep their original text.</summary>
     private void SetParts(ContentLine? line, string name, int count, int first, string[] texts, LineHeader? header = null)
     {
         var parts = LineText.PartsOf(line);
@@ -250,7 +251,7 @@ internal sealed class ContactEdit
             _edit.Replace(line, value, header);
     }
 
-    /// <summary>The line of a value that was shown; each is taken once, since a card may have the same number twice.</summary>
+    /// <summary>Finds the line of a shown value and removes it from the candidates, because a card may have the same number twice.</summary>
     private static ContentLine? Take<T>(List<(ContentLine Line, T Value)> lines, Predicate<T> isShown)
     {
         var index = lines.FindIndex(one => isShown(one.Value));
@@ -261,7 +262,7 @@ internal sealed class ContactEdit
         return line;
     }
 
-    /// <summary>A kind that is chosen takes the place of the old one, and of a label, which phones would show instead.</summary>
+    /// <summary>Returns a line's header for a new kind. A changed kind also removes the custom label, which phones would show instead.</summary>
     private LineHeader HeaderOf(ContentLine line, ContactValueKind old, ContactValueKind next)
     {
         if (old == next)
@@ -285,7 +286,7 @@ internal sealed class ContactEdit
         RemoveBeside(line, "X-ABLABEL", "X-ABADR");
     }
 
-    /// <summary>Removes what a group says about a line, unless it is about others as well.</summary>
+    /// <summary>Removes the named annotations from a line's group, unless the group has another property that they also describe.</summary>
     private void RemoveBeside(ContentLine line, params string[] names)
     {
         var others = Beside(line);

@@ -13,7 +13,7 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
     /// <summary>Moves the alarms that depend on the dates.</summary>
     public AlarmMove Alarms { get; } = new(edit, series.Clocks);
 
-    /// <summary>A date as it stands in a value.</summary>
+    /// <summary>Formats a date as a property value.</summary>
     public static string TextOf(ICalendarDate date) =>
         date.Local.ToString(date.IsDate ? "yyyyMMdd" : date.IsUtc ? "yyyyMMdd'T'HHmmss'Z'" : "yyyyMMdd'T'HHmmss", CultureInfo.InvariantCulture);
 
@@ -21,11 +21,11 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
     public static ICalendarDate UntilOf(EventSeries series, ICalendarDate last) =>
         last.ZoneId is null ? last : new ICalendarDate(series.Clocks.ToUtc(last), IsDate: false, IsUtc: true, ZoneId: null);
 
-    /// <summary>The date that is wanted in the form of the one that is written, unless its zone was edited or it became a day or a time.</summary>
+    /// <summary>Converts the wanted date to the zone of the stored one, unless the edit changed the zone or switched between date and date-time.</summary>
     public ICalendarDate KeepForm(ICalendarDate? written, ICalendarDate? shown, ICalendarDate wanted) =>
         written is { } form && shown is { } old && old.HasFormOf(wanted) && form.IsDate == wanted.IsDate ? series.InFormOf(wanted, form) : wanted;
 
-    /// <summary>Makes the property of a name say a date, and adds it if there is none.</summary>
+    /// <summary>Sets a date property, and adds it if it is missing.</summary>
     public void Set(Component component, string name, ICalendarDate date)
     {
         var lines = component.Lines.FindAll(line => line.Name == name);
@@ -35,7 +35,7 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
             lines.ForEach(line => Replace(line, [date]));
     }
 
-    /// <summary>Sets when a component ends, or is due, in the place of its length if that is what it has.</summary>
+    /// <summary>Sets a component's DTEND, or a task's DUE, and removes any DURATION.</summary>
     public void SetEnd(Component component, ICalendarDate end)
     {
         component.Lines.FindAll(line => line.Name == "DURATION").ForEach(edit.Remove);
@@ -54,7 +54,7 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
 
     public void Add(Component component, string name, ICalendarDate date) => edit.Add(component, $"{WithForm(LineHeader.Of(name), date)}:{TextOf(date)}");
 
-    /// <summary>Gives a line other dates, all of one form.</summary>
+    /// <summary>Replaces the dates of a line. All must have the same value type and zone.</summary>
     public void Replace(ContentLine line, IReadOnlyList<ICalendarDate> dates)
     {
         var isOfForm = ICalendarDate.TryParse(TextList.First(line.Value, ',').Trim(), line.Parameter("TZID"), out var old) && old.HasFormOf(dates[0]);
@@ -66,7 +66,7 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
         if (date.ZoneId is not { } zone)
             return date.IsDate ? header.With("VALUE=DATE") : header;
 
-        // A zone that a phone has named without defining it is left so.
+        // A zone that the object already references without a VTIMEZONE gets no definition.
         var root = series.Calendar.Root;
         var isKnown = !_zones.Add(zone)
             || root.Components.Exists(inner => LineText.Of(inner.Find("TZID")) == zone || inner.Lines.Exists(line => line.Parameter("TZID") == zone));

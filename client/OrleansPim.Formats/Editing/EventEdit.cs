@@ -5,7 +5,10 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 namespace OrleansPim.Formats.Editing;
 
 /// <summary>Changes the edited fields of an event and the lines that depend on them: of one instance, or of all.</summary>
-/// <remarks>As in <see cref="ContactEdit"/>, the event may be newer than what was shown. Both have a start and an end, of one form.</remarks>
+/// <remarks>
+/// As in <see cref="ContactEdit"/>, the event may have changed since it was shown. The shown and the wanted fields each have a start and an end of the same
+/// value type and zone.
+/// </remarks>
 internal sealed class EventEdit
 {
     private readonly EventSeries _series;
@@ -33,13 +36,13 @@ internal sealed class EventEdit
     /// <summary>A new event.</summary>
     public static EditResult Create(string uid, DateTime now, EventFields wanted)
     {
-        // Every event has a start: this one is none that anybody wants, and goes at once.
+        // A valid event needs a start. The edit below replaces this placeholder.
         var nothing = new ICalendarDate(DateTime.UnixEpoch, IsDate: false, IsUtc: false, ZoneId: null);
         var body = NewObject("VEVENT", uid, now, $"DTSTART:{DateLines.TextOf(nothing)}\r\n");
         return EditAll(body, DatabaseClock.Utc, null, new EventFields { Start = nothing, End = nothing }, wanted);
     }
 
-    /// <summary>A calendar object with one component and what each of them has.</summary>
+    /// <summary>Creates a calendar object with one component, which has the mandatory UID and DTSTAMP and the given lines.</summary>
     public static byte[] NewObject(string component, string uid, DateTime now, string lines) => Encoding.UTF8.GetBytes(
         $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//OrleansPim//EN\r\nBEGIN:{component}\r\nUID:{uid}\r\n"
         + $"DTSTAMP:{DateLines.TextOf(new ICalendarDate(now, IsDate: false, IsUtc: true, ZoneId: null))}\r\n{lines}END:{component}\r\nEND:VCALENDAR\r\n");
@@ -59,10 +62,10 @@ internal sealed class EventEdit
         return changed.AsSpan().SequenceEqual(apart) ? body.ToArray() : changed;
     }
 
-    /// <summary>Changes an event, and of a series all instances: they move as far as the one that was shown.</summary>
+    /// <summary>Changes a single event, or all instances of a series. All instances move by the same amount as the one that was shown.</summary>
     /// <param name="body">The event as it is now.</param>
     /// <param name="floating">The reader's clock.</param>
-    /// <param name="instance">Which one was shown; <see langword="null"/> for the first or only one.</param>
+    /// <param name="instance">The instance that was shown; <see langword="null"/> for the first or only one.</param>
     /// <param name="shown">The fields before they were edited.</param>
     /// <param name="wanted">The fields afterwards.</param>
     /// <returns><see langword="null"/> if the edit is refused; <see cref="EditAll"/> tells why.</returns>
@@ -106,8 +109,10 @@ internal sealed class EventEdit
         return edit.ToArray();
     }
 
-    /// <param name="component">Which to change.</param>
-    /// <param name="common">What all instances said: a component keeps what it says otherwise. <see langword="null"/> to change it in any case.</param>
+    /// <param name="component">The component to change.</param>
+    /// <param name="common">
+    /// The series' old fields: an override keeps each field that differs from them. <see langword="null"/> to change the component regardless.
+    /// </param>
     private void SetTexts(Component component, EventFields? common)
     {
         var now = EventFields.Of(component);
@@ -130,7 +135,7 @@ internal sealed class EventEdit
             !Equals(field(_wanted), field(_shown)) && !Equals(field(_wanted), field(now)) && (common is null || Equals(field(common), field(now)));
     }
 
-    /// <summary>Some programs write a field a second time in a form of their own, and would go on showing that.</summary>
+    /// <summary>Sets a field and removes its vendor-specific copy, which some programs would otherwise keep showing.</summary>
     private void SetWithCopy(Component component, string name, string text, string copy)
     {
         _edit.Set(component, name, text);
@@ -152,7 +157,7 @@ internal sealed class EventEdit
         _dates.Set(component, "DTSTART", start);
         _dates.Alarms.Follow(component, now.Start, start);
 
-        // What has no end of its own keeps its length by itself.
+        // A component without DTEND keeps its duration implicitly, so it needs an end only if the duration or the value type changes.
         if (component.Find("DTEND") is not null || now.Start!.Value.IsDate != start.IsDate || LengthOf(now.Start.Value, now.End!.Value) != LengthOf(start, end))
             _dates.SetEnd(component, end);
     }
@@ -167,12 +172,12 @@ internal sealed class EventEdit
             return;
         }
 
-        // A series goes by the clock of its zone, also where a single event was written in UTC.
+        // A series must recur in local time, so it gets the wanted zone even if the single event was stored in UTC.
         SetTimes(_series.Main, _wanted.Start!.Value, _wanted.End!.Value);
         _rule.Write(_series, _edit, _wanted.Start.Value, null);
     }
 
-    /// <summary>What is left of a series is the instance that was shown, in the component that held for it.</summary>
+    /// <summary>Turns a series into a single event: the instance that was shown, in its override or else in the main component.</summary>
     private byte[] EndRepetition(DateTime? instance)
     {
         var left = (instance is { } name ? _series.Find(name)?.Component : null) ?? _series.Main;
@@ -226,7 +231,7 @@ internal sealed class EventEdit
         var isLengthEdited = _wanted.Start.Value.IsDate != anchor.IsDate || length != LengthOf(_shown.Start!.Value, _shown.End!.Value);
         foreach (var component in _series.Calendar.Instances)
         {
-            // An instance that was moved by itself stays where it was put.
+            // An instance that was rescheduled individually keeps its time.
             var (name, now) = (_series.NameOf(component), _series.FieldsOf(component));
             var start = now.Start!.Value;
             var isInPlace = name is null || (start.IsDate == anchor.IsDate && _series.NameOf(start) == name);

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>All that stands before the value of a line, as it is written: the name with its group, and the parameters.</summary>
+/// <summary>The part of a content line before its value, in its original spelling: group, name and parameters.</summary>
 internal sealed class LineHeader
 {
     private readonly List<string> _parts;
@@ -22,7 +22,7 @@ internal sealed class LineHeader
             var unit = source[position];
             if (unit is (byte)'\r' or (byte)'\n')
             {
-                // A fold: the space behind it is none of the line's.
+                // Skips a line fold, including the whitespace after the line break.
                 position += unit == '\n' ? 1 : 0;
             }
             else if (isQuoted || unit is not ((byte)';' or (byte)':'))
@@ -42,13 +42,13 @@ internal sealed class LineHeader
         }
     }
 
-    /// <summary>With one more parameter, such as <c>VALUE=DATE</c>.</summary>
+    /// <summary>Returns a copy with one more parameter, such as <c>VALUE=DATE</c>.</summary>
     public LineHeader With(string parameter) => new([.. _parts, parameter]);
 
-    /// <summary>Without the parameters of some names.</summary>
+    /// <summary>Returns a copy without the named parameters.</summary>
     public LineHeader Without(params string[] names) => new(_parts.Where((part, index) => index == 0 || !names.Contains(part.Split('=', 2)[0], StringComparer.OrdinalIgnoreCase)));
 
-    /// <summary>Without some types, wherever they are listed; the others stay.</summary>
+    /// <summary>Returns a copy without the given types, whether they are bare parameters or values of TYPE.</summary>
     public LineHeader WithoutTypes(params string[] types)
     {
         const string Type = "TYPE=";

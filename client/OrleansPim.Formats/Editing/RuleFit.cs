@@ -10,7 +10,7 @@ namespace OrleansPim.Formats.Editing;
 /// <param name="floating">The reader's clock.</param>
 internal sealed class RuleFit(EventSeries old, RuleEdit rule, SeriesMove? move, ILocalClock floating)
 {
-    /// <summary>An exception follows its instance by less than this.</summary>
+    /// <summary>The upper bound on how far an exception moves to follow its instance.</summary>
     private static readonly TimeSpan Reach = TimeSpan.FromDays(31);
 
     /// <param name="body">The series with its new rule and times.</param>
@@ -29,7 +29,7 @@ internal sealed class RuleFit(EventSeries old, RuleEdit rule, SeriesMove? move, 
         if (!rule.IsPatternEdited || series is not { Anchor: { } anchor, Rule: { ChoosesDays: true } edited })
             return body;
 
-        // A start that was outside the rule is an instance of its own, which other weekdays do not concern.
+        // A start that was already outside the old rule is a separate instance, so a change of weekdays does not move it.
         if (rule.AreWeekdaysEdited && old is { Rule: { } former, Anchor.Local: var start } && FindFirst(former, start) != start)
             return body;
         var from = rule.IsMonthlyDayEdited ? anchor.Local.AddDays(1 - anchor.Local.Day)
@@ -58,7 +58,7 @@ internal sealed class RuleFit(EventSeries old, RuleEdit rule, SeriesMove? move, 
         if (InstancesAround(old, oldNames) is not { } before || InstancesAround(series, names) is not { } after)
             return new(EditRefusal.UnsupportedRule);
 
-        // An exception that named no instance before the edit is not the edit's concern.
+        // An exception that matched no instance before the edit is left unchanged.
         var unrelated = oldNames.Except(before).Except(old.ExtraNames).Select(name => move?.Move(old.Anchor!.Value with { Local = name }).Local ?? name);
         var targets = names.Except(after).Except(series.ExtraNames).Except(unrelated).ToDictionary(name => name, name => FindSuccessor(series, name, after));
         var claimed = names.ToHashSet();
@@ -73,7 +73,9 @@ internal sealed class RuleFit(EventSeries old, RuleEdit rule, SeriesMove? move, 
     private static List<DateTime> ExceptionsOf(EventSeries series) =>
         [.. series.NamesIn("EXDATE").Concat(series.Overrides.Select(series.NameOf).OfType<DateTime>()).Distinct()];
 
-    /// <returns>The instances of the rule near some names, with deleted and changed ones; <see langword="null"/> if they are not known.</returns>
+    /// <returns>
+    /// The rule's instances near some recurrence ids (names), including deleted and overridden ones; <see langword="null"/> if they cannot be computed.
+    /// </returns>
     private static SortedSet<DateTime>? InstancesAround(EventSeries series, List<DateTime> names)
     {
         if (series.Anchor is not { } anchor || series.Rule is { IsForeign: true })
@@ -140,7 +142,7 @@ internal sealed class RuleFit(EventSeries old, RuleEdit rule, SeriesMove? move, 
                 continue;
             dates.Replace(component.Find("RECURRENCE-ID")!, [anchor with { Local = target }]);
 
-            // An instance that was moved by itself stays where it was put.
+            // An instance that was rescheduled individually keeps its time.
             if (series.InstanceOf(component).Anchor is { } start && start.IsDate == anchor.IsDate && series.NameOf(start) == name)
                 dates.Advance(component, new ComponentTiming(component, series.Clocks).At(series.InFormOf(anchor with { Local = target }, start).Local));
         }

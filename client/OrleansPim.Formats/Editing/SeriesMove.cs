@@ -4,11 +4,11 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>Moves all instances of a series as one of them was moved. Its exceptions move along, or what was deleted would come back.</summary>
-/// <param name="series">What is moved.</param>
-/// <param name="instance">The name of that instance, if the series has it.</param>
-/// <param name="from">When that instance was, on the clock of the series.</param>
-/// <param name="to">When it is to be, and by which clock all of them go from now on.</param>
+/// <summary>Applies the move of one instance to a whole series. The exceptions move too, because deleted instances would otherwise reappear.</summary>
+/// <param name="series">The series.</param>
+/// <param name="instance">The recurrence id (name) of the moved instance, if the series has it.</param>
+/// <param name="from">The instance's old start, in the series' time zone.</param>
+/// <param name="to">The instance's new start, whose time zone then applies to the whole series.</param>
 internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTime from, ICalendarDate to)
 {
     private const int MonthsOfYear = 12;
@@ -58,7 +58,7 @@ internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTim
         }
     }
 
-    /// <summary>A day of the rule. The instance itself may be on another one: an extra date, or moved by itself.</summary>
+    /// <summary>A day that the rule generates. The moved instance may be on another day, if it is an RDATE or was rescheduled individually.</summary>
     private DateTime RuleDay => (instance is { } name && !series.ExtraNames.Contains(name) ? name : _anchor.Local).Date;
 
     /// <summary>The same move to the new week and time, but not to the new weekday: for an edit that chooses the weekdays itself.</summary>
@@ -69,7 +69,7 @@ internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTim
         return new(series, instance, from, to with { Local = to.Local.AddDays(-withinWeek) }) { TypedDay = typed };
     }
 
-    /// <summary>Where an instance is afterwards.</summary>
+    /// <summary>Returns the date of an instance after the move.</summary>
     public ICalendarDate Move(ICalendarDate date)
     {
         var local = series.NameOf(date);
@@ -84,7 +84,7 @@ internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTim
         return to with { Local = to.IsDate ? day : day + local.TimeOfDay + (to.Local.TimeOfDay - from.TimeOfDay) };
     }
 
-    /// <summary>Moves the dates that are left out or added, and what names the instances that others stand in for.</summary>
+    /// <summary>Moves the values of EXDATE, RDATE and RECURRENCE-ID.</summary>
     public void MoveExceptions(DateLines dates)
     {
         var lines = series.Main.Lines.Where(line => line.Name is "EXDATE" or "RDATE").Concat(series.Overrides.SelectMany(one => one.Lines.Where(line => line.Name == "RECURRENCE-ID")));
@@ -102,7 +102,7 @@ internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTim
         }
     }
 
-    /// <summary>The rule with the days on which the instances are afterwards.</summary>
+    /// <summary>Rewrites a rule to select the days of the moved instances.</summary>
     public string MoveDays(string rule)
     {
         if (_rule is null || Days == 0)
@@ -111,7 +111,7 @@ internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTim
         if (_rule.Days.Count > 0)
             rule = RuleText.With(rule, "BYDAY", string.Join(',', _rule.Days.Select(day => Move(day.Day))));
 
-        // Days that were in one week stay in one, which matters where weeks are left out.
+        // Shifts the week's start too, so that days of the same week stay together. That matters if INTERVAL skips weeks.
         if (_rule.Interval > 1 && _rule.Days.Any(day => day.Day != _anchor.Local.DayOfWeek))
             rule = RuleText.With(rule, "WKST", Move(_rule.WeekStart));
         if (_rule.MonthDays.Count > 0)
@@ -119,7 +119,7 @@ internal sealed class SeriesMove(EventSeries series, DateTime? instance, DateTim
         return _rule.Months.Count > 0 ? RuleText.With(rule, "BYMONTH", start.Month.ToString(CultureInfo.InvariantCulture)) : rule;
     }
 
-    /// <summary>The last day of the series afterwards, so that its last instance stays in it.</summary>
+    /// <summary>Returns the series' end date after the move, so that it still includes the last instance.</summary>
     public DateOnly Move(DateOnly last)
     {
         if (last.Year == DateOnly.MaxValue.Year)

@@ -5,10 +5,10 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 namespace OrleansPim.Formats.Editing;
 
 /// <summary>Changes the edited fields of a task and the lines that depend on them.</summary>
-/// <remarks>As in <see cref="ContactEdit"/>, the task may be newer than what was shown.</remarks>
+/// <remarks>As in <see cref="ContactEdit"/>, the task may have changed since it was shown.</remarks>
 internal static class TaskEdit
 {
-    /// <summary>How far ahead the next instance of a task is looked for: one on 29 February may wait for eight years.</summary>
+    /// <summary>How many years ahead a task's next instance is searched. One on 29 February can be eight years away.</summary>
     private const int MaximumYears = 9;
 
     /// <summary>A new task that is open, and a subtask if it has the UID of a parent.</summary>
@@ -18,7 +18,7 @@ internal static class TaskEdit
         return Apply(EventEdit.NewObject("VTODO", uid, now, $"STATUS:NEEDS-ACTION\r\n{relation}"), DatabaseClock.Utc, new EventFields(), wanted);
     }
 
-    /// <summary>Changes its title, note, priority, reminders, due time and repetition.</summary>
+    /// <summary>Changes a task's title, note, priority, reminders, due time and repetition.</summary>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static EditResult Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted)
     {
@@ -34,7 +34,7 @@ internal static class TaskEdit
 
         void SetFields(EventSeries series, BodyEdit edit)
         {
-            // A new series goes by the reader's clock, even if the due time was written in UTC.
+            // A new series recurs in the user's time zone, even if the due time was stored in UTC.
             var startsSeries = shown.Repetition == Repetition.Never && wanted.Repetition != Repetition.Never;
             var due = wanted.End != shown.End || startsSeries ? wanted.End : null;
             SetTexts(series.Main, edit, shown, wanted);
@@ -66,7 +66,7 @@ internal static class TaskEdit
         }
     }
 
-    /// <summary>Ticks a task, or opens it again. One that is repeated stays open and is due the next time, as phones do it.</summary>
+    /// <summary>Completes or reopens a task. As on phones, a recurring task stays open and advances to its next instance.</summary>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static byte[] Tick(ReadOnlyMemory<byte> body, ILocalClock floating, bool isDone, DateTime now)
     {
@@ -91,7 +91,7 @@ internal static class TaskEdit
             edit.Set(task, "PRIORITY", wanted.Priority == Priority.None ? string.Empty : ((int)wanted.Priority).ToString(CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Removes the due time with all that needs it. A start that only repeats it goes too, and a rule goes with the last date.</summary>
+    /// <summary>Removes the due time, the alarms that depend on it, and a start that equals it. If no date remains, the rule is removed too.</summary>
     private static void RemoveDue(EventSeries series, BodyEdit edit)
     {
         var (task, now) = (series.Main, series.InstanceOf(series.Main));
@@ -109,7 +109,7 @@ internal static class TaskEdit
         dates.SetEnd(series.Main, due);
         dates.Alarms.Follow(series.Main, now.End, due);
 
-        // Phones refuse a task that begins after it is due, or on a day where it is due at a time.
+        // Phones reject a task that starts after it is due, or that mixes a date and a date-time in DTSTART and DUE.
         if (now.Start is not { } start)
             return;
         if (start == now.End || series.InFormOf(start, due).Local > due.Local)

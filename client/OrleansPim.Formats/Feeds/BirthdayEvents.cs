@@ -4,7 +4,7 @@ using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Formats.Feeds;
 
-/// <summary>The yearly events of one contact: birthday, anniversary and other dates. They are days, and never pass through a clock.</summary>
+/// <summary>Generates the yearly events of one contact: birthday, anniversary and other dates. They are all-day events without a time zone.</summary>
 internal static class BirthdayEvents
 {
     private const string Born = "🎂", Married = "💍", Other = "📅";
@@ -14,9 +14,9 @@ internal static class BirthdayEvents
     private const int SomeYear = 1972;
 
     /// <param name="card">The contact's body.</param>
-    /// <param name="identity">What tells it from all other contacts of its owner.</param>
-    /// <param name="reminderDays">How many days before a reminder rings at nine; <see langword="null"/> for none.</param>
-    /// <returns>None for a card that cannot be understood.</returns>
+    /// <param name="identity">A key that is unique among the subscriber's contacts.</param>
+    /// <param name="reminderDays">How many days before the event a reminder fires, at 09:00; <see langword="null"/> for no reminder.</param>
+    /// <returns>The events; none if the card is malformed.</returns>
     public static IReadOnlyList<MadeEvent> Of(ReadOnlyMemory<byte> card, string identity, int? reminderDays)
     {
         try
@@ -39,7 +39,7 @@ internal static class BirthdayEvents
 
     private static Date DateOf(ContactDay date)
     {
-        // Programs that must write a year write one of these.
+        // Programs use these years as placeholders for an unknown year.
         var day = date.Day.Year is 1904 or <= Birthday.NoYear or >= 9999 ? date.Day with { Year = null } : date.Day;
         return new Date(date.Kind switch { ContactDayKind.Birthday => Born, ContactDayKind.Anniversary => Married, _ => Other }, Shorten(date.Label), day);
     }
@@ -70,7 +70,7 @@ internal static class BirthdayEvents
 
     private sealed record Date(string Sign, string Label, Birthday Day)
     {
-        // A birthday that is corrected stays the same event.
+        // The key of a birthday or anniversary omits the date, so a corrected date keeps the event's UID.
         public string Key => Sign == Other ? $"{Label} {Text(Day.Date)}" : Sign;
     }
 }

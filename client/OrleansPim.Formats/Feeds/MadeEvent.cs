@@ -4,18 +4,18 @@ using System.Text;
 
 namespace OrleansPim.Formats.Feeds;
 
-/// <summary>An event that is stored nowhere. Whoever makes it from the same source gets the same bytes.</summary>
+/// <summary>A generated feed event, which is not stored. Every gateway generates the same bytes from the same source.</summary>
 /// <param name="Uid">32 hexadecimal digits.</param>
 /// <param name="Body">A calendar object.</param>
 internal sealed record MadeEvent(string Uid, byte[] Body)
 {
-    /// <summary>The line that every event must have; a true one would make each reading a change.</summary>
+    /// <summary>The mandatory DTSTAMP line. It is constant, because the real time would make the event look changed at each read.</summary>
     public const string Stamp = "DTSTAMP:20000101T000000Z";
 
-    /// <summary>The UID of what a text identifies.</summary>
+    /// <summary>Derives a stable UID from an identifying text.</summary>
     public static string UidOf(string identity) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)).AsSpan(0, 16));
 
-    /// <summary>Begins a calendar of ours.</summary>
+    /// <summary>Returns a buffer with the opening lines of a generated calendar.</summary>
     public static ArrayBufferWriter<byte> Begin()
     {
         var output = new ArrayBufferWriter<byte>();

@@ -3,20 +3,20 @@ using OrleansPim.Formats.ForeignFiles;
 
 namespace OrleansPim.Formats.Feeds;
 
-/// <summary>An outside calendar as it was fetched, taken apart into events.</summary>
+/// <summary>A downloaded external calendar, split into events.</summary>
 /// <remarks>
-/// An event is known by its start and title, not by its UID: many sites make up new UIDs for each request, and gateways that have read the
-/// file at different times must agree without having seen each other's.
+/// An event is identified by its start and title, not by its UID. Many sites generate new UIDs for each request, and gateways that download the file at
+/// different times must produce the same ids without coordination.
 /// </remarks>
-/// <param name="Events">Each with its exceptions; tasks are left out.</param>
-/// <param name="Name">What it calls itself; <see langword="null"/> if it does not say.</param>
-/// <param name="Interval">After how long it wants to be read again; <see langword="null"/> if it does not say.</param>
+/// <param name="Events">The events, each with its exceptions. Tasks are omitted.</param>
+/// <param name="Name">The calendar's name; <see langword="null"/> if the file has none.</param>
+/// <param name="Interval">The suggested refresh interval; <see langword="null"/> if the file has none.</param>
 internal sealed record OutsideFile(IReadOnlyList<MadeEvent> Events, string? Name, TimeSpan? Interval)
 {
-    /// <summary>The most events of one.</summary>
+    /// <summary>The maximum number of events in a file.</summary>
     public const int MaximumEvents = 20_000;
 
-    /// <summary>The most bytes of all of them: each takes its time zones along.</summary>
+    /// <summary>The maximum total size of the split events, in bytes. Each contains a copy of its time zones.</summary>
     public const int MaximumWritten = 32 * 1024 * 1024;
 
     private const string Start = "BEGIN:VCALENDAR";
@@ -25,9 +25,9 @@ internal sealed record OutsideFile(IReadOnlyList<MadeEvent> Events, string? Name
     public bool IsCalendar { get; private init; }
 
     /// <param name="file">The file, in UTF-8.</param>
-    /// <param name="keepsReminders">Whether its reminders stay.</param>
-    /// <returns><see langword="null"/> if it is beyond the limits.</returns>
-    /// <exception cref="ContentFormatException">It is no calendar, or not a whole one, or most of its events are malformed.</exception>
+    /// <param name="keepsReminders">Whether to keep the events' alarms.</param>
+    /// <returns><see langword="null"/> if the file exceeds the limits.</returns>
+    /// <exception cref="ContentFormatException">The file is not a calendar or is truncated, or most of its events are malformed.</exception>
     public static OutsideFile? Read(ReadOnlyMemory<byte> file, bool keepsReminders)
     {
         var events = new Dictionary<string, MadeEvent>(StringComparer.Ordinal);
@@ -85,7 +85,7 @@ internal sealed record OutsideFile(IReadOnlyList<MadeEvent> Events, string? Name
         return new MadeEvent(uid, output.WrittenSpan.ToArray());
     }
 
-    // Sites that make the file with a template may write a comment of theirs behind it.
+    // Sites that generate the file from a template may append a comment after the calendar.
     private static ReadOnlyMemory<byte> WithoutFooter(ReadOnlyMemory<byte> file)
     {
         var last = "\nEND:VCALENDAR"u8;
@@ -93,7 +93,7 @@ internal sealed record OutsideFile(IReadOnlyList<MadeEvent> Events, string? Name
         return at >= 0 && file.Span[at..].IndexOf("BEGIN"u8) < 0 ? file[..(at + last.Length)] : file;
     }
 
-    /// <summary>The text of a property of the calendar itself, which stands before its events.</summary>
+    /// <summary>Returns the text of a calendar-level property that precedes the events.</summary>
     private static string? Find(ReadOnlyMemory<byte> file, string name, string otherName)
     {
         var reader = new ContentLineReader(file);

@@ -1,28 +1,28 @@
 namespace OrleansPim.Formats.Fields;
 
-/// <summary>What people see of a contact. A text that the card does not have is empty.</summary>
+/// <summary>The user-visible fields of a contact. A missing text field is empty.</summary>
 internal sealed record ContactFields
 {
     /// <summary>The most numbers, addresses or other lines of one kind that are read: a card may have thousands.</summary>
     public const int MaximumValues = 50;
 
-    /// <summary>What a card writes before the UID of another one.</summary>
+    /// <summary>The prefix of a reference to another card's UID.</summary>
     public const string UidPrefix = "urn:uuid:";
 
     /// <summary>The most categories that are read: a card may have millions.</summary>
     public const int MaximumCategories = 10_000;
 
-    // What is among the fields, and what is about the card and not about the person.
+    // The properties that are not listed under Others: those with a field of their own, and metadata of the card.
     private static readonly HashSet<string> Known =
     [
         "FN", "N", "ORG", "TITLE", "NICKNAME", "TEL", "EMAIL", "ADR", "URL", "PHOTO", "VERSION", "UID", "PRODID", "REV", "KIND", "X-ADDRESSBOOKSERVER-KIND", "X-ABLABEL",
         "X-ABADR", "X-ABSHOWAS", "X-ABUID", "X-IMAGEHASH", "X-IMAGETYPE", "CLIENTPIDMAP", "LOGO", "SOUND", "KEY", "MEMBER", "X-ADDRESSBOOKSERVER-MEMBER",
     ];
 
-    /// <summary>What the contact is called in a list.</summary>
+    /// <summary>The display name.</summary>
     public string Name { get; init; } = string.Empty;
 
-    /// <summary>The whole name where the card does not tell its parts.</summary>
+    /// <summary>The given name, or the full name if the card has no structured name.</summary>
     public string Given { get; init; } = string.Empty;
 
     public string Family { get; init; } = string.Empty;
@@ -41,7 +41,7 @@ internal sealed record ContactFields
 
     public IReadOnlyList<PostalAddress> Addresses { get; init; } = [];
 
-    /// <summary>As they are written: not all of them may be followed.</summary>
+    /// <summary>The URLs as stored. They are not validated, so some may be unsafe to link to.</summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 
     public Birthday? Birthday { get; init; }
@@ -55,10 +55,10 @@ internal sealed record ContactFields
     /// <summary>The UIDs of the contacts in the group as they are written, usually after <c>urn:uuid:</c>.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 
-    /// <summary>The groups that the contact names itself.</summary>
+    /// <summary>The values of CATEGORIES, by which a contact lists its own groups.</summary>
     public IReadOnlyList<string> Categories { get; init; } = [];
 
-    /// <summary>What else the card says.</summary>
+    /// <summary>The remaining properties.</summary>
     public IReadOnlyList<ContactDetail> Others { get; init; } = [];
 
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
@@ -104,18 +104,18 @@ internal sealed record ContactFields
     /// <summary>Whether a line names a member of a group.</summary>
     public static bool IsMember(ContentLine line) => line.Name is "MEMBER" or "X-ADDRESSBOOKSERVER-MEMBER";
 
-    /// <summary>A UID without <see cref="UidPrefix"/>: a group names a member with it, and the member's own UID may have it or not.</summary>
+    /// <summary>Strips <see cref="UidPrefix"/>. A group's reference to a member has the prefix, while the member's own UID may or may not.</summary>
     public static string BareUid(string uid) =>
         uid.Trim() is var text && text.StartsWith(UidPrefix, StringComparison.OrdinalIgnoreCase) ? text[UidPrefix.Length..] : text;
 
-    /// <summary>The lines of a name that say something, in the order of their fields.</summary>
+    /// <summary>Returns the non-empty lines with a name, in the same order as the corresponding fields.</summary>
     public static IEnumerable<ContentLine> Lines(Component card, string name) =>
         card.Lines.Where(line => line.Name == name && SaysSomething(line)).Take(MaximumValues);
 
-    /// <summary>Whether a line has a value: many programs write one for every field of their form.</summary>
+    /// <summary>Whether a line has a value. Many programs write a line even for an empty field.</summary>
     public static bool SaysSomething(ContentLine line) => line.Bytes.Span.ContainsAnyExcept("; "u8);
 
-    /// <summary>What to call the contact by its fields; empty if none of them will do.</summary>
+    /// <summary>Builds a display name from the name, company, phone number or e-mail address; empty if all are missing.</summary>
     public string ComposeName() =>
         new[] { $"{Given} {Family}".Trim(), Company }.Concat(Phones.Concat(Mails).Select(value => value.Text)).FirstOrDefault(text => text.Length > 0) ?? string.Empty;
 

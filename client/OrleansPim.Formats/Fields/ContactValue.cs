@@ -1,6 +1,6 @@
 namespace OrleansPim.Formats.Fields;
 
-/// <summary>What a number or an address is for.</summary>
+/// <summary>The type of a phone number or an address.</summary>
 internal enum ContactValueKind
 {
     Other,
@@ -15,19 +15,19 @@ internal sealed record ContactValue(ContactValueKind Kind, string Text)
 {
     private const string Scheme = "tel:";
 
-    /// <summary>What its owner has called it instead of a kind; empty if nothing.</summary>
+    /// <summary>The user's custom label, which replaces the kind; empty if there is none.</summary>
     public string Label { get; init; } = string.Empty;
 
     public static ContactValue Of(ContentLine line, GroupLabels labels) => new(KindOf(line), TextOf(line)) { Label = LabelOf(line, labels) };
 
-    /// <summary>The number or address as people read it.</summary>
+    /// <summary>Returns the number or address for display.</summary>
     public static string TextOf(ContentLine line) => IsLink(line) ? line.Value.Trim()[Scheme.Length..] : LineText.Of(line);
 
     /// <summary>A text as the value of an existing line, in the form which that line uses.</summary>
     public static string ValueFor(ContentLine line, string text) =>
         IsLink(line) ? $"{Scheme}{string.Join('-', text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries))}" : LineText.Escape(text);
 
-    /// <summary>Whether a number is written as version 4.0 prefers it.</summary>
+    /// <summary>Whether a number is a <c>tel:</c> URI, as vCard 4.0 recommends.</summary>
     public static bool IsLink(ContentLine line) => line.Value.AsSpan().TrimStart().StartsWith(Scheme, StringComparison.OrdinalIgnoreCase);
 
     public static ContactValueKind KindOf(ContentLine line)
@@ -40,12 +40,12 @@ internal sealed record ContactValue(ContactValueKind Kind, string Text)
             : ContactValueKind.Other;
     }
 
-    // Apple's programs write their own words as _$!<Other>!$_.
+    // Apple's programs write their built-in labels as _$!<Other>!$_. Those are not custom labels.
     private static string LabelOf(ContentLine line, GroupLabels labels) =>
         line.Group.Length > 0 && labels.Of(line) is var label && !label.StartsWith("_$!<", StringComparison.Ordinal) ? label : string.Empty;
 }
 
-/// <summary>Where a contact lives or works.</summary>
+/// <summary>A contact's postal address.</summary>
 internal sealed record PostalAddress(ContactValueKind Kind, string Street, string Town, string Region, string Postcode, string Country)
 {
     /// <summary>Where <see cref="Parts"/> begin in the value: a post box and a flat come first.</summary>
@@ -54,7 +54,7 @@ internal sealed record PostalAddress(ContactValueKind Kind, string Street, strin
     /// <summary>The post box and the flat, which no form has a field for.</summary>
     public string Addition { get; init; } = string.Empty;
 
-    /// <summary>In the order of the value.</summary>
+    /// <summary>The editable parts, in their order in the ADR value.</summary>
     public string[] Parts => [Street, Town, Region, Postcode, Country];
 
     public bool IsEmpty => Array.TrueForAll(Parts, part => part.Length == 0);

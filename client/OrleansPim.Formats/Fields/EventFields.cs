@@ -2,7 +2,7 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Fields;
 
-/// <summary>How often an event comes again.</summary>
+/// <summary>The recurrence frequency of an event or a task.</summary>
 internal enum Repetition
 {
     Never,
@@ -11,7 +11,7 @@ internal enum Repetition
     Monthly,
     Yearly,
 
-    /// <summary>By a rule that takes more words.</summary>
+    /// <summary>A more complex recurrence, which the fields cannot express.</summary>
     Other,
 }
 
@@ -24,7 +24,7 @@ internal enum Priority
     Low = 9,
 }
 
-/// <summary>What people see of an event or a task. A text that it does not have is empty.</summary>
+/// <summary>The user-visible fields of an event or a task. A missing text field is empty.</summary>
 internal sealed record EventFields
 {
     /// <summary>The largest interval or count of a rule that can be edited.</summary>
@@ -53,7 +53,7 @@ internal sealed record EventFields
 
     public ICalendarDate? Start { get; init; }
 
-    /// <summary>Of whole days the day after the last; of a task when it is due.</summary>
+    /// <summary>An event's end or a task's due time. For an all-day event, it is the day after the last.</summary>
     public ICalendarDate? End { get; init; }
 
     /// <summary>Its <c>RRULE</c> as written.</summary>
@@ -61,7 +61,7 @@ internal sealed record EventFields
 
     public Repetition Repetition { get; init; }
 
-    /// <summary>Every how many days, weeks, months or years it repeats.</summary>
+    /// <summary>The number of days, weeks, months or years between repetitions.</summary>
     public int Interval { get; init; } = 1;
 
     /// <summary>The days of a weekly repetition; empty stands for the day of the start.</summary>
@@ -78,7 +78,7 @@ internal sealed record EventFields
 
     public IReadOnlyList<Reminder> Reminders { get; init; } = [];
 
-    /// <summary>Their e-mail addresses.</summary>
+    /// <summary>The guests' e-mail addresses.</summary>
     public IReadOnlyList<string> Guests { get; init; } = [];
 
     /// <summary>The guests with their names and answers. They are only shown; an edit changes <see cref="Guests"/>.</summary>
@@ -86,8 +86,8 @@ internal sealed record EventFields
 
     public Participant? Organizer { get; init; }
 
-    /// <summary>Reads an event or a task; of a series what holds for all of it.</summary>
-    /// <exception cref="ContentFormatException">The body is none.</exception>
+    /// <summary>Reads an event or a task. For a series, it reads the main component.</summary>
+    /// <exception cref="ContentFormatException">The body is not a valid calendar object.</exception>
     public static EventFields Read(ReadOnlyMemory<byte> body)
     {
         var series = new EventSeries(body, DatabaseClock.Utc);

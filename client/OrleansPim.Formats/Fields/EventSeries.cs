@@ -2,8 +2,8 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Fields;
 
-/// <summary>An event or a task with its instances, as people choose among them: this one, or all.</summary>
-/// <remarks>An instance is named by when its rule has it begin, on the clock of the series. Not thread-safe.</remarks>
+/// <summary>An event or a task with its instances, so that a user can view or edit one instance or all of them.</summary>
+/// <remarks>An instance's name is its recurrence id: its original start, in the local time of the series. Not thread-safe.</remarks>
 internal sealed class EventSeries
 {
     private readonly CalendarTimeline _timeline;
@@ -13,8 +13,8 @@ internal sealed class EventSeries
     private HashSet<DateTime>? _extraNames;
 
     /// <param name="body">The calendar object.</param>
-    /// <param name="floating">The reader's clock, for days and for times without a zone.</param>
-    /// <exception cref="ContentFormatException">The body is no calendar object.</exception>
+    /// <param name="floating">The user's time zone, for all-day dates and floating times.</param>
+    /// <exception cref="ContentFormatException">The body is not a valid calendar object.</exception>
     public EventSeries(ReadOnlyMemory<byte> body, ILocalClock floating)
         : this(CalendarObject.Read(body), floating)
     {
@@ -38,13 +38,13 @@ internal sealed class EventSeries
 
     public ClockSet Clocks { get; }
 
-    /// <summary>The component that holds for all instances; the first one where somebody was invited to single instances only.</summary>
+    /// <summary>The master component, or the first override if there is no master, as after an invitation to single instances.</summary>
     public Component Main { get; }
 
-    /// <summary>What its instances are counted from; <see langword="null"/> for a task without dates.</summary>
+    /// <summary>The date from which the recurrence starts; <see langword="null"/> for a task without dates.</summary>
     public ICalendarDate? Anchor { get; }
 
-    /// <summary>The components that stand in for single instances.</summary>
+    /// <summary>The components that override single instances.</summary>
     public IEnumerable<Component> Overrides => Calendar.Instances.Where(component => !ReferenceEquals(component, Main));
 
     /// <summary>Whether there may be more than one instance.</summary>
@@ -62,20 +62,20 @@ internal sealed class EventSeries
     /// <summary>Whether the class of any component hides the series from read-only shares.</summary>
     public bool IsPrivate => _isPrivate ??= Calendar.Instances.Any(component => component.Lines.Exists(EventFields.IsHiding));
 
-    /// <summary>Whether instances may be missing from what was found: the rule is of another calendar, or too much work.</summary>
+    /// <summary>Whether results may lack instances, because a rule uses an unsupported calendar or the step budget ran out.</summary>
     public bool IsIncomplete => _timeline.IsIncomplete;
 
-    /// <summary>The instances that may touch a span of time in UTC, and some around it.</summary>
+    /// <summary>Returns the instances that may overlap a UTC range, and possibly some outside it.</summary>
     public IEnumerable<Occurrence> Between(DateTime from, DateTime to) => _timeline.Between(from, to);
 
     /// <summary>Whether an instance begins after the <c>UNTIL</c> of its rule.</summary>
     public bool IsAfter(ICalendarDate? until, ICalendarDate instance) => _timeline.IsAfter(until, instance);
 
-    /// <summary>The name of an instance; <see langword="null"/> if there are no others.</summary>
+    /// <summary>Returns the name of an instance; <see langword="null"/> if the object is not a series.</summary>
     public DateTime? NameOf(Occurrence instance) => !IsSeries ? null
         : instance.Original?.Anchor?.Local ?? (instance.IsRecurring ? instance.Anchor?.Local : NameOf(instance.Component) ?? instance.Anchor?.Local);
 
-    /// <summary>The name of the instance that a component stands in for; <see langword="null"/> if for none.</summary>
+    /// <summary>Returns the name of the instance that a component overrides; <see langword="null"/> if it is not an override.</summary>
     public DateTime? NameOf(Component component) => ComponentTiming.Date(component, "RECURRENCE-ID") is { } date ? NameOf(date) : null;
 
     /// <summary>The name of the instance that begins at a date, in whichever zone that is written.</summary>
@@ -84,7 +84,7 @@ internal sealed class EventSeries
         if (Anchor is not { } anchor || date.HasFormOf(anchor))
             return date.Local;
 
-        // The series may be at a time that the clocks skip on this day.
+        // On this day, the series' usual time may fall into a daylight saving gap.
         var local = InFormOf(date, anchor).Local;
         var usual = anchor with { Local = local.Date + anchor.Local.TimeOfDay };
         return usual.Local != local && Clocks.ToUtc(usual) == Clocks.ToUtc(date) ? usual.Local : local;
@@ -104,7 +104,7 @@ internal sealed class EventSeries
     }
 
     /// <summary>Finds an instance by its name.</summary>
-    /// <returns><see langword="null"/> if the series has none then.</returns>
+    /// <returns><see langword="null"/> if the series has no such instance.</returns>
     public Occurrence? Find(DateTime name)
     {
         if (Anchor is not { } anchor)
@@ -113,14 +113,14 @@ internal sealed class EventSeries
         return Between(moment, moment).FirstOrDefault(instance => NameOf(instance) == name);
     }
 
-    /// <summary>The same moment as another date's clock shows it.</summary>
+    /// <summary>Converts a date to the time zone and value type of another date.</summary>
     public ICalendarDate InFormOf(ICalendarDate date, ICalendarDate form)
     {
         date = Clocks.InFormOf(date, form);
         return date.HasFormOf(form) ? date : form with { Local = Clocks.WallTimeAt(Clocks.ToUtc(date), form) };
     }
 
-    /// <summary>A component at its own times.</summary>
+    /// <summary>Returns the instance at a component's own start.</summary>
     public Occurrence InstanceOf(Component component)
     {
         var timing = new ComponentTiming(component, Clocks);
@@ -160,7 +160,7 @@ internal sealed class EventSeries
 
     private DateOnly LastDayOf(ICalendarDate until)
     {
-        // "For ever" is written as the calendar's last day, which no clock can be asked about.
+        // Clients write "forever" as a date in the year 9999, where a time zone conversion could overflow.
         if (until.IsDate || Anchor is not { IsDate: false } anchor || until.Local.Year is 1 or 9999)
             return DateOnly.FromDateTime(until.Local);
         return DateOnly.FromDateTime(InFormOf(until, anchor).Local - anchor.Local.TimeOfDay);

@@ -1,6 +1,6 @@
 namespace OrleansPim.Formats.Fields;
 
-/// <summary>What its owner calls a contact, an event or a task.</summary>
+/// <summary>Extracts the display title of a contact, an event or a task.</summary>
 internal static class ItemTitle
 {
     /// <summary>The most characters of a title in a list.</summary>
@@ -22,9 +22,9 @@ internal static class ItemTitle
         }
     }
 
-    /// <summary>A text on one line, with an ellipsis in the place of what is too much.</summary>
+    /// <summary>Truncates a text with an ellipsis, and replaces its line breaks with spaces.</summary>
     public static string Shorten(string text, int length = MaximumLength) => Cut(text, length).ReplaceLineEndings(" ");
 
-    /// <summary>The same with its lines.</summary>
+    /// <summary>Truncates a text with an ellipsis, and keeps its line breaks.</summary>
     public static string Cut(string text, int length) => text.Length <= length ? text : $"{text[..(char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)]}…";
 }

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Reads what a careless program wrote as far as it can be meant: a line without a property is the rest of the text before it, and the line breaks of word processors are line breaks.</summary>
+/// <summary>
+/// Repairs malformed lines in third-party exports. A line without a property name continues the previous value, and the vertical tabs and form feeds of word
+/// processors become line breaks.
+/// </summary>
 internal static class BrokenLines
 {
     private static readonly HashSet<string> Properties = new(
@@ -16,8 +19,8 @@ internal static class BrokenLines
 
     private const int MaximumShownLength = 60;
 
-    /// <summary>Writes a contact, an event or a whole calendar with its lines put together.</summary>
-    /// <returns>The text, and the first line of it that had to be understood otherwise than it is written; <see langword="null"/> if none had.</returns>
+    /// <summary>Rewrites a contact, an event or a whole calendar with its broken lines joined.</summary>
+    /// <returns>The repaired text, and the start of the first repaired line, which is <see langword="null"/> if no line needed repair.</returns>
     public static (byte[] Text, string? First) Join(ReadOnlySpan<byte> source)
     {
         var output = new ArrayBufferWriter<byte>(source.Length + 256);
@@ -52,7 +55,7 @@ internal static class BrokenLines
         return (output.WrittenSpan.ToArray(), first);
     }
 
-    /// <summary>Writes a line without the characters that no contact or event can hold.</summary>
+    /// <summary>Writes a line, and replaces or drops the control characters that vCard and iCalendar forbid.</summary>
     /// <returns>Whether there were any.</returns>
     private static bool WriteText(ArrayBufferWriter<byte> output, ReadOnlySpan<byte> line)
     {
@@ -79,7 +82,7 @@ internal static class BrokenLines
     private static string Shown(ReadOnlySpan<byte> line) =>
         string.Concat(Encoding.UTF8.GetString(line[..Math.Min(line.Length, MaximumShownLength)]).Select(character => char.IsControl(character) ? ' ' : character));
 
-    /// <summary>A fold, and the line breaks that were in the text.</summary>
+    /// <summary>Writes a line fold, followed by the original text's line breaks in escaped form.</summary>
     private static void Continue(ArrayBufferWriter<byte> output, int breaks)
     {
         const int MaximumBreaks = 3;

@@ -5,11 +5,11 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>One calendar of a file, taken apart: what belongs to one event may stand anywhere in it.</summary>
-/// <param name="remark">Is told of what was understood otherwise than it is written.</param>
+/// <summary>Splits one imported VCALENDAR into calendar objects. It collects all components first, because an event's parts can be anywhere.</summary>
+/// <param name="remark">Receives a note when input is repaired or omitted.</param>
 internal sealed class CalendarParts(Action<string>? remark)
 {
-    // A METHOD makes a message of a calendar, and the names and colours of other services are those of the calendar.
+    // Other properties are dropped: METHOD would make each object an iTIP message, and names and colours belong to the whole calendar.
     private static readonly string[] Kept = ["VERSION", "PRODID", "CALSCALE"];
     private static readonly string[] NoZones = [];
 
@@ -37,7 +37,7 @@ internal sealed class CalendarParts(Action<string>? remark)
 
         Name ??= FindName(line);
 
-        // By its beginning: a malformed name of the calendar is no reason to refuse its events.
+        // Filters by prefix before parsing, so that a malformed calendar name does not cause the events to be rejected.
         if (!Kept.Any(name => line.Length > name.Length && Ascii.EqualsIgnoreCase(line.Span[..name.Length], name)))
             return;
         if (new ContentLineReader(line).Read() is not { } property || !Kept.Contains(property.Name) || (_hasVersion && property.Name == Kept[0]))
@@ -66,7 +66,7 @@ internal sealed class CalendarParts(Action<string>? remark)
         var isMaster = component.Find("RECURRENCE-ID") is null;
         if (key.EndsWith(' ') || (isMaster && !TryTakePlace(key, component, source)))
         {
-            // None, or that of another event: careless programs give all events the same one.
+            // The UID is missing or belongs to another event: some programs give all events the same UID.
             var uid = ForeignUid.Of(source.Span);
             source = ForeignUid.Put(component, uid);
             key = $"{component.Name} {uid}";
@@ -77,8 +77,8 @@ internal sealed class CalendarParts(Action<string>? remark)
             parts.Add(new Part(source, ZonesOf(component), isMaster, EventDates.AreFloating(component)));
     }
 
-    /// <summary>Of two overrides of one instance keeps the newer one.</summary>
-    /// <returns><see langword="false"/> if there was none.</returns>
+    /// <summary>If the instance already has an override, keeps the newer of the two.</summary>
+    /// <returns><see langword="false"/> if this is the instance's first override.</returns>
     private bool TryReplace(string key, List<Part> parts, Component component, ReadOnlyMemory<byte> source)
     {
         var original = component.Find("RECURRENCE-ID")!;
@@ -93,8 +93,8 @@ internal sealed class CalendarParts(Action<string>? remark)
         return true;
     }
 
-    /// <summary>Leaves out every series of which a part is missing because the file ends in the middle: an import of the whole file would keep what is there.</summary>
-    /// <param name="uid">The line that names the series whose exception is cut off; empty if none is.</param>
+    /// <summary>Omits each series that a truncated file leaves incomplete, because a later import of the whole file would keep the incomplete one.</summary>
+    /// <param name="uid">The UID line of the series whose override is cut off; empty if there is none.</param>
     public void LeaveOutParts(ReadOnlyMemory<byte> uid)
     {
         foreach (var parts in _objects.Values)
@@ -159,13 +159,13 @@ internal sealed class CalendarParts(Action<string>? remark)
             ContentLineWriter.WriteFolded(output, line);
     }
 
-    /// <summary>Finds out whether a UID is free for an event, or is that of another version of it, of which the newer one is kept.</summary>
+    /// <summary>Whether an event can keep its UID: the UID is unused, or belongs to another version of the event. The newer version is kept.</summary>
     private bool TryTakePlace(string key, Component component, ReadOnlyMemory<byte> source)
     {
         if (!_objects.TryGetValue(key, out var parts) || parts.FindIndex(part => part.IsMaster) is not (>= 0 and var index) || parts[index].Source.Span.SequenceEqual(source.Span))
             return true;
 
-        // One event of megabytes would be read again for each of thousands.
+        // Without this limit, one event of megabytes would be parsed again for each of thousands with the same UID.
         const int MaximumLength = 64 * 1024;
         if (parts[index].Source.Length > MaximumLength || EventVersion.FindNewer(ComponentReader.Read(parts[index].Source), component) is not { } newer)
             return false;

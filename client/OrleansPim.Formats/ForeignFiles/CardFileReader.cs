@@ -4,7 +4,7 @@ using System.Text;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Reads the cards of a file one after the other: with portraits, an address book may be longer than memory.</summary>
+/// <summary>Streams the cards of a file one at a time, because an address book with portraits may not fit in memory.</summary>
 /// <param name="file">The file; it is left open.</param>
 /// <param name="maximumLength">The longest card, in bytes.</param>
 internal sealed class CardFileReader(Stream file, int maximumLength)
@@ -13,20 +13,22 @@ internal sealed class CardFileReader(Stream file, int maximumLength)
     private readonly ArrayBufferWriter<byte> _card = new();
     private bool _isOpen;
 
-    // How much of what is left was searched for the end of a line: a portrait may be one line of megabytes, which come in little by little.
+    // The buffered bytes already searched for a line break. This avoids rescanning a portrait line of megabytes that arrives in pieces.
     private long _searched;
 
-    /// <summary>Whether the card that was read last was longer than it may be; nothing more is known of it.</summary>
+    /// <summary>Whether the last card exceeded the maximum length, so that only its start was returned.</summary>
     public bool IsTooLong { get; private set; }
 
-    /// <summary>Whether another card begins where the one that was read last should have ended: nothing of it is missing.</summary>
+    /// <summary>Whether the last card lacked its END line but was followed by another card, and so is not truncated.</summary>
     public bool IsFollowed { get; private set; }
 
     /// <summary>Whether the file ends in the middle of the card that was read last.</summary>
     public bool IsCutOff { get; private set; }
 
-    /// <summary>Reads the next card; whatever stands between cards is no contact.</summary>
-    /// <returns>From its <c>BEGIN</c> to its <c>END</c>, or to where another begins without one; <see langword="null"/> after the last.</returns>
+    /// <summary>Reads the next card, and skips any text between cards.</summary>
+    /// <returns>
+    /// The card from its <c>BEGIN</c> to its <c>END</c>, or to the next card if the <c>END</c> is missing; <see langword="null"/> after the last card.
+    /// </returns>
     public async ValueTask<byte[]?> ReadAsync(CancellationToken cancellationToken)
     {
         IsTooLong = IsFollowed = IsCutOff = false;
@@ -62,7 +64,7 @@ internal sealed class CardFileReader(Stream file, int maximumLength)
         }
     }
 
-    /// <summary>The next line with its end; of one that no card has room for, what there is of it.</summary>
+    /// <summary>Returns the next line with its line break. If the line exceeds a card's maximum length, returns the buffered part.</summary>
     private ReadOnlySequence<byte> TakeLine(ReadOnlySequence<byte> rest, bool isLast)
     {
         var searched = _searched;
@@ -102,10 +104,10 @@ internal sealed class CardFileReader(Stream file, int maximumLength)
         return Ascii.EqualsIgnoreCase(WithoutMark(copy).Trim(" \t\r\n"u8), text);
     }
 
-    /// <summary>Whether the file ends in the middle of this line: otherwise it would have an end.</summary>
+    /// <summary>Whether a line is a truncated prefix of a text. Only the file's last line can be one, because all others end in a line break.</summary>
     private static bool IsPart(ReadOnlySequence<byte> line, ReadOnlySpan<byte> text) =>
         line.Length < text.Length && Ascii.EqualsIgnoreCase(line.ToArray(), text[..(int)line.Length]);
 
-    /// <summary>Without the mark of UTF-8 that some programs put before a file.</summary>
+    /// <summary>Strips the UTF-8 byte order mark that some programs write.</summary>
     private static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> text) => text.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text;
 }

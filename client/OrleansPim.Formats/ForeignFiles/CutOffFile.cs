@@ -1,9 +1,9 @@
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>What is said of a file that ends in the middle, as after a download that broke off or on a full disk.</summary>
+/// <summary>Creates the error for a truncated file, such as one from an interrupted download or a full disk.</summary>
 internal static class CutOffFile
 {
-    /// <param name="rest">What there is of the contact, event or task in which it ends; empty if it ends between two.</param>
+    /// <param name="rest">The partial contact, event or task at the end; empty if the file ends between two items.</param>
     public static ContentFormatException Refusal(ReadOnlySpan<byte> rest) =>
         new("The file ends in the middle, and nothing is imported from there on.") { Line = ForeignName.Of(rest).Trim('"') };
 }

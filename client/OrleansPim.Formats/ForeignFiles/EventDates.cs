@@ -5,7 +5,7 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Writes the dates of an event or task as phones understand them. All its other lines stay as they are.</summary>
+/// <summary>Normalizes the dates of an imported event or task to forms that phones understand. Its other lines are unchanged.</summary>
 internal static partial class EventDates
 {
     private const int DayLength = 8;
@@ -14,12 +14,12 @@ internal static partial class EventDates
 
     private static readonly HashSet<string> Dates = ["DTSTART", "DTEND", "DUE", "RECURRENCE-ID", "EXDATE", "RDATE"];
 
-    /// <summary>An event of whole days with all its dates as days; any other as it is.</summary>
+    /// <summary>Rewrites the date-times of an all-day event as dates. Returns any other event unchanged.</summary>
     /// <param name="component">The event.</param>
-    /// <param name="source">The same, as it was written.</param>
+    /// <param name="source">The event's original bytes.</param>
     /// <remarks>
-    /// Exchange and others name the exceptions of such an event by the first moment of the day. Phones find no instance at that moment, so what somebody
-    /// has deleted comes back, and what was moved is there twice.
+    /// Exchange and other programs identify the exceptions of an all-day event by a date-time at midnight. Phones find no instance at that time, so deleted
+    /// instances reappear, and moved ones appear twice.
     /// </remarks>
     public static ReadOnlyMemory<byte> AsWholeDays(Component component, ReadOnlyMemory<byte> source)
     {
@@ -50,7 +50,7 @@ internal static partial class EventDates
     /// <summary>Whether a component has times without a zone.</summary>
     public static bool AreFloating(Component component) => component.Lines.Exists(IsFloating);
 
-    /// <summary>Writes a component with such times in the zone that its file names for all of them (<c>X-WR-TIMEZONE</c>).</summary>
+    /// <summary>Writes a component with its floating times in the file's default zone (<c>X-WR-TIMEZONE</c>).</summary>
     public static void WriteInZone(ArrayBufferWriter<byte> output, Component component, string zone) => Rewrite(output, component, line =>
         IsFloating(line) ? $";TZID={zone}:{line.Value.Trim()}"
         : line.Name == "RRULE" && component.Find("DTSTART") is { } start && IsFloating(start) ? WithUntil(line, until => InUtc(until, zone))
@@ -79,7 +79,7 @@ internal static partial class EventDates
         return isUtc ? AddDays(day, (until.Hour >= Noon ? 1 : 0) - (until.Minute == LastMinute ? 1 : 0)) : day;
     }
 
-    // A line for which there are new parameters and a new value keeps only its name and its range.
+    // A rewritten line keeps only its name and its RANGE parameter. The callback supplies the other parameters and the value.
     private static void Rewrite(ArrayBufferWriter<byte> output, Component component, Func<ContentLine, string?> mend)
     {
         ContentLineWriter.WriteSource(output, component.Begin);
@@ -105,7 +105,7 @@ internal static partial class EventDates
     private static bool IsMoment(ContentLine line) => Dates.Contains(line.Name)
         && TextList.Entries(line.Value) is var parts && parts.All(DayOrTime().IsMatch) && parts.Any(part => part.Length != DayLength);
 
-    /// <summary>The day that a moment begins. In UTC it is the evening before where clocks are ahead.</summary>
+    /// <summary>Returns the date that a midnight time stands for. For zones ahead of UTC, a UTC value falls on the previous evening.</summary>
     private static string DayOf(string text) => text.Trim() is [.., 'Z'] ? EndDayOf(text) : text.Trim()[..DayLength];
 
     /// <summary>The day whose midnight is nearest: an event that ends at 23:59 includes that day.</summary>

@@ -3,8 +3,11 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Does to an event what a message about it says: a new version, a cancellation, or somebody's answer (RFC 5546).</summary>
-/// <remarks>By <c>SEQUENCE</c>, then by <c>DTSTAMP</c>: messages are read in any order, and an older one changes nothing.</remarks>
+/// <summary>Applies an imported iTIP message to a stored event: an update, a cancellation, or an attendee's reply (RFC 5546).</summary>
+/// <remarks>
+/// Messages can be imported in any order, so an update or cancellation applies only if it is newer, by <c>SEQUENCE</c> and then by <c>DTSTAMP</c>. A reply
+/// always applies.
+/// </remarks>
 internal sealed class EventMessage
 {
     private const string Cancel = "CANCEL";
@@ -29,7 +32,7 @@ internal sealed class EventMessage
         _messageClocks = new ClockSet(message, DatabaseClock.Utc, budget);
     }
 
-    /// <summary>What a file asks for; <see langword="null"/> if it is no message about an event, but an export of many.</summary>
+    /// <summary>Returns a file's iTIP method; <see langword="null"/> if it has no supported one, as in an ordinary export.</summary>
     public static string? MethodOf(ReadOnlySpan<byte> file)
     {
         foreach (var method in Methods)
@@ -41,12 +44,12 @@ internal sealed class EventMessage
         return null;
     }
 
-    /// <summary>Whether a message makes sense only where its event is.</summary>
+    /// <summary>Whether a message is a reply, which can be applied only to an existing event.</summary>
     public static bool IsAnswer(string? method) => method == Reply;
 
-    /// <summary>The event after the message.</summary>
-    /// <returns><see langword="null"/> if the message is older than what is there, or says nothing new.</returns>
-    /// <exception cref="ContentFormatException">One of them is malformed; or the message adds a date, and would replace all that there are.</exception>
+    /// <summary>Returns the event with the message applied.</summary>
+    /// <returns><see langword="null"/> if the message is outdated or changes nothing.</returns>
+    /// <exception cref="ContentFormatException">The event or the message is malformed, or an ADD message would replace the whole series.</exception>
     public static byte[]? Apply(string method, ReadOnlyMemory<byte> own, ReadOnlyMemory<byte> message) =>
         new EventMessage(method, ComponentReader.Read(own), ComponentReader.Read(message)).Write();
 
@@ -76,7 +79,7 @@ internal sealed class EventMessage
                 ContentLineWriter.WriteSource(output, part);
         }
 
-        // Of instances that nobody has changed before.
+        // The message's remaining components concern instances that have no stored component yet.
         foreach (var part in _method == Reply ? [] : parts.Values.Where(part => EventVersion.RevisionOf(part).Number >= known))
         {
             _isChanged = true;
@@ -101,12 +104,12 @@ internal sealed class EventMessage
             return;
         }
 
-        // It is one more date of a series, and no new version of it (RFC 5546, section 3.2.4).
+        // An ADD describes one more date of a series, not a new version of the series (RFC 5546, section 3.2.4).
         if (_method == Add && news.Find("RECURRENCE-ID") is null)
             throw new ContentFormatException("This adds a date to an event that is here, which stays as it is: add the date by hand, or import an invitation to the whole event.");
         _isChanged = true;
 
-        // A cancellation may say nothing but that.
+        // A cancellation may omit the event's details, so the stored ones are kept.
         if (_method == Cancel && news.Find("DTSTART") is null)
             WriteCancelled(output, part, news);
         else
@@ -139,7 +142,7 @@ internal sealed class EventMessage
         ContentLineWriter.WriteSource(output, part.End!);
     }
 
-    /// <summary>Notes down who comes.</summary>
+    /// <summary>Writes a component whose ATTENDEE lines are replaced by the matching lines of a reply.</summary>
     private void WriteAnswer(ArrayBufferWriter<byte> output, Component part, Component news)
     {
         ContentLineWriter.WriteSource(output, part.Begin);
@@ -159,6 +162,6 @@ internal sealed class EventMessage
 
     private static string NameOf(Component zone) => zone.Find("TZID")?.Text.Trim() ?? string.Empty;
 
-    /// <summary>Which instance a component is about; <see langword="null"/> for all of them.</summary>
+    /// <summary>Returns a component's RECURRENCE-ID in UTC; <see langword="null"/> for the master component.</summary>
     private static DateTime? InstanceOf(Component component, ClockSet clocks) => ComponentTiming.Date(component, "RECURRENCE-ID") is { } date ? clocks.ToUtc(date) : null;
 }

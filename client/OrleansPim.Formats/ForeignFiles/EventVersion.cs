@@ -2,11 +2,11 @@ using System.Globalization;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Tells an event that is in a file twice, in an older and a newer version, from two that a careless program gave the same UID.</summary>
+/// <summary>Distinguishes two versions of one event in a file from two different events to which a program gave the same UID.</summary>
 internal static class EventVersion
 {
     /// <summary>Which of two events with one UID is the newer version.</summary>
-    /// <returns><see langword="null"/> if both are wanted: whoever is in doubt keeps them.</returns>
+    /// <returns><see langword="null"/> if they may be different events, so that both are kept.</returns>
     public static Component? FindNewer(Component known, Component other)
     {
         var isAtOneTime = Has(known, other, "DTSTART") && Has(known, other, "DTEND") && Has(known, other, "DUE");
@@ -37,12 +37,12 @@ internal static class EventVersion
     private static bool Has(Component known, Component other, string name) =>
         known.Find(name)?.Value.Trim() == other.Find(name)?.Value.Trim() && known.Find(name)?.Parameter("TZID") == other.Find(name)?.Parameter("TZID");
 
-    /// <summary>How new a version of an event is.</summary>
+    /// <summary>Reads an event's SEQUENCE and LAST-MODIFIED.</summary>
     public static Revision RevisionOf(Component component) => new(
         int.TryParse(component.Find("SEQUENCE")?.Value, NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var number) ? number : 0,
         component.Find("LAST-MODIFIED")?.Value.Trim());
 
-    /// <summary>By number, then by when it was changed (RFC 5546 section 2.1.5).</summary>
+    /// <summary>Orders versions by sequence number, then by modification time (RFC 5546 section 2.1.5).</summary>
     public readonly record struct Revision(int Number, string? ModifiedAt) : IComparable<Revision>
     {
         public int CompareTo(Revision other) => Number != other.Number ? Number.CompareTo(other.Number) : string.CompareOrdinal(ModifiedAt, other.ModifiedAt);

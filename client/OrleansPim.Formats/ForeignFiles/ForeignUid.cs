@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Gives a UID to what has none: always the same one to the same bytes, so that whoever imports a file again has nothing twice.</summary>
+/// <summary>Derives a UID from the bytes of an imported item that lacks one, so that importing a file again creates no duplicates.</summary>
 internal static class ForeignUid
 {
     public static string Of(ReadOnlySpan<byte> source)
@@ -12,7 +12,7 @@ internal static class ForeignUid
         return Convert.ToHexStringLower(SHA256.HashData(source).AsSpan(0, Length));
     }
 
-    /// <summary>Writes a contact, an event or a task with another UID, in the place of its own if it has one.</summary>
+    /// <summary>Returns a contact, an event or a task with its UID replaced or added.</summary>
     public static byte[] Put(Component component, string uid)
     {
         var output = new ArrayBufferWriter<byte>();

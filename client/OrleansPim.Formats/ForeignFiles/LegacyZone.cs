@@ -5,12 +5,12 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Finds the time zone that a vCalendar 1.0 describes for all its times: by its offset, and by when it changes to summer time in one year.</summary>
+/// <summary>Finds the IANA time zone of a vCalendar 1.0 file, from its UTC offset and its daylight saving transitions in one year.</summary>
 internal static partial class LegacyZone
 {
     private const string Moment = "yyyyMMdd'T'HHmmss'Z'";
 
-    // Others change their clocks at the same moments; these are the ones that most people mean.
+    // Many zones have the same transitions, so the most common ones are tried first.
     private static readonly string[] Usual =
     [
         "Europe/Berlin", "Europe/London", "Europe/Helsinki", "America/New_York", "America/Chicago", "America/Denver", "America/Los_Angeles", "America/Halifax",
@@ -20,7 +20,7 @@ internal static partial class LegacyZone
     /// <summary>The zone's name.</summary>
     /// <param name="offset">The value of <c>TZ</c>, such as <c>+01</c>.</param>
     /// <param name="daylight">The value of <c>DAYLIGHT</c>, such as <c>TRUE;+02;20260329T010000Z;20261025T010000Z;CET;CEST</c>; <see langword="null"/> if there is none.</param>
-    /// <returns><see langword="null"/> if it is none that is known.</returns>
+    /// <returns><see langword="null"/> if no known zone matches.</returns>
     public static string? Find(string offset, string? daylight)
     {
         if (ReadOffset(offset) is not { } winter)
@@ -41,10 +41,10 @@ internal static partial class LegacyZone
         TimeSpan OffsetAt(DateTime moment) => zone.GetUtcOffset(Instant.FromDateTimeUtc(moment)).ToTimeSpan();
     }
 
-    // Their names count westwards.
+    // The names of the Etc/GMT zones have an inverted sign.
     private static string FixedZone(int hours) => hours == 0 ? "Etc/GMT" : $"Etc/GMT{-hours:+0;-0}";
 
-    /// <summary>A moment, which some phones write by the clock that is about to be changed.</summary>
+    /// <summary>Parses a transition time as UTC. Some phones write it in the local time that applies before the transition.</summary>
     private static bool TryRead(string text, TimeSpan offset, out DateTime moment)
     {
         text = text.Trim();

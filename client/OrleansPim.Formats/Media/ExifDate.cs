@@ -19,7 +19,7 @@ internal static class ExifDate
 
     /// <summary>Searches bytes for the markers that precede an EXIF block in JPEG, HEIC, PNG and WebP, and reads the date in that block.</summary>
     /// <param name="start">A part of the photo.</param>
-    /// <returns>As in <c>ItemInfo.TakenAt</c>; <see langword="null"/> if these bytes do not say.</returns>
+    /// <returns>As in <c>ItemInfo.TakenAt</c>; <see langword="null"/> if these bytes contain no date.</returns>
     public static string? Find(ReadOnlySpan<byte> start)
     {
         var block = Block(start, Marker, 0);
@@ -72,11 +72,11 @@ internal static class ExifDate
 
 /// <summary>One directory of an EXIF block (CIPA DC-008 section 4.6, TIFF 6.0 section 2), read in place.</summary>
 /// <remarks>
-/// Only what a date needs, and by ourselves: two directories are looked through once each, whatever they point to. A general library follows
-/// every pointer of every maker's note, and a hostile file has as many as it likes.
+/// This minimal parser scans only the two directories that can hold a date, once each. A general library follows every pointer in every maker note, and a
+/// malicious file can contain any number of them.
 /// </remarks>
 /// <param name="file">The file.</param>
-/// <param name="origin">Where the block begins in it, with its byte order.</param>
+/// <param name="origin">The file offset of the block, which starts with its byte order mark.</param>
 /// <param name="offset">Where the directory begins in the block.</param>
 internal sealed class ExifDirectory(FileParts file, long origin, long offset)
 {
@@ -95,9 +95,9 @@ internal sealed class ExifDirectory(FileParts file, long origin, long offset)
     public static ExifDirectory? First(FileParts file, long origin) =>
         IsBlock(file.Read(origin, 4)) ? new ExifDirectory(file, origin, 0).Follow(origin + 4) : null;
 
-    /// <summary>A text of this directory.</summary>
-    /// <param name="tag">Its number.</param>
-    /// <param name="maximumLength">A longer one is none.</param>
+    /// <summary>Reads an ASCII field of this directory.</summary>
+    /// <param name="tag">The field's tag.</param>
+    /// <param name="maximumLength">A longer text is treated as missing.</param>
     /// <returns>Empty if there is none.</returns>
     public string Text(ushort tag, int maximumLength)
     {
@@ -107,7 +107,7 @@ internal sealed class ExifDirectory(FileParts file, long origin, long offset)
         return text.Length < count ? string.Empty : text.TrimEnd('\0', ' ');
     }
 
-    /// <summary>A short number of this directory; 0 if there is none.</summary>
+    /// <summary>Reads a 16-bit field of this directory; 0 if it is missing.</summary>
     public int Short(ushort tag) => Find(tag, ShortType) is { } entry ? (int)Number(entry + 8, 2) : 0;
 
     /// <summary>The directory that this one points to; <see langword="null"/> if there is none.</summary>

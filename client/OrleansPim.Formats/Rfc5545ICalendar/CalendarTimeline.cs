@@ -1,18 +1,18 @@
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
-/// <summary>The instances of one calendar object: rules, extra dates, exceptions and overrides put together.</summary>
+/// <summary>Computes the instances of one calendar object from its rules, extra dates, exceptions and overrides.</summary>
 /// <param name="calendar">The object.</param>
 /// <param name="floating">The clock for times without a zone.</param>
-/// <param name="budget">What it may cost; look at it when an answer is no.</param>
+/// <param name="budget">Limits the work. An empty result is conclusive only if the budget is not exhausted.</param>
 internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floating, StepBudget budget)
 {
-    /// <summary>A clock is at most 14 hours ahead of UTC.</summary>
+    /// <summary>A margin that covers every UTC offset; the largest is 14 hours.</summary>
     private static readonly TimeSpan ClockSpread = TimeSpan.FromDays(1);
 
-    /// <summary>By how much a clock is put forward or back at once, and more.</summary>
+    /// <summary>A margin that exceeds a daylight saving shift.</summary>
     private static readonly TimeSpan LongestShift = TimeSpan.FromHours(3);
 
-    /// <summary>How many extra dates are looked at in the time of one candidate of a rule.</summary>
+    /// <summary>The number of extra dates that can be scanned for one step of the budget.</summary>
     private const int DatesPerStep = 16;
 
     private readonly ClockSet _clocks = new(calendar.Root, floating, budget);
@@ -21,21 +21,24 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
     private List<FutureOverride> _future = [];
     private RecurrenceSeries? _master;
 
-    /// <summary>Whether the budget ended before the instances did.</summary>
+    /// <summary>Whether instances may be missing, because the budget ran out or a rule is unsupported.</summary>
     public bool IsIncomplete => budget.IsExhausted || IsForeign;
 
-    /// <summary>Whether a rule counts by a calendar that nobody here knows.</summary>
+    /// <summary>Whether a rule uses an unsupported calendar.</summary>
     public bool IsForeign => Series().Exists(series => series.IsForeign);
 
-    /// <summary>Converts a date that stands in the object.</summary>
+    /// <summary>Converts a date of the object to UTC.</summary>
     public DateTime ToUtc(ICalendarDate date) => _clocks.ToUtc(date);
 
-    /// <summary>The instances that may touch a span of time, and some around it; each override and single component in any case.</summary>
+    /// <summary>Returns the instances that may overlap a range, and some outside it, including all overrides and non-recurring components.</summary>
     /// <param name="from">In UTC.</param>
     /// <param name="to">In UTC.</param>
     public IEnumerable<Occurrence> Between(DateTime from, DateTime to) => Series().SelectMany(series => InstancesOf(series, from, to));
 
-    /// <summary>The components of which an instance fulfils a condition; each is looked at until the first that does, unless others stand in for it.</summary>
+    /// <summary>
+    /// Returns the components with an instance that meets a condition. The search of a component stops at its first match, unless THISANDFUTURE overrides may
+    /// take over later instances.
+    /// </summary>
     /// <param name="from">In UTC.</param>
     /// <param name="to">In UTC.</param>
     /// <param name="condition">Whether an instance counts.</param>
@@ -53,7 +56,7 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
         if (_series is not null)
             return _series;
 
-        // An override of nothing that has a rule of its own is what a program left that copied one instance: all there is of the event.
+        // Copying one instance makes some programs write an override with a rule but no master. Such an override is treated as the whole event.
         var hasMaster = calendar.Instances.Any(component => component.Find("RECURRENCE-ID") is null);
         _series = [.. calendar.Instances.Select(component => new RecurrenceSeries(component, _clocks, hasMaster, budget))];
         _master = _series.Find(series => !series.IsOverride && series.Timing.IsRecurring);
@@ -90,8 +93,8 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
         }
     }
 
-    /// <summary>The instance as it was before an override: with the length of those that nobody has changed.</summary>
-    /// <returns><see langword="null"/> for what is no override, or of nothing that recurs, or when the budget has ended.</returns>
+    /// <summary>Returns the instance that an override replaces, with its original start and duration.</summary>
+    /// <returns><see langword="null"/> if the component is not an override, there is no recurring master, or the budget ran out.</returns>
     public Occurrence? OriginalOf(Component component)
     {
         Series();
@@ -112,7 +115,7 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
         }
     }
 
-    /// <summary>The newest override that holds for an instance, found by halving: there may be thousands of both.</summary>
+    /// <summary>Finds the last THISANDFUTURE override that applies to an instance, by binary search: there may be thousands of both.</summary>
     private FutureOverride? FindFuture(DateTime startUtc)
     {
         var (low, high) = (0, _future.Count);
@@ -127,7 +130,7 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
         return low == 0 ? null : _future[low - 1];
     }
 
-    /// <returns><see langword="null"/> beyond the calendar's first and last day.</returns>
+    /// <returns><see langword="null"/> if the result is outside the range of DateTime.</returns>
     private static Occurrence? TryMove(FutureOverride future, Occurrence occurrence)
     {
         try
@@ -140,7 +143,10 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
         }
     }
 
-    /// <summary>When instances begin that may touch a span of time, by their own clock and to within hours: in two days a rule by the second has 170,000 of them.</summary>
+    /// <summary>
+    /// Returns the range of local start times of the instances that may overlap a UTC range. Its margin is only hours, because a secondly rule has 170,000
+    /// instances in two days.
+    /// </summary>
     private (DateTime Earliest, DateTime Latest) LocalOf(DateTime from, DateTime to, ICalendarDate start, TimeSpan length, TimeSpan reach)
     {
         var earliest = from - DateTime.MinValue < ClockSpread ? DateTime.MinValue : Earlier(_clocks.ToLocal(from, start), length + reach + LongestShift);
@@ -197,19 +203,19 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
     private static DateTime Later(DateTime moment, TimeSpan by) => DateTime.MaxValue - moment <= by ? DateTime.MaxValue : moment + by;
 }
 
-/// <summary>An override that holds for its own instance and for all later ones (RFC 5545 sections 3.2.13 and 3.8.4.4, <c>RANGE=THISANDFUTURE</c>).</summary>
+/// <summary>An override that applies to its own instance and all later ones (RFC 5545 sections 3.2.13 and 3.8.4.4, <c>RANGE=THISANDFUTURE</c>).</summary>
 /// <param name="series">The override.</param>
-/// <param name="fromUtc">The instance that it begins with, in UTC.</param>
-/// <param name="fromLocal">The same as the clock of the recurring component shows it.</param>
+/// <param name="fromUtc">The original start of its first instance, in UTC.</param>
+/// <param name="fromLocal">The same time in the zone of the master component.</param>
 internal sealed class FutureOverride(RecurrenceSeries series, DateTime fromUtc, DateTime fromLocal)
 {
     public DateTime FromUtc => fromUtc;
 
-    /// <summary>How far it moves instances, or makes them longer: by so much a look for them has to be wider.</summary>
+    /// <summary>How far the override shifts or extends instances. A search range must be widened by this amount.</summary>
     public TimeSpan Reach => (series.Timing.Start!.Value.Local - fromLocal).Duration() + series.Timing.Reach;
 
     /// <summary>Reads an override.</summary>
-    /// <returns><see langword="null"/> if it holds for its own instance only, or cannot be placed.</returns>
+    /// <returns><see langword="null"/> if it applies only to its own instance, or its dates are unusable.</returns>
     public static FutureOverride? Find(RecurrenceSeries series, RecurrenceSeries recurring, ClockSet clocks)
     {
         if (!series.IsOverride || series.Timing.Start is not { } moved || recurring.Timing.Start is not { } start || moved.IsDate != start.IsDate
@@ -225,12 +231,12 @@ internal sealed class FutureOverride(RecurrenceSeries series, DateTime fromUtc, 
         }
         catch (ArgumentOutOfRangeException)
         {
-            // On the calendar's first or last day: nothing later can follow it.
+            // The override is at the edge of the range of DateTime, so it is not applied to later instances.
             return null;
         }
     }
 
-    /// <summary>What it makes of a later instance: the same wall clock time after its own start as there is between the two.</summary>
+    /// <summary>Applies the override to a later instance, which is shifted by the same amount of local time as the override itself.</summary>
     public Occurrence Move(Occurrence instance) => series.Timing.At(series.Timing.Start!.Value.Local + (instance.Start!.Value.Local - fromLocal)) with
     {
         IsRecurring = true,

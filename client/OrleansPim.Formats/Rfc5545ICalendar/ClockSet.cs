@@ -1,9 +1,9 @@
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
-/// <summary>The clocks that one calendar object's times are read by.</summary>
+/// <summary>Resolves the time zones (clocks) of one calendar object, and converts its dates between local time and UTC.</summary>
 /// <param name="calendar">The <c>VCALENDAR</c> with its <c>VTIMEZONE</c> components.</param>
 /// <param name="floating">The clock for times without a zone, and for days.</param>
-/// <param name="budget">What reading time zones may cost.</param>
+/// <param name="budget">Limits the work of evaluating zone definitions.</param>
 internal sealed class ClockSet(Component calendar, ILocalClock floating, StepBudget budget)
 {
     private readonly Dictionary<string, ILocalClock> _clocks = new(StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal sealed class ClockSet(Component calendar, ILocalClock floating, StepBud
     }
 
     /// <summary>Reads the clock of a calendar's or a query's time zone, which is a whole iCalendar object.</summary>
-    /// <returns>UTC if it is none.</returns>
+    /// <returns>UTC if the text is missing, malformed or has no zone.</returns>
     public static ILocalClock ReadFloating(string? iCalendar, StepBudget budget)
     {
         if (string.IsNullOrWhiteSpace(iCalendar))
@@ -40,10 +40,10 @@ internal sealed class ClockSet(Component calendar, ILocalClock floating, StepBud
         }
     }
 
-    /// <summary>Whether the object defines a zone, or the database has it; the times of any other are read as those without a zone.</summary>
+    /// <summary>Whether the object or the time zone database defines a zone. Times in any other zone are treated as floating.</summary>
     public bool Knows(string zoneId) => Find(zoneId) != floating;
 
-    /// <summary>When a written date is.</summary>
+    /// <summary>Converts a date to UTC.</summary>
     public DateTime ToUtc(ICalendarDate date)
     {
         if (date.IsUtc)
@@ -51,34 +51,37 @@ internal sealed class ClockSet(Component calendar, ILocalClock floating, StepBud
         return (date.ZoneId is { } id ? Find(id) : floating).ToUtc(date.Local);
     }
 
-    /// <summary>What the clock of another date shows at a moment; of a time that it shows twice the first counts.</summary>
+    /// <summary>Converts a UTC time to the zone of another date. An ambiguous local time is read as its first occurrence.</summary>
     /// <param name="utc">The moment.</param>
-    /// <param name="form">The date whose clock is asked; its own time is where the search begins.</param>
-    /// <exception cref="ArgumentOutOfRangeException">That is beyond the calendar.</exception>
+    /// <param name="form">The date whose zone is used. Its offset is the first estimate.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The result is outside the range of DateTime.</exception>
     public DateTime ToLocal(DateTime utc, ICalendarDate form)
     {
-        // A clock tells UTC from local time and not the other way round, so it is asked twice.
+        // A clock converts only from local time to UTC, so the inverse is an estimate followed by one correction.
         var guess = form.Local + (utc - ToUtc(form));
         return guess + (utc - ToUtc(form with { Local = guess }));
     }
 
-    /// <summary>The time that the clock of another date really shows at a moment.</summary>
+    /// <summary>Converts a UTC time to a local time that really occurs in the zone of another date.</summary>
     /// <remarks><see cref="ToLocal"/> may instead return a skipped time that stands for the same moment, which can name an instance of a series.</remarks>
     public DateTime WallTimeAt(DateTime utc, ICalendarDate form)
     {
         if (utc.Year is 1 or 9999)
             return ToLocal(utc, form with { Local = utc });
 
-        // The offset is that before or after the nearest change. Neither leads back to the moment if the clock shows its time for the second time.
+        // Tries the offsets before and after the nearest transition. Neither round-trips for the second occurrence of an ambiguous time.
         var (before, after) = (ByOffsetAt(utc.AddDays(-2)), ByOffsetAt(utc.AddDays(2)));
         return ToUtc(after) != utc && ToUtc(before) == utc ? before.Local : after.Local;
 
         ICalendarDate ByOffsetAt(DateTime local) => form with { Local = utc + (local - ToUtc(form with { Local = local })) };
     }
 
-    /// <summary>The instance that an exception or an override names, in the form of the start of its series.</summary>
-    /// <remarks>They have to be of one form (RFC 5545 section 3.8.5.1). Many programs name a whole day by its first moment nevertheless, and some an hour by its day.</remarks>
-    /// <exception cref="ArgumentOutOfRangeException">That is beyond the calendar.</exception>
+    /// <summary>Converts an EXDATE or RECURRENCE-ID to the value type (date or date-time) of its series' start.</summary>
+    /// <remarks>
+    /// The types must match (RFC 5545 section 3.8.5.1), but many programs identify an all-day instance by its midnight, and some identify a timed instance by
+    /// its date.
+    /// </remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The result is outside the range of DateTime.</exception>
     public ICalendarDate InFormOf(ICalendarDate date, ICalendarDate start)
     {
         if (date.IsDate == start.IsDate)
@@ -112,29 +115,29 @@ internal sealed class ClockSet(Component calendar, ILocalClock floating, StepBud
     }
 }
 
-/// <summary>Tells what UTC is when a clock on some wall shows a time.</summary>
+/// <summary>A time zone (a clock), which converts local time to UTC.</summary>
 internal interface ILocalClock
 {
-    /// <summary>Converts; of a time that the wall shows twice the first counts, and one that it skips is moved on.</summary>
+    /// <summary>Converts to UTC. An ambiguous time is read as its first occurrence, and a skipped time is shifted forward.</summary>
     DateTime ToUtc(DateTime local);
 }
 
-/// <summary>Tells a <c>VTIMEZONE</c> that repeats what everybody knows of a zone from one that has its name and says something else.</summary>
+/// <summary>Distinguishes a <c>VTIMEZONE</c> that copies a zone of the database from one that has the same name but different offsets.</summary>
 /// <remarks>
-/// Copies are often old or shortened, and the database is right where they are not. Who defines a zone otherwise, as Exchange does for servers of
-/// their own habits, means what is written (RFC 5545 section 3.6.5).
+/// Copies are often outdated or truncated, so the database takes precedence over them. A different definition, such as Exchange writes for customized servers,
+/// applies as written (RFC 5545 section 3.6.5).
 /// </remarks>
 internal static class ZoneCopy
 {
     private const int MaximumObservances = 16;
 
-    // Rules have changed since, and the copy may be older than that.
+    // Several years are sampled, because a copy may predate a change of the zone's rules.
     private static readonly int[] Years = [2010, 2020, 2026];
 
     /// <summary>Whether a definition agrees with a zone of the database.</summary>
     /// <param name="definition">The <c>VTIMEZONE</c>.</param>
     /// <param name="known">The zone of that name.</param>
-    /// <param name="isExact">Whether even a definition of one half of the year means the whole.</param>
+    /// <param name="isExact">Whether a definition with a single observance applies all year, instead of being a truncated copy.</param>
     public static bool IsOf(Component definition, DatabaseClock known, bool isExact)
     {
         var offsets = new HashSet<TimeSpan>();

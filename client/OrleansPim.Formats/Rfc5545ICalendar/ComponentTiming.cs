@@ -1,6 +1,6 @@
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
-/// <summary>When a component is, and how long: what each of its instances is made from.</summary>
+/// <summary>The start and duration of a component, from which the times of its instances are computed.</summary>
 internal sealed class ComponentTiming
 {
     private readonly Component _component;
@@ -21,12 +21,12 @@ internal sealed class ComponentTiming
 
     public ICalendarDate? Start { get; }
 
-    /// <summary>What its rules count from: its start, or of a task without one when it is due, as many programs write them.</summary>
+    /// <summary>The date from which recurrence starts: DTSTART, or DUE for a task without a start, which many programs write.</summary>
     public ICalendarDate? Anchor => Start ?? (_component.Name == "VTODO" ? _end : null);
 
     public bool IsRecurring { get; }
 
-    /// <summary>How long before the time of interest an instance may begin and still reach into it, by whatever clock.</summary>
+    /// <summary>How long before a range an instance may start and still overlap it, with a margin for any time zone.</summary>
     public TimeSpan Reach => Length + TimeSpan.FromDays(2);
 
     /// <summary>How long an instance is.</summary>
@@ -39,7 +39,7 @@ internal sealed class ComponentTiming
         }
     }
 
-    /// <summary>The instance that begins at another local time than the first, or is due then if it never begins.</summary>
+    /// <summary>Returns the instance that starts at a local time, or that is due then if the component has no start.</summary>
     public Occurrence At(DateTime local)
     {
         if (Start is not { } first)
@@ -53,7 +53,7 @@ internal sealed class ComponentTiming
         }
         catch (ArgumentOutOfRangeException)
         {
-            // It ends beyond the calendar's last day.
+            // The end is beyond DateTime.MaxValue.
             return new Occurrence(_component, start, startUtc, DateTime.MaxValue, IsRecurring) { End = start with { Local = DateTime.MaxValue } };
         }
 
@@ -86,8 +86,8 @@ internal sealed class ComponentTiming
         return start.IsDate ? start with { Local = start.Local.AddDays(1) } : start;
     }
 
-    /// <summary>What is some time after a date: days are those of the wall, and hours of a zone are exact (RFC 5545 section 3.3.6).</summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is beyond the calendar's last day.</exception>
+    /// <summary>Adds a duration to a date. Days are calendar days; in a zone, the time part is exact elapsed time (RFC 5545 section 3.3.6).</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The result is outside the range of DateTime.</exception>
     public static ICalendarDate After(ICalendarDate start, DateTime startUtc, TimeSpan days, TimeSpan time, ClockSet clocks)
     {
         var day = start with { Local = start.Local + days };

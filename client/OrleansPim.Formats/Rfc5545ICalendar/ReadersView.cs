@@ -4,8 +4,8 @@ using System.Text;
 
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
-/// <summary>What somebody who may only read another person's calendar is shown of an item (RFC 5545 section 3.8.1.3).</summary>
-/// <remarks>The strictest class of a series and its exceptions counts for all of them: programs set it in one place, and mean the whole.</remarks>
+/// <summary>Filters a calendar item by its <c>CLASS</c> for the recipient of a read-only share (RFC 5545 section 3.8.1.3).</summary>
+/// <remarks>The strictest class in a series applies to all its components, because programs set it on one component and mean the whole series.</remarks>
 internal static class ReadersView
 {
     /// <summary>The title of a confidential item.</summary>
@@ -13,16 +13,16 @@ internal static class ReadersView
 
     private const int Public = 0, Confidential = 1, Private = 2;
 
-    /// <summary>The lines that say when something is, and not what.</summary>
+    /// <summary>The properties that describe an item's timing without revealing its content.</summary>
     public static readonly FrozenSet<string> Times = FrozenSet.Create(
         StringComparer.Ordinal, "UID", "DTSTAMP", "SEQUENCE", "DTSTART", "DTEND", "DUE", "DURATION", "RRULE", "RDATE", "EXRULE", "EXDATE", "RECURRENCE-ID", "TRANSP", "STATUS", "CLASS");
 
     private static readonly FrozenSet<string> Frame = FrozenSet.Create(StringComparer.Ordinal, "VERSION", "PRODID", "CALSCALE");
 
-    /// <summary>Takes away what is not theirs to see.</summary>
+    /// <summary>Removes the parts that the recipient may not see.</summary>
     /// <param name="body">A calendar object.</param>
-    /// <param name="withReminders">Whether they want the owner's reminders.</param>
-    /// <returns>The same array if that is nothing; <see langword="null"/> if it is all, or the body cannot be understood.</returns>
+    /// <param name="withReminders">Whether the recipient wants the owner's reminders.</param>
+    /// <returns>The same array if nothing was removed; <see langword="null"/> if the item is private or malformed.</returns>
     public static byte[]? Of(byte[] body, bool withReminders)
     {
         if (TryRead(body) is not { } calendar)
@@ -58,7 +58,7 @@ internal static class ReadersView
         _ => Private,
     };
 
-    /// <summary>Makes an event or a task say only that somebody is busy.</summary>
+    /// <summary>Reduces an event or a task to its times and the title "Busy".</summary>
     public static void LeaveTimes(Component part)
     {
         part.Components.Clear();

@@ -1,7 +1,7 @@
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
-/// <summary>Tells whether a rule chooses a day: all its <c>BY</c> parts about days must agree.</summary>
-/// <remarks>Where the rule chooses no days itself, the start does: its weekday, day of month, or day of year.</remarks>
+/// <summary>Tests whether a rule selects a day: the day must match all of the rule's <c>BY</c> parts for dates.</summary>
+/// <remarks>If the rule has no part that selects days, the start supplies the weekday, the day of the month, or the month and day.</remarks>
 internal sealed class RecurrenceDayFilter
 {
     private readonly RecurrenceRule _rule;
@@ -30,7 +30,7 @@ internal sealed class RecurrenceDayFilter
         && (_rule.Weeks.Count == 0 || IsInWeek(day))
         && (_rule.Days.Count == 0 || IsDay(day));
 
-    /// <summary>Whether a day stands in for one that its month, or the month before it, does not have (RFC 7529 section 4.1).</summary>
+    /// <summary>Whether a day substitutes for a nonexistent date in its own or the previous month (RFC 7529 section 4.1).</summary>
     public bool StandsIn(DateTime day) => _rule.Skip switch
     {
         RecurrenceSkip.Backward => day.Day == DateTime.DaysInMonth(day.Year, day.Month) && IsLacking(day),

@@ -2,23 +2,22 @@ namespace OrleansPim.Formats.Rfc5545ICalendar;
 
 /// <summary>Enumerates the instances of a rule in local time, under a step budget.</summary>
 /// <remarks>
-/// Source: RFC 5545 section 3.3.10. Periods before the time of interest are skipped by arithmetic unless the rule counts its instances, and
-/// those of a rule that counts one instance for each period are computed. So <c>FREQ=SECONDLY;COUNT=1000000000</c> costs
-/// nothing, and what else is expensive ends with the budget. (A library for this was measured: asked for the tenth year of a secondly rule it
-/// was busy for half a minute within a single step, where no budget reaches.)
+/// Source: RFC 5545 section 3.3.10. Periods before the requested range are skipped arithmetically. With <c>COUNT</c>, that is possible only if each period has
+/// exactly one instance. <c>FREQ=SECONDLY;COUNT=1000000000</c> is therefore cheap, and the budget stops other expensive rules. A library cannot be limited in
+/// this way: one takes half a minute within a single call to reach the tenth year of a secondly rule.
 /// </remarks>
 /// <param name="rule">The rule.</param>
-/// <param name="start">The first instance, which is one even if the rule would not choose it.</param>
-/// <param name="budget">What it may cost.</param>
+/// <param name="start">The first instance, which is included even if it does not match the rule.</param>
+/// <param name="budget">Limits the work.</param>
 internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, StepBudget budget)
 {
     private readonly RecurrenceDayFilter _days = new(rule, start);
     private readonly RecurrenceTimes _times = new(rule, start);
 
     /// <summary>The instances in order.</summary>
-    /// <param name="earliest">Those that begin before may be left out.</param>
-    /// <param name="latest">Nor is anything looked for after this, or a rule that never comes true, as on 30 February, would be followed to the end of the calendar.</param>
-    /// <remarks>Ends with the rule, the calendar or the budget. <c>UNTIL</c> is for the caller, who knows the time zone.</remarks>
+    /// <param name="earliest">Instances before this time may be omitted.</param>
+    /// <param name="latest">The end of the search. Without it, a rule that never matches, such as 30 February, would be searched up to the year 9999.</param>
+    /// <remarks>Stops at <c>COUNT</c>, the year 9999 or the end of the budget. The caller applies <c>UNTIL</c>, which needs the time zone.</remarks>
     public IEnumerable<DateTime> From(DateTime earliest, DateTime? latest = null)
     {
         yield return start;
@@ -36,7 +35,7 @@ internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, S
         }
     }
 
-    /// <summary>The instances without the first one, unless the rule chooses that too.</summary>
+    /// <summary>Returns the instances, but includes the start only if it matches the rule.</summary>
     /// <inheritdoc cref="From"/>
     public IEnumerable<DateTime> Chosen(DateTime earliest, DateTime? latest = null) =>
         From(earliest, latest).Skip(Periods(0, start).FirstOrDefault(instance => instance >= start) == start ? 0 : 1);
@@ -55,7 +54,7 @@ internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, S
 
     private IEnumerable<DateTime> InstancesIn(DateTime first, int days)
     {
-        // What is put off to the next month still belongs to this period, and what came from the one before does not.
+        // An instance that SKIP=FORWARD moves into the next month belongs to its original period, not to the next one.
         var more = rule.Skip == RecurrenceSkip.Forward && first.AddDays(days - 1) < DateTime.MaxValue.Date ? 1 : 0;
         for (var offset = 0; offset < days + more && budget.TrySpend(1); offset++)
         {
@@ -86,7 +85,7 @@ internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, S
         ];
     }
 
-    /// <summary>The instances of rules that step by hours, minutes or seconds; times that are not chosen are jumped over.</summary>
+    /// <summary>Enumerates an hourly, minutely or secondly rule, and skips the days, hours and minutes that do not match.</summary>
     private IEnumerable<DateTime> Moments(long first)
     {
         var step = Unit.Ticks * rule.Interval;
@@ -111,7 +110,7 @@ internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, S
         }
     }
 
-    /// <returns>When to look again; <see langword="null"/> if this moment's day, hour and minute are chosen.</returns>
+    /// <returns>The next time that could match; <see langword="null"/> if this moment's day, hour and minute match.</returns>
     private DateTime? NextCandidate(DateTime moment)
     {
         if (moment.Date == DateTime.MaxValue.Date)
@@ -134,7 +133,7 @@ internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, S
         _ => TimeSpan.FromDays(7),
     };
 
-    /// <summary>A period that surely begins before a moment, with one to spare.</summary>
+    /// <summary>Returns the index of a period that begins before a moment, with a margin of one period.</summary>
     private long PeriodBefore(DateTime moment)
     {
         if (moment <= start)
@@ -148,7 +147,7 @@ internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, S
         return Math.Max(0, (periods / rule.Interval) - 1);
     }
 
-    /// <returns>The days of a period; <see langword="null"/> beyond the calendar.</returns>
+    /// <returns>The days of a period; <see langword="null"/> outside the range of DateTime.</returns>
     private (DateTime First, int Days)? PeriodDays(long period)
     {
         var count = period * rule.Interval;
@@ -174,17 +173,17 @@ internal sealed class RecurrenceExpansion(RecurrenceRule rule, DateTime start, S
     }
 }
 
-/// <summary>The times of day that a rule chooses; those of the start where it chooses none.</summary>
+/// <summary>The times of day that a rule selects. A missing hour, minute or second is taken from the start.</summary>
 internal sealed class RecurrenceTimes(RecurrenceRule rule, DateTime start)
 {
     private readonly IReadOnlyList<int> _hours = rule.Hours.Count > 0 ? rule.Hours : [start.Hour];
     private readonly IReadOnlyList<int> _minutes = rule.Minutes.Count > 0 ? rule.Minutes : [start.Minute];
     private readonly IReadOnlyList<int> _seconds = rule.Seconds.Count > 0 ? rule.Seconds : [start.Second];
 
-    /// <summary>Whether a part chooses a value: it does if it is not there.</summary>
+    /// <summary>Whether a <c>BY</c> part allows a value. An absent part allows all values.</summary>
     public static bool Has(IReadOnlyList<int> chosen, int value) => chosen.Count == 0 || chosen.Contains(value);
 
-    /// <summary>For rules by day or longer.</summary>
+    /// <summary>Returns the times of each day, for a daily or less frequent rule.</summary>
     public IEnumerable<TimeSpan> OfDay()
     {
         foreach (var hour in _hours)
@@ -197,7 +196,7 @@ internal sealed class RecurrenceTimes(RecurrenceRule rule, DateTime start)
         }
     }
 
-    /// <summary>For rules by the hour or shorter: within the period that a moment is in.</summary>
+    /// <summary>Returns the times in the period that contains a moment, for an hourly or more frequent rule.</summary>
     public IEnumerable<DateTime> Within(DateTime moment, RecurrenceFrequency frequency)
     {
         if (frequency == RecurrenceFrequency.Secondly)

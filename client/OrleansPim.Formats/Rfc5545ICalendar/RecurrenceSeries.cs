@@ -1,12 +1,12 @@
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
-/// <summary>What a component's instances are made from: its rules, extra dates and exceptions, read once however often they are asked for.</summary>
+/// <summary>The recurrence rules, extra dates and exceptions of one component, parsed once for all queries.</summary>
 /// <remarks>
-/// Exceptions are looked up and not gone through for each instance, or 19,000 of them would make each day of a rule cost 19,000 comparisons.
+/// Exceptions are kept in hash sets. With a linear search, 19,000 exceptions would cost 19,000 comparisons for each instance.
 /// </remarks>
 internal sealed class RecurrenceSeries
 {
-    /// <summary>Reading a date takes the time of so many candidates of a rule.</summary>
+    /// <summary>The cost of parsing one date, in steps of the budget.</summary>
     private const int StepsPerDate = 4;
 
     private readonly HashSet<DateTime> _excludedDays = [];
@@ -14,8 +14,8 @@ internal sealed class RecurrenceSeries
 
     /// <param name="component">The component.</param>
     /// <param name="clocks">The clocks of its object.</param>
-    /// <param name="hasMaster">Whether another component of its object says when all instances are.</param>
-    /// <param name="budget">What reading it may cost.</param>
+    /// <param name="hasMaster">Whether the object has a master component, which is one without RECURRENCE-ID.</param>
+    /// <param name="budget">Limits the work of parsing.</param>
     public RecurrenceSeries(Component component, ClockSet clocks, bool hasMaster, StepBudget budget)
     {
         Component = component;
@@ -51,7 +51,7 @@ internal sealed class RecurrenceSeries
     /// <summary>Its rules, usually one.</summary>
     public IReadOnlyList<RecurrenceRule> Rules { get; } = [];
 
-    /// <summary>Whether a rule counts by a calendar that nobody here knows: of its instances only the first is sure.</summary>
+    /// <summary>Whether a rule uses an unsupported calendar, so that only its first instance is known.</summary>
     public bool IsForeign => Rules.Concat(ExceptionRules).Any(rule => rule.IsForeign);
 
     /// <summary>The rules of <c>EXRULE</c>, which take instances away. Older programs write them (RFC 2445 section 4.8.5.2).</summary>
@@ -60,7 +60,7 @@ internal sealed class RecurrenceSeries
     /// <summary>The dates of <c>RDATE</c>.</summary>
     public IReadOnlyList<ExtraDate> ExtraDates { get; } = [];
 
-    /// <summary>Whether <c>EXDATE</c> takes an instance away: by its day where the exception is a day, or else by its moment.</summary>
+    /// <summary>Whether an <c>EXDATE</c> excludes an instance. A date is compared by day, and a date-time by its UTC time.</summary>
     public bool Excludes(Occurrence occurrence) =>
         _excludedDays.Contains(occurrence.Anchor!.Value.Local.Date) || _excludedMoments.Contains(occurrence.AnchorUtc!.Value);
 
@@ -86,22 +86,25 @@ internal sealed class RecurrenceSeries
 }
 
 /// <summary>One date of <c>RDATE</c> (RFC 5545 section 3.8.5.2).</summary>
-/// <param name="Local">Its start as the component's own clock shows it.</param>
+/// <param name="Local">Its start, in the component's time zone.</param>
 /// <param name="End">The end of a period; <see langword="null"/> where the instance is as long as the others.</param>
 /// <param name="Length">How long that period is; zero without one.</param>
 internal readonly record struct ExtraDate(DateTime Local, ICalendarDate? End, TimeSpan Length);
 
-/// <summary>Reads the dates of <c>RDATE</c>, which may be in UTC, another zone or days whatever <c>DTSTART</c> is, and periods (RFC 5545 sections 3.3.9 and 3.8.5.2).</summary>
+/// <summary>
+/// Parses <c>RDATE</c> values. Regardless of <c>DTSTART</c>, they may be UTC times, times in another zone, dates or periods (RFC 5545 sections 3.3.9 and
+/// 3.8.5.2).
+/// </summary>
 /// <param name="start">The component's <c>DTSTART</c>.</param>
 /// <param name="clocks">The clocks of its object.</param>
-/// <param name="budget">What asking them may cost.</param>
+/// <param name="budget">Limits the work of time zone conversions.</param>
 internal sealed class ExtraDateReader(ICalendarDate start, ClockSet clocks, StepBudget budget)
 {
-    /// <summary>Asking clocks takes the time of so many candidates of a rule.</summary>
+    /// <summary>The cost of a time zone conversion, in steps of the budget.</summary>
     private const int StepsPerConversion = 30;
 
     /// <summary>Reads one value.</summary>
-    /// <returns><see langword="null"/> if it is none, is not within the calendar, or the budget has ended.</returns>
+    /// <returns><see langword="null"/> if the value is malformed or out of range, or the budget ran out.</returns>
     public ExtraDate? Read(string text, string? zone)
     {
         var slash = text.IndexOf('/', StringComparison.Ordinal);
@@ -131,7 +134,7 @@ internal sealed class ExtraDateReader(ICalendarDate start, ClockSet clocks, Step
         return date.IsDate ? date.Local + start.Local.TimeOfDay : clocks.ToLocal(clocks.ToUtc(date), start);
     }
 
-    /// <returns><see langword="null"/> for what is no end, or none after the start.</returns>
+    /// <returns><see langword="null"/> if the end is invalid, or not after the start.</returns>
     private ICalendarDate? EndOf(ICalendarDate date, string text, string? zone)
     {
         if (date.IsDate || start.IsDate)

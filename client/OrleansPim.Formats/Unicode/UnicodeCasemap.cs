@@ -5,12 +5,12 @@ using System.Text;
 namespace OrleansPim.Formats.Unicode;
 
 /// <summary>
-/// The collation <c>i;unicode-casemap</c> (RFC 5051): characters are mapped to one case and then taken apart, so that an ä is found whether
-/// a client writes it as one character or as an a with two dots.
+/// The collation <c>i;unicode-casemap</c> (RFC 5051): characters are mapped to one case and then decomposed, so that an ä matches whether a client writes it as
+/// one character or as an a with a combining diaeresis.
 /// </summary>
 /// <remarks>
-/// The runtime's own normalisation does nothing where it runs without ICU, as ours does, hence the table. Upper case stands in for title case:
-/// they differ in four digraphs, whose two forms both become the same.
+/// It has its own table, because the service runs without ICU, and the runtime's normalisation then does nothing. Upper case is used instead of title case:
+/// they differ in four digraphs, whose two forms compare as equal after folding.
 /// </remarks>
 internal static class UnicodeCasemap
 {
@@ -24,10 +24,10 @@ internal static class UnicodeCasemap
 
     private static readonly Lazy<FrozenDictionary<int, string>> Table = new(ReadDecompositions);
 
-    /// <summary>What characters become when they are taken apart; those of Hangul are computed.</summary>
+    /// <summary>The decomposition of each code point. Hangul syllables are computed instead.</summary>
     public static FrozenDictionary<int, string> Decompositions => Table.Value;
 
-    /// <summary>What texts have to have in common to match; compare it without regard to case. Text in ASCII is its own.</summary>
+    /// <summary>Returns a text's comparison key, which must be compared case-insensitively. ASCII text is returned unchanged.</summary>
     public static string Fold(string text)
     {
         if (Ascii.IsValid(text))
