@@ -6,7 +6,7 @@ using System.Text;
 namespace OrleansPim.Gateway.Dav.Checks;
 
 /// <summary>The members that the grain has returned and the response has not shown yet, by the hash of their last path segment.</summary>
-/// <remarks>That is about one page. Only the items that a filtered query leaves out stay, with 60 bytes each. For one request; not thread-safe.</remarks>
+/// <remarks>It holds about one page. Only the items that a filtered query omits accumulate, at 60 bytes each. For one request; not thread-safe.</remarks>
 internal sealed class ExpectedMembers
 {
     // Unknown to clients, so that they cannot choose names that collide.
@@ -73,8 +73,8 @@ internal sealed class ExpectedMembers
     }
 }
 
-/// <summary>What a response must say about one member.</summary>
-/// <param name="Kind">What it is.</param>
+/// <summary>The expected entry of one member in a response.</summary>
+/// <param name="Kind">Whether the member is an item, a collection or missing.</param>
 /// <param name="IsRequired">Whether the response must show it.</param>
 /// <param name="Tag">The hash of an item's ETag.</param>
 /// <param name="Body">The hash of an item's body; <see langword="null"/> if the response may hold another form of it.</param>
@@ -84,7 +84,7 @@ internal record struct ExpectedMember(MemberKind Kind, bool IsRequired = true, u
     public bool HasUsualType { get; init; }
 }
 
-/// <summary>What the grain said about a name.</summary>
+/// <summary>The kind of member that the grain returned for a name.</summary>
 internal enum MemberKind : byte
 {
     Item = 1,

@@ -15,7 +15,7 @@ using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway.Dav.Dispatch;
 
-/// <summary>Takes every request: who asks, for what, with which method. All that can go wrong becomes an answer here.</summary>
+/// <summary>The entry point of WebDAV requests: authenticates each one, parses its path, routes it by method, and maps failures to responses.</summary>
 internal sealed class DavEndpoint(
     IEnumerable<IDavMethod> methods, BasicAuthenticator authenticator, RequestCredentials credentials, LockGuard locks, PimClient client,
     CollectionDirectory directory, ShareResources shares, ListingCompression compression, FailureAnswer failures, SchedulingSupport scheduling,
@@ -23,7 +23,7 @@ internal sealed class DavEndpoint(
 {
     private readonly FrozenDictionary<string, IDavMethod> _methods = methods.ToFrozenDictionary(method => method.Verb);
 
-    /// <summary>Answers one request under its check, which sees a listing before it is compressed.</summary>
+    /// <summary>Serves one request with its response check, which sees a listing before it is compressed.</summary>
     public Task HandleAsync(HttpContext http)
     {
         var target = DavChecks.ReadTarget(AssemblyCheck.FindDestination(http.Request) ?? TargetOf(http));
@@ -44,7 +44,7 @@ internal sealed class DavEndpoint(
         RequestPurpose.Announce(http.Request);
         try
         {
-            // A client may ask what we speak before it has a password; one that shows a password learns whether it is right.
+            // OPTIONS works without credentials, so that a client can discover capabilities. Credentials that it does send are verified.
             if (HttpMethods.IsOptions(http.Request.Method) && http.Request.Headers.Authorization.Count == 0 && !scheduling.NeedsUser(TargetOf(http)))
             {
                 OptionsAnswer.Write(http);
@@ -102,8 +102,8 @@ internal sealed class DavEndpoint(
         if (!FilesMount.Methods.Split(", ").Contains(request.Method))
             throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This method is not supported.");
 
-        // An app has no sync token. It would take a file that it has just sent through another cluster, and that a listing lacks, for deleted.
-        // Its poll of the root's ETag deletes nothing.
+        // A Nextcloud app has no sync token, so it treats a file that is missing from a listing as deleted, even one that it has just uploaded through another
+        // cluster. Listings must therefore be current. The poll of the root's ETag is exempt, because it deletes nothing.
         if (request.Method == "PROPFIND" && !(call.Path is { Kind: DavPathKind.Collection, Collection.Name: "" } && request.Headers["Depth"] == "0"))
             await call.Subscriber.ConfirmAsync(call.Cancellation);
         await (mount.Upload is { } upload ? chunked.AnswerAsync(call, upload) : ServeAsync(call));
@@ -111,7 +111,7 @@ internal sealed class DavEndpoint(
             NextcloudProperties.WriteHeaders(call);
     }
 
-    /// <summary>Bodies are stored as they come, so one in a coding would be stored in it (RFC 9110 section 8.4).</summary>
+    /// <summary>Refuses a Content-Encoding, because bodies are stored as received and would stay encoded (RFC 9110 section 8.4).</summary>
     public static void CheckEncoding(HttpContext http)
     {
         if (http.Request.Headers.ContentEncoding.ToString() is not ("" or "identity"))
@@ -128,7 +128,7 @@ internal sealed class DavEndpoint(
         if (mount is not null)
             CheckedRequest.Of(http)?.SetOwner(device.Subscriber);
 
-        // The same words whether that subscriber exists or not.
+        // The response does not reveal whether the other subscriber exists.
         if (path.Kind != DavPathKind.Root && path.Owner != device.Subscriber && (path.Kind, http.Request.Method) != (DavPathKind.Principal, "PROPFIND"))
             throw HttpRefusal.Forbidden("You do not have access to this URL.");
         if (device.Scope != DeviceScope.Everything && path.Kind != DavPathKind.Root && path.Collection.Kind != CollectionKind.Photos)
@@ -177,7 +177,7 @@ internal sealed class DavEndpoint(
 }
 
 /// <summary>Serves one HTTP method.</summary>
-/// <remarks>Thread-safe; one for a process.</remarks>
+/// <remarks>Thread-safe; a singleton.</remarks>
 internal interface IDavMethod
 {
     /// <summary>The method's name, upper case.</summary>

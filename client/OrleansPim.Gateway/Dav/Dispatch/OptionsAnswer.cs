@@ -2,7 +2,7 @@ using OrleansPim.Gateway.Dav.Resources;
 
 namespace OrleansPim.Gateway.Dav.Dispatch;
 
-/// <summary>Says what we speak: compliance classes and methods.</summary>
+/// <summary>Writes the response to OPTIONS: the supported compliance classes and methods.</summary>
 internal static class OptionsAnswer
 {
     /// <summary>The value of the <c>DAV</c> header.</summary>
@@ -13,7 +13,7 @@ internal static class OptionsAnswer
 
     public static string AllowOf(DavPath? path) => AllowBesidePost(path) + (path is { } known && TakesPost(known) ? ", POST" : string.Empty);
 
-    /// <summary>Whether something can be shared, accepted or registered for at an address.</summary>
+    /// <summary>Whether a path accepts POST, which is used to share a collection, accept a share or register for push.</summary>
     public static bool TakesPost(DavPath path) => path
         is { Kind: DavPathKind.Home or DavPathKind.Collection, Collection.Kind: CollectionKind.Calendar }
         or { Kind: DavPathKind.Collection, Collection.Kind: CollectionKind.AddressBook };
@@ -28,7 +28,7 @@ internal static class OptionsAnswer
         _ => AllMethods,
     };
 
-    /// <summary>What an address allows that has just refused a method.</summary>
+    /// <summary>Returns the Allow header of a 405 response, without the refused method.</summary>
     public static string AllowOf(DavPath path, string refused) => string.Join(", ", AllowOf(path).Split(", ").Where(method => method != refused));
 
     public static void Write(HttpContext http, DavPath? path = null, bool schedules = false)

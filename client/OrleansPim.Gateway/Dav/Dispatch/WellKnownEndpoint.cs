@@ -3,7 +3,7 @@ using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway.Dav.Dispatch;
 
-/// <summary>Sends clients that know only the host name to where everything begins (RFC 6764 section 5).</summary>
+/// <summary>Redirects the well-known URLs to the DAV root, for clients that know only the host name (RFC 6764 section 5).</summary>
 internal sealed class WellKnownEndpoint(BasicAuthenticator authenticator, FailureAnswer failures)
 {
     /// <summary>Answers any method: PROPFIND is what most clients use, GET what some do.</summary>

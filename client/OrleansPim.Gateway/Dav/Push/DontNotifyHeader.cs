@@ -3,15 +3,15 @@ using OrleansPim.Gateway.Dav.Dispatch;
 
 namespace OrleansPim.Gateway.Dav.Push;
 
-/// <summary><c>Push-Dont-Notify</c>: the addresses of registrations, each in quotes, that need not hear of what a request changes; or <c>*</c>.</summary>
+/// <summary>Parses <c>Push-Dont-Notify</c>: the quoted URLs of the registrations that are not notified of a request's changes, or <c>*</c> for all.</summary>
 internal static class DontNotifyHeader
 {
     private const string Name = "Push-Dont-Notify";
 
-    /// <summary>Tells the grain of it with the calls that the caller makes from now on. What names no registration is passed over.</summary>
+    /// <summary>Puts the header into the call context, so that later grain calls carry it. Values that are not registration URLs are ignored.</summary>
     public static void Announce(DavCall call)
     {
-        // The device is in the entry, unless that goes into another person's ledger.
+        // The ledger entry already names the device, except in another subscriber's ledger, where the context has to supply it.
         if (!call.Http.Request.Headers.ContainsKey(Name) && call.Subscriber.Source is null)
             return;
         var values = call.Http.Request.Headers.GetCommaSeparatedValues(Name);

@@ -7,10 +7,10 @@ using OrleansPim.Gateway.Requests.Xml;
 namespace OrleansPim.Gateway.Dav.Push;
 
 /// <summary>The properties by which a client finds that a collection offers WebDAV-Push.</summary>
-/// <remarks>No answer binds a prefix for their namespace at its root: each binds <c>x</c> itself.</remarks>
+/// <remarks>The root element of a response does not declare their namespace, so each property declares the prefix <c>x</c> itself.</remarks>
 internal static class PushProperties
 {
-    // A listing has the same key for each collection, and it costs a multiplication on the curve.
+    // Cached per request: all collections in a listing have the same key, and deriving it costs an elliptic curve multiplication.
     private static readonly ConditionalWeakTable<PropertyContext, string> PublicKeys = [];
 
     public static IReadOnlyList<LiveProperty> All { get; } =
@@ -22,7 +22,7 @@ internal static class PushProperties
 
     public static PropertyName Named(string local) => new(PushSender.Namespace, local);
 
-    /// <summary>Whether the changes of a collection are commits in a ledger, the subscriber's own or another's. Photos are not told of.</summary>
+    /// <summary>Whether a collection supports push: an address book or a calendar that is stored in a ledger, whether owned or shared.</summary>
     public static bool IsOffered(CollectionId id, CollectionOrigin? origin) => id.Kind != CollectionKind.Photos && (origin is null || ShareId.Of(id) is not null);
 
     private static bool Has(DavResource resource, PropertyContext context) => resource.Collection is { } collection && IsOffered(collection.Id, collection.Origin);

@@ -14,27 +14,27 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Push;
 
-/// <summary>Makes, renews and deletes registrations (WebDAV-Push, "Subscription Management").</summary>
-/// <remarks>Thread-safe; one for a process.</remarks>
+/// <summary>Creates, renews and deletes push registrations (WebDAV-Push, "Subscription Management").</summary>
+/// <remarks>Thread-safe; a singleton.</remarks>
 internal sealed class PushRegistrations(
     PimClient client, BasicAuthenticator authenticator, OutboundGuard guard, IOptions<GatewayOptions> options, FailureAnswer failures, TimeProvider time)
 {
-    /// <summary>What the addresses of registrations begin with.</summary>
+    /// <summary>The path prefix of registration URLs.</summary>
     public const string Folder = "/dav/push/";
 
     private static readonly Precondition InvalidSubscription = new(PushProperties.Named("invalid-subscription"));
     private static readonly Precondition NotAvailable = new(PushProperties.Named("push-not-available"));
     private static readonly Precondition NoTrigger = new(PushProperties.Named("no-trigger-supported"));
 
-    /// <summary>The root of the body of a POST that registers.</summary>
+    /// <summary>The root element of a registration request.</summary>
     public static PropertyName Request { get; } = PushProperties.Named("push-register");
 
-    /// <summary>Answers such a POST.</summary>
+    /// <summary>Handles the POST that creates or renews a registration.</summary>
     public async Task RegisterAsync(DavCall call, DavElement body)
     {
         RequireOffer(call.Subscriber, call.Path.Kind == DavPathKind.Collection ? call.Path.Collection : null);
 
-        // DAVx5 names no trigger and no coding, although its own draft asks for both.
+        // The trigger and the content encoding are optional, because DAVx5 omits both although its own draft requires them.
         if (body.Find(PushProperties.Named("trigger")) is { } trigger && trigger.Find(PushProperties.Named("content-update")) is null)
             throw HttpRefusal.Refused(NoTrigger, "The only supported trigger is content-update.");
         var (id, until) = await RegisterAsync(call.Subscriber, call.Device, call.Path.Collection, Read(body), call.Cancellation);
@@ -44,7 +44,7 @@ internal sealed class PushRegistrations(
         call.Answer(StatusCodes.Status204NoContent);
     }
 
-    /// <summary>Answers a DELETE of a registration's address. Another subscriber finds nothing there.</summary>
+    /// <summary>Handles a DELETE of a registration's URL. Another subscriber's registration yields 404.</summary>
     public async Task DeleteAsync(HttpContext http)
     {
         try

@@ -2,10 +2,10 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Resources;
 
-/// <summary>What a request's address names. It says nothing about whether that exists.</summary>
-/// <param name="Kind">Which of the following is meaningful.</param>
-/// <param name="Owner">Whose it is; <see langword="default"/> for <see cref="DavPathKind.Root"/>.</param>
-/// <param name="Collection">The collection, or the one that holds the item; of a home only the kind counts.</param>
+/// <summary>A parsed WebDAV path. The resource that it identifies need not exist.</summary>
+/// <param name="Kind">The kind of resource, which determines the members that are set.</param>
+/// <param name="Owner">The subscriber in the path; <see langword="default"/> for <see cref="DavPathKind.Root"/>.</param>
+/// <param name="Collection">The collection, or the item's parent. For a home, only its kind is set.</param>
 /// <param name="Item">The item's name.</param>
 /// <param name="IsCollectionAddress">Whether the address ended in a slash.</param>
 internal readonly record struct DavPath(
@@ -14,14 +14,14 @@ internal readonly record struct DavPath(
     /// <summary>The longest address, in characters: 8 KiB.</summary>
     public const int MaximumLength = 8 * 1024;
 
-    /// <summary>The address of an entrance, of which there are several; <see langword="null"/> for anything else.</summary>
+    /// <summary>The path of a discovery resource above all subscribers (an entrance), such as <c>/dav/</c>; otherwise <see langword="null"/>.</summary>
     public string? Entrance { get; init; }
 
-    /// <summary>For an item under photos, the folder that the same address without its slash may mean.</summary>
+    /// <summary>Interprets a photo item's path as a folder, because a client may omit a folder's trailing slash.</summary>
     public CollectionId AsFolder => new(
         CollectionKind.Photos, Collection.Name.Length == 0 ? Item.Value : $"{Collection.Name}/{Item.Value}");
 
-    /// <summary>For a folder under photos, the item that the same address without its slash may mean; otherwise this.</summary>
+    /// <summary>Interprets a photo folder's path as an item. Any other path is returned unchanged.</summary>
     public DavPath AsItem
     {
         get
@@ -34,7 +34,7 @@ internal readonly record struct DavPath(
         }
     }
 
-    /// <summary>Our one way to write this address.</summary>
+    /// <summary>The canonical form of this path.</summary>
     public string Href => Kind switch
     {
         DavPathKind.Root => Entrance ?? Hrefs.Root,
@@ -45,18 +45,18 @@ internal readonly record struct DavPath(
         _ => Hrefs.Item(Owner, Collection, Item),
     };
 
-    /// <summary>Reads the address of a request, an href or a destination: a path, or a whole URL whose host does not matter.</summary>
-    /// <exception cref="HttpRefusal">400 for one that no client may send, 404 for one that names nothing of ours.</exception>
+    /// <summary>Parses a request target, an href or a destination: a path, or an absolute URL whose host is ignored.</summary>
+    /// <exception cref="HttpRefusal">400 for a malformed path, 403 for an invalid subscriber id or a reserved name, and 404 for an unknown path.</exception>
     public static DavPath Parse(string target) => TryParse(target, out var path) is { } refusal ? throw refusal : path;
 
-    /// <summary>Reads the address of something that is to be made.</summary>
-    /// <exception cref="HttpRefusal">As <see cref="Parse"/>, but 409 where nothing can be.</exception>
+    /// <summary>Parses the path of a resource that is to be created.</summary>
+    /// <exception cref="HttpRefusal">As <see cref="Parse"/>, but 409 instead of 404.</exception>
     public static DavPath ParseNew(string target) => TryParse(target, out var path) is { } refusal
         ? throw (refusal.Status == StatusCodes.Status404NotFound ? HttpRefusal.ParentMissing(FindBadName(target)) : refusal)
         : path;
 
-    /// <summary>Reads an address without an exception, which costs a hundred times as much where a request has thousands of them.</summary>
-    /// <returns><see langword="null"/> if it names something; otherwise what <see cref="Parse"/> throws.</returns>
+    /// <summary>Parses a path without throwing. An exception costs a hundred times as much, and one request can contain thousands of paths.</summary>
+    /// <returns><see langword="null"/> on success; otherwise the refusal that <see cref="Parse"/> throws.</returns>
     public static HttpRefusal? TryParse(string target, out DavPath path)
     {
         path = new DavPath(DavPathKind.Root);
@@ -74,7 +74,7 @@ internal readonly record struct DavPath(
         if (segments[0] != "dav" || segments.Count == 2)
             return HttpRefusal.NotFound();
 
-        // Somebody who cannot exist is answered like somebody who is not you.
+        // An invalid subscriber id gets the same response as another subscriber's id.
         if (!SubscriberId.TryParse(segments[2], out var owner))
             return HttpRefusal.Forbidden("You do not have access to this URL.");
         if (segments is [_, "photos", _, var top, ..] && top == CollectionId.ImportLog.Name)
@@ -92,7 +92,7 @@ internal readonly record struct DavPath(
         return named is null ? HttpRefusal.NotFound() : null;
     }
 
-    /// <summary>Why an address names nothing that could be, if that is for a name in it.</summary>
+    /// <summary>Returns the error message for an invalid name in a path, if there is one.</summary>
     private static string? FindBadName(string target)
     {
         if (!TryFindPath(target, out var path) || Split(path, out var segments, out var endsInSlash) is not null || segments is not ["dav", var home, _, ..])
@@ -152,7 +152,7 @@ internal readonly record struct DavPath(
         var end = path.IndexOf('?');
         path = end < 0 ? path : path[..end];
 
-        // A fragment is for the client itself; one that sends it may mean something else than what we would take it for.
+        // Clients must not send a fragment. It is rejected, because ignoring it could address a resource that the client did not mean.
         return path.StartsWith('/') && !path.Contains('#');
     }
 
@@ -165,7 +165,7 @@ internal readonly record struct DavPath(
             var raw = path[range];
             if (raw.IsEmpty)
             {
-                // The empty pieces before the first and after the last slash are no segments; one in between is a mistake.
+                // A leading or trailing slash yields an empty part, which is skipped. An empty part elsewhere is an error.
                 if (range.Start.Value != 0 && range.End.Value != path.Length)
                     return HttpRefusal.BadRequest("The path must not contain empty segments.");
                 continue;
@@ -182,24 +182,24 @@ internal readonly record struct DavPath(
     }
 }
 
-/// <summary>What an address of ours can name.</summary>
+/// <summary>The kinds of resource that a WebDAV path can identify.</summary>
 internal enum DavPathKind
 {
-    /// <summary>An entrance above all subscribers, from which a client finds its principal.</summary>
+    /// <summary>A discovery resource above all subscribers (an entrance), from which a client finds its principal.</summary>
     Root = 1,
 
-    /// <summary>A subscriber as such.</summary>
+    /// <summary>A subscriber's principal resource.</summary>
     Principal = 2,
 
-    /// <summary>The place of a subscriber's address books or calendars.</summary>
+    /// <summary>The parent of a subscriber's address books or calendars.</summary>
     Home = 3,
 
     /// <summary>An address book, a calendar or a folder of photos.</summary>
     Collection = 4,
 
-    /// <summary>An item; under photos perhaps a folder whose address came without its slash.</summary>
+    /// <summary>An item, or possibly a photo folder whose path lacks the trailing slash.</summary>
     Item = 5,
 
-    /// <summary>Where a subscriber is told of shares; with an item's name, one notification.</summary>
+    /// <summary>A subscriber's collection of sharing notifications or, with an item name, one notification.</summary>
     Notifications = 6,
 }

@@ -5,23 +5,23 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Resources;
 
-/// <summary>Something that exists and has properties.</summary>
+/// <summary>An existing WebDAV resource, with the data from which its properties are written.</summary>
 internal sealed record DavResource
 {
     private static readonly IReadOnlyDictionary<string, string> None = new Dictionary<string, string>();
 
     public required DavPathKind Kind { get; init; }
 
-    /// <summary>Its address; of an item, that of its collection.</summary>
+    /// <summary>The resource's path. For an item, the path of its collection.</summary>
     public required string BaseHref { get; init; }
 
-    /// <summary>What a home or a collection holds, or what an item is.</summary>
+    /// <summary>The kind of data in a home, a collection or an item.</summary>
     public CollectionKind? Holds { get; init; }
 
-    /// <summary>The collection that it is; <see langword="null"/> for anything else.</summary>
+    /// <summary>The collection's metadata; <see langword="null"/> if the resource is not a collection.</summary>
     public CollectionInfo? Collection { get; init; }
 
-    /// <summary>The item that it is; <see langword="null"/> for anything else.</summary>
+    /// <summary>The item's metadata; <see langword="null"/> if the resource is not an item.</summary>
     public ItemInfo? Item { get; init; }
 
     /// <summary>The item's body, for reports that ask for it.</summary>
@@ -30,7 +30,7 @@ internal sealed record DavResource
     /// <summary>Properties that clients have set.</summary>
     public IReadOnlyDictionary<string, string> DeadProperties { get; private init; } = None;
 
-    /// <param name="href">Which of the entrances.</param>
+    /// <param name="href">The path of a discovery resource above all subscribers (an entrance).</param>
     public static DavResource OfEntrance(string href) => new() { Kind = DavPathKind.Root, BaseHref = href };
 
     public static DavResource OfPrincipal(SubscriberId subscriber) =>
@@ -59,12 +59,12 @@ internal sealed record DavResource
         DeadProperties = PersonalReminders.Without(item.Properties),
     };
 
-    /// <summary>Its address.</summary>
+    /// <summary>The resource's full path.</summary>
     public string Href => Item is null ? BaseHref : BaseHref + HrefCodec.Encode(Item.Name.Value);
 
-    /// <summary>Writes its address.</summary>
+    /// <summary>Writes the resource's path.</summary>
     /// <param name="output">The response.</param>
-    /// <param name="mount">The addresses by which the client asks; <see langword="null"/> for our own.</param>
+    /// <param name="mount">The URL mapping for a Nextcloud app; <see langword="null"/> for native URLs.</param>
     public void WriteHref(Utf8XmlWriter output, FilesMount? mount = null)
     {
         output.Text(mount?.ToShown(BaseHref) ?? BaseHref);

@@ -3,12 +3,12 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Resources;
 
-/// <summary>All that is in a collection, however deep, with the memory of one page.</summary>
+/// <summary>Enumerates all descendants of a resource, with only one page of items in memory.</summary>
 /// <param name="call">The request.</param>
-/// <param name="info">The collections that there are.</param>
+/// <param name="info">The subscriber's information, which lists the collections.</param>
 internal sealed class MemberTree(DavCall call, SubscriberInfo info)
 {
-    /// <summary>The subscriber's principal, homes, collections and items that lie below a resource, each collection before what is in it.</summary>
+    /// <summary>Returns the subscriber's principal, homes, collections and items below a resource, each collection before its items.</summary>
     /// <exception cref="UnavailableException">A collection went away meanwhile: the answer must not look complete.</exception>
     public async IAsyncEnumerable<DavResource> BelowAsync(DavResource top)
     {

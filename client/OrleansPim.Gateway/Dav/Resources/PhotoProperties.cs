@@ -4,7 +4,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Resources;
 
-/// <summary>What a photo's listing tells beyond RFC 4918, in our own namespace.</summary>
+/// <summary>The properties of photos that extend RFC 4918, in the service's own namespace.</summary>
 internal static class PhotoProperties
 {
     /// <summary><c>{urn:orleanspim}taken-at</c>: the <see cref="PhotoDate"/>, if the photo has one.</summary>

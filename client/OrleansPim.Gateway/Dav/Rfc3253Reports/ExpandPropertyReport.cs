@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
 
-/// <summary>expand-property: properties whose values are addresses, and in the same answer properties of what is there (RFC 3253 section 3.8).</summary>
+/// <summary>expand-property: returns properties, and replaces their hrefs with properties of the referenced resources (RFC 3253 section 3.8).</summary>
 internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IReport
 {
     private static readonly PropertyName Property = PropertyName.Dav("property");
@@ -24,7 +24,7 @@ internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IRe
         await output.EndAsync();
     }
 
-    /// <summary>Before the answer begins, after which it could only be cut off.</summary>
+    /// <summary>Validates all property names before the response starts, because a later error could only abort the connection.</summary>
     private static void CheckNames(DavElement wanted)
     {
         foreach (var property in wanted.FindAll(Property))
@@ -55,7 +55,7 @@ internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IRe
         output.Raw("</d:response>"u8);
     }
 
-    /// <summary>Writes a value; where parts of it were asked for and it is an address, what is at that address.</summary>
+    /// <summary>Writes a property's value, or the referenced resource if the value is an href and nested properties were requested.</summary>
     private static void WriteProperty(Utf8XmlWriter output, DavResource resource, DavElement element, PropertyName name, PropertyContext context)
     {
         LiveProperties.All.TryGetValue(name, out var live);
@@ -81,7 +81,7 @@ internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IRe
     private static bool Has(DavResource resource, PropertyName name, PropertyContext context) =>
         (LiveProperties.All.TryGetValue(name, out var live) && live.Has(resource, context)) || resource.DeadProperties.ContainsKey(name.Expanded);
 
-    /// <summary>What the address in a property of ours leads to.</summary>
+    /// <summary>Returns the resource that a live property's href references, if it can be expanded.</summary>
     private static DavResource? TargetOf(PropertyName name, DavResource resource, PropertyContext context) => name.Local switch
     {
         "owner" when context.OriginOf(resource)?.Owner is not null => null,
@@ -94,7 +94,7 @@ internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IRe
         _ => null,
     };
 
-    /// <summary>The name goes into the answer as that of an element, so it has to be one.</summary>
+    /// <summary>Reads a property's name. It must be a valid XML name, because it becomes an element of the response.</summary>
     private static PropertyName NameOf(DavElement property)
     {
         var name = new PropertyName(property.Attribute("namespace") ?? XmlNamespaces.Dav, property.Attribute("name") ?? string.Empty);

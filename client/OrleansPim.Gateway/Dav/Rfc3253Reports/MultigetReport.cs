@@ -10,7 +10,7 @@ namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
 /// <summary>addressbook-multiget and calendar-multiget: items by address, one response for each (RFC 6352 section 8.7, RFC 4791 section 7.9).</summary>
 internal abstract class MultigetReport(CollectionKind kind, PropertyContextSource contexts) : IReport
 {
-    /// <summary>The most addresses of one request.</summary>
+    /// <summary>The maximum number of hrefs in one request.</summary>
     public const int MaximumHrefs = 10_000;
 
     /// <summary>How many items are read at once.</summary>
@@ -52,7 +52,7 @@ internal sealed class MultigetAnswer(
     private readonly HashSet<ItemName> _answered = [];
     private readonly Dictionary<ItemName, ReadOnlyMemory<byte>?> _early = [];
 
-    // Its calendar fetches nothing more after an answer with any other status than 404, and would never come to the events behind a lost one.
+    // Thunderbird's calendar stops fetching after any item status but 404. Failed items are omitted for it, so that it still gets the later events.
     private readonly bool _isSilent = collection.Kind == CollectionKind.Calendar && KnownClients.IsThunderbird(call.Http.Request);
     private MultistatusWriter? _output;
 
@@ -68,7 +68,7 @@ internal sealed class MultigetAnswer(
         await _output!.EndAsync();
     }
 
-    /// <summary>Writes as many of a batch as one answer of the grain holds, so that no more bodies than those are in memory.</summary>
+    /// <summary>Writes as many items of a batch as one grain call returns, so that only their bodies are in memory.</summary>
     /// <returns>How many were written.</returns>
     private async Task<int> WritePageAsync((string Href, ItemName? Name)[] batch)
     {
@@ -79,7 +79,7 @@ internal sealed class MultigetAnswer(
         var longBytes = data is null ? 0 : items.Sum(item => item is { Body: null } ? item.Info.Length : 0);
         RequestBudget.Of(call.Http).ReservePage(items, withBodies: data is not null, Math.Min(longBytes, MaximumEarlyBytes));
 
-        // Begun once the first items are here, so that trouble can still be answered as such.
+        // The response starts only after the first items are read, so that a failure until then can still get an error status.
         if (_output is null)
         {
             await ReadEarlyAsync(items.OfType<Item>());
@@ -123,8 +123,8 @@ internal sealed class MultigetAnswer(
     private ValueTask RefuseAsync(string href, BodyRefusal refusal) => _isSilent ? ValueTask.CompletedTask : _output!.WriteStatusAsync(href, refusal.Status, refusal.Precondition);
 
     /// <summary>
-    /// Reads long bodies while trouble with one of them can still be answered with 503 for the whole request. DAVx5 and Thunderbird's calendar never ask again for what
-    /// an answer with 207 lacks, be it cut off or a status of the item: they have noted by then that they know of all changes.
+    /// Reads long bodies before the response starts, while a failure can still produce a 503 for the whole request. DAVx5 and Thunderbird's calendar never
+    /// request an item again that a 207 lacked, through truncation or an error status, because they have already recorded the sync as complete.
     /// </summary>
     private async Task ReadEarlyAsync(IEnumerable<Item> items)
     {
@@ -143,7 +143,7 @@ internal sealed class MultigetAnswer(
     /// <returns><see langword="null"/> if the address names no item of this collection.</returns>
     private ItemName? NameOf(string href)
     {
-        // Most clients send back what they were given.
+        // Fast path: most clients send an href exactly as they received it.
         if (href.StartsWith(_href, StringComparison.Ordinal) && href.Length > _href.Length && !href.AsSpan(_href.Length).ContainsAnyExcept(HrefCodec.Plain)
             && href[_href.Length..] is var name and not ("." or "..") && ItemName.IsValid(name))
         {

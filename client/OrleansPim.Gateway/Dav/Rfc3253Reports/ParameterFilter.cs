@@ -5,10 +5,10 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
 
-/// <summary>A <c>param-filter</c>: a property's parameter that is there, is not, or has a text (RFC 6352 section 10.5.2, RFC 4791 section 9.7.3).</summary>
-/// <param name="Name">Upper case.</param>
-/// <param name="IsNotDefined">Whether it must not be there.</param>
-/// <param name="Text">What one of its values must match.</param>
+/// <summary>A <c>param-filter</c>: tests a parameter for presence, absence or a text (RFC 6352 section 10.5.2, RFC 4791 section 9.7.3).</summary>
+/// <param name="Name">The parameter's name, in upper case.</param>
+/// <param name="IsNotDefined">Whether the parameter must be absent.</param>
+/// <param name="Text">The condition that one of its values must match.</param>
 internal sealed record ParameterFilter(string Name, bool IsNotDefined, TextMatch? Text)
 {
     private const int MaximumTypesLength = 256;
@@ -30,6 +30,6 @@ internal sealed record ParameterFilter(string Name, bool IsNotDefined, TextMatch
         return found.Count > 0 && (Text is null || Text.Matches(found.SelectMany(parameter => parameter.Values).SelectMany(Split), budget));
     }
 
-    /// <summary>vCards have several types as one quoted value too: <c>TYPE="voice,home"</c> (RFC 6350 section 6.4.1).</summary>
+    /// <summary>Splits a TYPE, because one quoted value can list several types: <c>TYPE="voice,home"</c> (RFC 6350 section 6.4.1).</summary>
     private string[] Split(string value) => Name == "TYPE" && value.Length <= MaximumTypesLength ? value.Split(',') : [value];
 }

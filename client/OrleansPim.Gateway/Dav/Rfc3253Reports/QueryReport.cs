@@ -7,10 +7,10 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
 
-/// <summary>addressbook-query and calendar-query: items by what is in them (RFC 6352 section 8.6, RFC 4791 section 7.8).</summary>
+/// <summary>addressbook-query and calendar-query: finds items by their content (RFC 6352 section 8.6, RFC 4791 section 7.8).</summary>
 /// <remarks>
-/// Depth is not looked at: some clients send none where the standard then reads 0, and an answer without the items would look like their
-/// deletion.
+/// The Depth header is ignored. Some clients omit it, which the standard treats as 0, and they would take a response without items to mean that the items were
+/// deleted.
 /// </remarks>
 internal abstract class QueryReport(CollectionKind kind, PropertyContextSource contexts) : IReport
 {
@@ -28,8 +28,8 @@ internal abstract class QueryReport(CollectionKind kind, PropertyContextSource c
             await answer.WriteCollectionAsync(await ReportTarget.CollectionAsync(call, kind));
     }
 
-    /// <summary>Reads which items are wanted.</summary>
-    /// <exception cref="HttpRefusal">The filter is malformed or not served.</exception>
+    /// <summary>Parses the query's filter.</summary>
+    /// <exception cref="HttpRefusal">The filter is malformed or unsupported.</exception>
     protected abstract ValueTask<IItemFilter> ReadFilterAsync(DavCall call, DavElement body);
 
     /// <summary>Reads which parts of the bodies are wanted.</summary>
@@ -48,13 +48,13 @@ internal abstract class QueryReport(CollectionKind kind, PropertyContextSource c
     }
 }
 
-/// <summary>Which items a query wants.</summary>
+/// <summary>The filter of a query.</summary>
 internal interface IItemFilter
 {
     /// <summary>Whether bodies have to be read to decide.</summary>
     bool NeedsBody { get; }
 
-    /// <summary>Whether an item can match, as far as its index says.</summary>
+    /// <summary>Whether an item can match, based on its metadata alone.</summary>
     bool MayMatch(ItemInfo item);
 
     /// <summary>Whether a body matches.</summary>
@@ -62,7 +62,7 @@ internal interface IItemFilter
     bool Matches(ReadOnlyMemory<byte> body);
 }
 
-/// <summary>Writes the items that a query wants while it looks for them.</summary>
+/// <summary>Evaluates a query, and streams the matching items to the response.</summary>
 internal sealed class QueryAnswer(
     DavCall call, IItemFilter filter, PropertySelection selection, PropertyContext context, IBodySelection? data)
 {
@@ -72,7 +72,7 @@ internal sealed class QueryAnswer(
     /// <summary>The most items that the client wants.</summary>
     public required int Limit { get; init; }
 
-    /// <summary>Looks at one item.</summary>
+    /// <summary>Runs the query on one item.</summary>
     public async Task WriteItemAsync()
     {
         var path = call.Path;
@@ -84,7 +84,7 @@ internal sealed class QueryAnswer(
         await output.EndAsync();
     }
 
-    /// <summary>Looks at all items of a collection.</summary>
+    /// <summary>Runs the query on all items of a collection.</summary>
     public async Task WriteCollectionAsync(CollectionId collection)
     {
         var href = Hrefs.Collection(call.Subscriber.Id, collection);
@@ -111,7 +111,7 @@ internal sealed class QueryAnswer(
         await output.EndAsync();
     }
 
-    /// <returns>Whether it matches, as one does that cannot be read, and its body; <see langword="null"/> if it cannot be read now.</returns>
+    /// <returns>Whether the item matches, and its body. An unreadable item counts as a match, with a <see langword="null"/> body.</returns>
     private async ValueTask<(bool IsMatch, ReadOnlyMemory<byte>? Body)> MatchAsync(Item item)
     {
         if (!filter.MayMatch(item.Info))
@@ -119,7 +119,7 @@ internal sealed class QueryAnswer(
         if (!_needsBody)
             return (true, ReadOnlyMemory<byte>.Empty);
 
-        // Not as one expression: a null beside a memory is taken for an empty array, and a body that is lost would be served as an empty one.
+        // In a conditional expression, null would convert to an empty ReadOnlyMemory, and a lost body would be served as an empty one.
         if (await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation) is not { } body)
             return (true, null);
         return (!filter.NeedsBody || Matches(body), body);
@@ -143,7 +143,7 @@ internal sealed class QueryAnswer(
             await output.WriteAsync(resource with { Body = wanted }, selection, context);
     }
 
-    /// <summary>A body that cannot be understood is served rather than hidden: a client takes absence for deletion.</summary>
+    /// <summary>Applies the filter. A malformed body counts as a match, because a client would treat an omitted item as deleted.</summary>
     private bool Matches(ReadOnlyMemory<byte> body)
     {
         try

@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
 
-/// <summary>REPORT: questions too special for PROPFIND (RFC 3253 section 3.6), told apart by their root element.</summary>
+/// <summary>REPORT: dispatches a request to the report that its root element names (RFC 3253 section 3.6).</summary>
 internal sealed class ReportMethod(IEnumerable<IReport> reports) : IDavMethod
 {
     private readonly FrozenDictionary<PropertyName, IReport> _reports = reports.ToFrozenDictionary(report => report.Name);
@@ -22,10 +22,10 @@ internal sealed class ReportMethod(IEnumerable<IReport> reports) : IDavMethod
 }
 
 /// <summary>Serves one kind of REPORT.</summary>
-/// <remarks>Thread-safe; one for a process.</remarks>
+/// <remarks>Thread-safe; a singleton.</remarks>
 internal interface IReport
 {
-    /// <summary>The root element that asks for it.</summary>
+    /// <summary>The root element of this report's requests.</summary>
     PropertyName Name { get; }
 
     /// <summary>Answers one request.</summary>

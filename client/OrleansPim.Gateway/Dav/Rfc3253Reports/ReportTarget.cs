@@ -5,11 +5,11 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
 
-/// <summary>Finds out what a report is asked of.</summary>
+/// <summary>Resolves the target resource of a REPORT request.</summary>
 internal static class ReportTarget
 {
-    /// <summary>The collection that the address means.</summary>
-    /// <exception cref="HttpRefusal">The report is not served there.</exception>
+    /// <summary>Returns the collection at the request's path.</summary>
+    /// <exception cref="HttpRefusal">The target is not a collection.</exception>
     public static async ValueTask<CollectionId> CollectionAsync(DavCall call) => call.Path.Kind switch
     {
         DavPathKind.Collection => call.Path.Collection,
@@ -17,7 +17,7 @@ internal static class ReportTarget
         _ => throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is supported only on collections."),
     };
 
-    /// <summary>The collection, if it is of the kind that the report is about.</summary>
+    /// <summary>Returns the collection at the request's path, and refuses one of another kind.</summary>
     public static async ValueTask<CollectionId> CollectionAsync(DavCall call, CollectionKind kind)
     {
         var collection = await CollectionAsync(call);
@@ -26,8 +26,8 @@ internal static class ReportTarget
             : throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is not supported on this resource.");
     }
 
-    /// <summary>The resource that the address means, whatever it is.</summary>
-    /// <exception cref="HttpRefusal">404: there is none.</exception>
+    /// <summary>Returns the resource at the request's path, of any kind.</summary>
+    /// <exception cref="HttpRefusal">404: the resource does not exist.</exception>
     public static async ValueTask<DavResource> ResourceAsync(DavCall call, SubscriberInfo info)
     {
         var path = call.Path;
@@ -46,7 +46,7 @@ internal static class ReportTarget
         return DavResource.OfCollection(path.Owner, CollectionLookup.Find(info, id) ?? throw HttpRefusal.NotFound());
     }
 
-    /// <summary>Refuses a report that is about its address alone when it is asked for more.</summary>
+    /// <summary>Refuses a Depth other than 0, for reports that are defined only for the target itself.</summary>
     /// <exception cref="HttpRefusal">400.</exception>
     public static void CheckDepth(DavCall call)
     {

@@ -6,8 +6,8 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3744Principals;
 
-/// <summary>acl-principal-prop-set: properties of the principals that a resource's list of who may do what names (RFC 3744 section 9.2).</summary>
-/// <remarks>There is one, the owner; the entrances have no such list.</remarks>
+/// <summary>acl-principal-prop-set: returns properties of the principals in a resource's access control list (RFC 3744 section 9.2).</summary>
+/// <remarks>The only such principal is the authenticated subscriber. The discovery resources above all subscribers have no such list.</remarks>
 internal sealed class AclPrincipalsReport(PropertyContextSource contexts) : IReport
 {
     public PropertyName Name { get; } = PropertyName.Dav("acl-principal-prop-set");

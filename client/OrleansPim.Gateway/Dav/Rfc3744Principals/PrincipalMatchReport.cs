@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3744Principals;
 
-/// <summary>principal-match: which principals in a collection are the one who asks, or what in it names that one in a property (RFC 3744 section 9.3).</summary>
+/// <summary>principal-match: finds the members that are the current user's principal, or that reference it in a property (RFC 3744 section 9.3).</summary>
 internal sealed class PrincipalMatchReport(PropertyContextSource contexts) : IReport
 {
     private static readonly PropertyName[] Naming = [PropertyName.Dav("owner"), PropertyName.Dav("current-user-principal"), PropertyName.Dav("principal-URL")];

@@ -6,7 +6,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3744Principals;
 
-/// <summary>Who may do what (RFC 3744), who is asking (RFC 5397), and which reports there are (RFC 3253).</summary>
+/// <summary>The properties for access control (RFC 3744), the current user (RFC 5397) and the supported reports (RFC 3253).</summary>
 internal static class PrincipalProperties
 {
     public static IReadOnlyList<LiveProperty> All { get; } =
@@ -42,7 +42,7 @@ internal static class PrincipalProperties
     private static void WritePrivileges(DavResource resource, PropertyContext context, Utf8XmlWriter output) =>
         PrivilegeProperties.WriteGranted(resource, context, output);
 
-    /// <summary>One entry, which nobody can change: what whoever asks may do.</summary>
+    /// <summary>Writes an access control list with one protected entry: the current user's privileges.</summary>
     private static void WriteAcl(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {
         output.Raw("<d:ace><d:principal>"u8);
@@ -55,7 +55,7 @@ internal static class PrincipalProperties
         output.Raw("</d:grant><d:protected/></d:ace>"u8);
     }
 
-    /// <summary>The reports that a resource answers: those of its collection's kind, and those about principals, which are asked anywhere.</summary>
+    /// <summary>Writes the reports that a resource supports: those for its kind of collection, and the general ones for principals.</summary>
     private static void WriteReports(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {
         var isItem = resource.Kind == DavPathKind.Item;

@@ -8,8 +8,8 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3744Principals;
 
-/// <summary>principal-property-search: finds principals by what they are called (RFC 3744 section 9.4).</summary>
-/// <remarks>A subscriber finds itself and nobody else: who else exists is no business of its own.</remarks>
+/// <summary>principal-property-search: finds principals by display name or address (RFC 3744 section 9.4).</summary>
+/// <remarks>A subscriber finds only their own principal, so the search does not reveal other accounts.</remarks>
 internal sealed class PrincipalSearchReport(PropertyContextSource contexts) : IReport
 {
     private static readonly PropertyName Search = PropertyName.Dav("property-search");
@@ -35,7 +35,7 @@ internal sealed class PrincipalSearchReport(PropertyContextSource contexts) : IR
         await output.EndAsync();
     }
 
-    /// <summary>Whether all properties of one search hold its text, in whatever case.</summary>
+    /// <summary>Whether all properties of one search contain its text, ignoring case.</summary>
     private static bool IsFound(SubscriberInfo info, DavElement search)
     {
         var text = search.Find(Match)!.Text;

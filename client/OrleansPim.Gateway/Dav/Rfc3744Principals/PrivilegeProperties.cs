@@ -6,10 +6,10 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3744Principals;
 
-/// <summary>The privileges that there are, and those that a subscriber has on its own (RFC 3744 sections 3 and 5.3).</summary>
+/// <summary>Writes the supported privileges, and those that the current user has on a resource (RFC 3744 sections 3 and 5.3).</summary>
 internal static class PrivilegeProperties
 {
-    /// <summary>Writes what whoever asks may do.</summary>
+    /// <summary>Writes the current user's privileges.</summary>
     public static void WriteGranted(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {
         output.Raw(
@@ -25,7 +25,7 @@ internal static class PrivilegeProperties
         if (resource.Holds == CollectionKind.Calendar)
             output.Raw("<d:privilege><c:read-free-busy/></d:privilege>"u8);
 
-        // Readers may set their own name and colour, and are not told so: Thunderbird would take that for leave to change events.
+        // Read-only recipients may set their own name and colour. That is not advertised, because Thunderbird would then treat events as editable.
         var origin = context.OriginOf(resource);
         if (origin is { IsReadOnly: true })
             return;
@@ -44,7 +44,7 @@ internal static class PrivilegeProperties
         }
     }
 
-    /// <summary>Writes which privileges are part of which. The one that stands for all can be given to nobody.</summary>
+    /// <summary>Writes the hierarchy of privileges. Its root, <c>all</c>, is abstract and cannot be granted.</summary>
     public static void WriteSupported(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {
         Begin(output, "<d:all/>"u8, "Everything", isAbstract: true);

@@ -9,10 +9,10 @@ namespace OrleansPim.Gateway.Dav.Rfc4790Collations;
 /// <summary>A <c>text-match</c> of a query (RFC 6352 section 10.5.4, RFC 4791 section 9.7.5).</summary>
 internal sealed class TextMatch
 {
-    /// <summary>How many characters are compared in the time of one candidate of a recurrence.</summary>
+    /// <summary>The number of characters that can be compared for one step of the budget.</summary>
     private const int CharactersPerStep = 64;
 
-    /// <summary>How many are where they have to be taken apart first.</summary>
+    /// <summary>The lower number for characters that must first be decomposed or decoded.</summary>
     private const int FoldedCharactersPerStep = 8;
 
     private readonly string _text;
@@ -34,7 +34,7 @@ internal sealed class TextMatch
     }
 
     /// <summary>Reads the element.</summary>
-    /// <exception cref="HttpRefusal">A collation or match type that we do not have.</exception>
+    /// <exception cref="HttpRefusal">The collation or match type is not supported.</exception>
     public static TextMatch Read(DavElement element, CollectionKind kind)
     {
         var standard = kind == CollectionKind.Calendar ? Collation.AsciiCasemap : Collation.UnicodeCasemap;
@@ -59,11 +59,11 @@ internal sealed class TextMatch
 
     /// <summary>Tells whether a value matches.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="budget">What comparing may cost; a value that it does not suffice for is taken to match.</param>
+    /// <param name="budget">Limits the work. If the budget runs out, the value counts as a match.</param>
     public bool Matches(string value, StepBudget budget) =>
         !budget.TrySpend(CostOf(value.Length, Ascii.IsValid(value))) || _isNegated != Compares(value);
 
-    /// <summary>Tells whether one of several values matches; of a negated text, whether none has it.</summary>
+    /// <summary>Whether any of several values matches. A negated condition must hold for all values.</summary>
     public bool Matches(IEnumerable<string> values, StepBudget budget) =>
         _isNegated ? values.All(value => Matches(value, budget)) : values.Any(value => Matches(value, budget));
 
@@ -115,10 +115,10 @@ internal enum TextMatchKind
 /// <summary>How texts are compared.</summary>
 internal enum Collation
 {
-    /// <summary><c>i;octet</c>: as they are.</summary>
+    /// <summary><c>i;octet</c>: exact comparison.</summary>
     Octet = 1,
 
-    /// <summary><c>i;ascii-casemap</c>: A equals a, and other letters are as they are.</summary>
+    /// <summary><c>i;ascii-casemap</c>: ignores the case of ASCII letters only.</summary>
     AsciiCasemap = 2,
 
     /// <summary><c>i;unicode-casemap</c>: case does not matter in any script.</summary>

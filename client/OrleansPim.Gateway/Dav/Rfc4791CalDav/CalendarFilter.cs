@@ -18,7 +18,7 @@ internal sealed class CalendarFilter : IItemFilter
 
     /// <param name="element">The element.</param>
     /// <param name="floating">The clock for times without a zone.</param>
-    /// <param name="budget">What the whole request may cost.</param>
+    /// <param name="budget">Limits the work of the whole request.</param>
     /// <exception cref="HttpRefusal">The filter is malformed.</exception>
     public CalendarFilter(DavElement? element, ILocalClock floating, StepBudget budget)
     {
@@ -28,7 +28,7 @@ internal sealed class CalendarFilter : IItemFilter
             throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A filter must have exactly one comp-filter, named VCALENDAR.");
         _root = new ComponentFilter(only);
 
-        // Each object holds one kind of component, which the index knows.
+        // Each object has one kind of component, which the item's metadata records, so filtering by kind needs no body.
         var inner = _root.Components.Where(filter => !filter.IsNotDefined).ToList();
         _component = inner is [var first, ..] && CalendarObject.SupportedComponents.Contains(first.Name) ? first.Name : null;
         NeedsBody = !(_root.IsPlain || (_root.Components is [{ IsPlain: true }] && _component is not null && _root.HasOnlyComponents));
@@ -76,27 +76,27 @@ internal sealed class ComponentFilter
         Components = [.. element.FindAll(Known[3]).Select(component => new ComponentFilter(component))];
     }
 
-    /// <summary>Upper case.</summary>
+    /// <summary>The component's name, in upper case.</summary>
     public string Name { get; }
 
     public bool IsNotDefined { get; }
 
     public IReadOnlyList<ComponentFilter> Components { get; }
 
-    /// <summary>Whether the component's being there is all it asks for.</summary>
+    /// <summary>Whether the filter only requires the component to exist.</summary>
     public bool IsPlain => HasOnlyComponents && Components.Count == 0;
 
-    /// <summary>Whether all it asks for is about the components within.</summary>
+    /// <summary>Whether the filter has no conditions other than nested component filters.</summary>
     public bool HasOnlyComponents => _range is null && _properties.Count == 0 && !IsNotDefined;
 
-    /// <summary>Whether a parent holds, or does not hold, what this filter is about.</summary>
+    /// <summary>Whether a parent has a matching component or, for <c>is-not-defined</c>, no component of this name.</summary>
     public bool MatchesWithin(Component parent, CalendarView view)
     {
         var found = parent.Components.Where(component => component.Name == Name);
         return IsNotDefined ? !found.Any() : found.Any(component => Matches(component, parent, view));
     }
 
-    /// <summary>Whether a component of this name fulfils all conditions; where the budget does not tell, it may.</summary>
+    /// <summary>Whether a component of this name meets all conditions. If the budget runs out, it counts as a match.</summary>
     public bool Matches(Component component, Component? parent, CalendarView view) =>
         !view.Budget.TrySpend(1) || (_properties.All(property => property.Matches(component, view))
         && Components.All(inner => inner.MatchesWithin(component, view))
@@ -107,7 +107,7 @@ internal sealed class ComponentFilter
         "VEVENT" or "VTODO" or "VJOURNAL" => view.Touches(component, range),
         "VALARM" => parent is not null && view.Rings(parent, component, range),
 
-        // Some clients ask in this way for whatever is then, of any kind.
+        // Some clients put a time-range on VCALENDAR to request components of every kind in that range.
         "VCALENDAR" => component.Components.Exists(inner => inner.Name is "VEVENT" or "VTODO" or "VJOURNAL" && view.Touches(inner, range)),
         _ => true,
     };
@@ -116,7 +116,7 @@ internal sealed class ComponentFilter
 /// <summary>A <c>prop-filter</c> of a calendar-query (RFC 4791 section 9.7.2).</summary>
 internal sealed class CalendarPropertyFilter
 {
-    /// <summary>How many lines are looked at in the time of one candidate of a recurrence.</summary>
+    /// <summary>The number of lines that can be scanned for one step of the budget.</summary>
     private const int LinesPerStep = 16;
 
     private readonly string _name;
@@ -140,7 +140,7 @@ internal sealed class CalendarPropertyFilter
         ];
     }
 
-    /// <summary>Whether a component fulfils it; where the budget does not tell, it may.</summary>
+    /// <summary>Whether a component meets the filter. If the budget runs out, it counts as a match.</summary>
     public bool Matches(Component component, CalendarView view)
     {
         if (!view.Budget.TrySpend(1 + (component.Lines.Count / LinesPerStep)))

@@ -2,16 +2,16 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Gateway.Dav.Rfc4791CalDav;
 
-/// <summary>One calendar object as a filter looks at it.</summary>
+/// <summary>Evaluates a query's time conditions against one calendar object.</summary>
 /// <param name="calendar">The object.</param>
 /// <param name="floating">The clock for times without a zone.</param>
-/// <param name="budget">What looking may cost.</param>
+/// <param name="budget">Limits the work for this object.</param>
 internal sealed class CalendarView(CalendarObject calendar, ILocalClock floating, StepBudget budget)
 {
-    /// <summary>How often an alarm is taken to repeat, at most.</summary>
+    /// <summary>The maximum number of repetitions of an alarm that are evaluated.</summary>
     private const int MaximumRepeats = 100;
 
-    /// <summary>The longest time between two of them; an alarm that says more is taken to go off once. All of them together are within what a time can be.</summary>
+    /// <summary>The longest interval between repetitions, which keeps their sum from overflowing. An alarm with a longer one counts as firing once.</summary>
     private static readonly TimeSpan MaximumPause = TimeSpan.FromDays(10_000);
 
     private readonly CalendarTimeline _timeline = new(calendar, floating, budget);
@@ -19,13 +19,13 @@ internal sealed class CalendarView(CalendarObject calendar, ILocalClock floating
 
     public Component Root => calendar.Root;
 
-    /// <summary>What looking may cost.</summary>
+    /// <summary>Limits the work for this object.</summary>
     public StepBudget Budget => budget;
 
-    /// <summary>Whether an instance of a component touches a range; where the budget does not tell, one may.</summary>
+    /// <summary>Whether an instance of a component overlaps a range. Also true if the instances could not all be computed.</summary>
     public bool Touches(Component component, TimeRange range)
     {
-        // Once for all components of the object: one with thousands of overrides would be gone through for each of them.
+        // Computed once for all components. Otherwise an object with thousands of overrides would be expanded again for each of them.
         if (!_touched.TryGetValue(range, out var touched))
         {
             touched = _timeline.ComponentsBetween(range.Start, range.End, occurrence => range.Touches(occurrence, _timeline.ToUtc));
@@ -57,10 +57,10 @@ internal sealed class CalendarView(CalendarObject calendar, ILocalClock floating
         return _timeline.IsIncomplete;
     }
 
-    /// <summary>When a property is that is a date.</summary>
+    /// <summary>Returns the value of a date property in UTC; <see langword="null"/> if the value is not a date.</summary>
     public DateTime? TimeOf(ContentLine line) => ICalendarDate.TryParse(line, out var date) ? _timeline.ToUtc(date) : null;
 
-    /// <summary>How long after its first time an alarm goes off, that time included.</summary>
+    /// <summary>Returns the offsets of an alarm's firings from the first one, starting with zero.</summary>
     private static List<TimeSpan> Repeats(Component alarm)
     {
         if (alarm.Find("REPEAT") is not { } line || !int.TryParse(line.Value, out var count)

@@ -5,10 +5,13 @@ using OrleansPim.Gateway.Dav.Rfc3253Reports;
 
 namespace OrleansPim.Gateway.Dav.Rfc4791CalDav;
 
-/// <summary>A calendar object with each instance within a range as a component of its own: in UTC, or as it was where it is a day or has no zone (RFC 4791 section 9.6.5).</summary>
+/// <summary>
+/// Expands a calendar object into one component for each instance in a range. Times are converted to UTC, except for all-day dates and floating times (RFC 4791
+/// section 9.6.5).
+/// </summary>
 /// <param name="range">The range.</param>
-/// <param name="floating">The clock that tells whether a time without a zone, or a day, is within the range.</param>
-/// <param name="budget">What it may cost.</param>
+/// <param name="floating">The time zone in which floating times and all-day dates are compared with the range.</param>
+/// <param name="budget">Limits the work.</param>
 internal sealed class ExpandedCalendar(TimeRange range, ILocalClock floating, StepBudget budget) : IBodySelection
 {
     /// <summary>The most instances of one object.</summary>
@@ -24,7 +27,7 @@ internal sealed class ExpandedCalendar(TimeRange range, ILocalClock floating, St
             var calendar = CalendarObject.Read(body, mayBeMessage: true);
             var timeline = new CalendarTimeline(calendar, floating, budget.NewForObject());
 
-            // Whoever asks may know the other calendar.
+            // A rule in an unsupported calendar is returned unexpanded, because the client may support that calendar.
             if (timeline.IsForeign)
                 return body;
             var instances = timeline.Between(range.Start, range.End)
@@ -32,7 +35,7 @@ internal sealed class ExpandedCalendar(TimeRange range, ILocalClock floating, St
                 .Take(MaximumInstances + 1)
                 .ToList();
 
-            // Not as one expression: a null beside a memory would be taken for an empty array, and be served as an empty body.
+            // In a conditional expression, null would convert to an empty ReadOnlyMemory, and be served as an empty body.
             if (instances.Count > MaximumInstances || timeline.IsIncomplete)
                 return null;
             return Write(calendar, timeline, instances);
@@ -63,8 +66,8 @@ internal sealed class ExpandedCalendar(TimeRange range, ILocalClock floating, St
     }
 }
 
-/// <summary>What the instances of one component have in common when each is written as a component of its own.</summary>
-/// <remarks>Looked up once: a component may have 20,000 lines, and 2,000 instances.</remarks>
+/// <summary>The lines that all expanded instances of one component share.</summary>
+/// <remarks>They are selected once, because a component may have 20,000 lines and 2,000 instances.</remarks>
 internal sealed class InstanceTemplate
 {
     private static readonly HashSet<string> Replaced = ["DTSTART", "DTEND", "DUE", "DURATION", "RRULE", "RDATE", "EXDATE", "EXRULE", "RECURRENCE-ID"];
@@ -105,7 +108,7 @@ internal sealed class InstanceTemplate
         ContentLineWriter.Write(output, $"END:{_component.Name}");
     }
 
-    /// <summary>Writes a time with reference to a zone in UTC. Without one it is not of any moment: it stays what the clock on the wall shows.</summary>
+    /// <summary>Writes a zoned time in UTC. A date or a floating time denotes no fixed instant, so it keeps its local value.</summary>
     private static void WriteTime(ArrayBufferWriter<byte> output, string name, ICalendarDate written, DateTime utc) => ContentLineWriter.Write(
         output,
         written switch

@@ -7,7 +7,7 @@ namespace OrleansPim.Gateway.Dav.Rfc4791CalDav;
 /// <summary>A calendar object without the overrides that do not matter in a range (RFC 4791 section 9.6.6).</summary>
 /// <param name="range">The range.</param>
 /// <param name="floating">The clock for times without a zone.</param>
-/// <param name="budget">What it may cost.</param>
+/// <param name="budget">Limits the work.</param>
 internal sealed class LimitedCalendar(TimeRange range, ILocalClock floating, StepBudget budget) : IBodySelection
 {
     public ReadOnlyMemory<byte>? Apply(ReadOnlyMemory<byte> body)
@@ -28,7 +28,7 @@ internal sealed class LimitedCalendar(TimeRange range, ILocalClock floating, Ste
                 .Select(instance => instance.Component)
                 .ToList());
 
-            // What may matter is kept: a client takes the absence of an override for the instance's being where the rule puts it.
+            // In doubt, all overrides are kept: without its override, a client would show an instance at its original time.
             if (timeline.IsIncomplete)
                 return body;
             foreach (var component in calendar.Root.Components.Where(component => !overrides.Contains(component)))
@@ -42,7 +42,7 @@ internal sealed class LimitedCalendar(TimeRange range, ILocalClock floating, Ste
         }
     }
 
-    /// <summary>An override matters where it is now and where it was, from the start to the end of both.</summary>
+    /// <summary>Whether an override's new or original time span overlaps the range.</summary>
     private bool Matters(Occurrence instance, CalendarTimeline timeline)
     {
         if (range.Touches(instance, timeline.ToUtc))

@@ -4,9 +4,9 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4791CalDav;
 
-/// <summary>Some components and properties of a calendar object, their lines as they were stored (RFC 4791 section 9.6.1).</summary>
+/// <summary>Selects the requested components and properties of a calendar object, without reformatting their lines (RFC 4791 section 9.6.1).</summary>
 /// <param name="selection">The <c>comp</c> element for the <c>VCALENDAR</c>.</param>
-/// <param name="form">Makes the form from which the parts are taken.</param>
+/// <param name="form">The transformation that is applied first, such as recurrence expansion.</param>
 internal sealed class PartialCalendar(DavElement selection, IBodySelection form) : IBodySelection
 {
     private static readonly PropertyName Comp = PropertyName.CalDav("comp");
@@ -32,7 +32,7 @@ internal sealed class PartialCalendar(DavElement selection, IBodySelection form)
 
     private static void Write(ArrayBufferWriter<byte> output, Component component, DavElement wanted)
     {
-        // Whoever names no part of a component wants all of it (the first example of RFC 4791 section 7.8.1).
+        // An empty comp element requests the whole component (the first example of RFC 4791 section 7.8.1).
         if (!wanted.Elements.Any())
         {
             ContentLineWriter.WriteSource(output, component);

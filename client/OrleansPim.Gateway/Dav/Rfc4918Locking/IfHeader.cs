@@ -5,14 +5,14 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918Locking;
 
-/// <summary>The <c>If</c> header: what must hold, and which locks the client knows of (RFC 4918 section 10.4).</summary>
-/// <param name="Lists">One of them must hold.</param>
+/// <summary>The <c>If</c> header: a request's preconditions and submitted lock tokens (RFC 4918 section 10.4).</summary>
+/// <param name="Lists">The lists of conditions, of which at least one must hold.</param>
 internal sealed record IfHeader(IReadOnlyList<IfList> Lists)
 {
     /// <summary>The most conditions of one header, in all its lists.</summary>
     public const int MaximumConditions = 256;
 
-    /// <summary>The tokens named anywhere in it: naming a lock's token is what lets a client pass.</summary>
+    /// <summary>All tokens in the header. A client may change a locked resource by submitting the lock's token in any list.</summary>
     public IEnumerable<string> Tokens => Lists.SelectMany(list => list.Conditions).Select(condition => condition.Token).OfType<string>();
 
     /// <returns><see langword="null"/> if there is no such header.</returns>
@@ -61,7 +61,7 @@ internal sealed record IfHeader(IReadOnlyList<IfList> Lists)
         return conditions.Count > 0 ? conditions : throw Malformed();
     }
 
-    /// <summary>Takes what stands between two marks; a list's end is the one outside its tokens and tags.</summary>
+    /// <summary>Consumes the text between two delimiters. A closing delimiter inside a token or a quoted ETag is ignored.</summary>
     private static string Take(ref ReadOnlySpan<char> rest, char open, char close)
     {
         var isQuoted = false;
@@ -86,7 +86,7 @@ internal sealed record IfHeader(IReadOnlyList<IfList> Lists)
 }
 
 /// <summary>One parenthesised list of an <c>If</c> header: it holds if all its conditions do.</summary>
-/// <param name="Resource">The address that it is about; <see langword="null"/> for that of the request.</param>
+/// <param name="Resource">The URL that the list applies to; <see langword="null"/> for the request's URL.</param>
 /// <param name="Conditions">At least one.</param>
 internal sealed record IfList(string? Resource, IReadOnlyList<IfCondition> Conditions);
 
@@ -119,7 +119,10 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
         return false;
     }
 
-    /// <summary>What was judged here may be some seconds old, and another device may write before the commit: the grain judges the tag again, with the commit.</summary>
+    /// <summary>
+    /// Records the item's ETag, so that the grain checks it again at the commit. The ETag read here may be seconds old, and another device may write in
+    /// between.
+    /// </summary>
     private void BindTo(DavPath? path, IfList list)
     {
         if (path is { } own && own == call.Path && list.Conditions.Any(condition => condition.ETag is not null)
@@ -153,7 +156,7 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
         return tag;
     }
 
-    /// <summary>Whether a token says how the collection is now (RFC 6578 section 5).</summary>
+    /// <summary>Whether a token is the collection's current sync token (RFC 6578 section 5).</summary>
     private async ValueTask<bool> IsStateAsync(CollectionId id, string text)
     {
         if (syncTokens.Read(call.Subscriber.Id, id, text) is not { } token)
@@ -162,6 +165,6 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
         return CollectionLookup.Find(_info, id) is { } collection && token == SyncToken.Of(_info, collection);
     }
 
-    /// <summary>An address where nothing of ours can be is an unmapped one, about which no condition holds (RFC 4918 section 10.4.4).</summary>
+    /// <summary>Parses a list's URL. An invalid or unknown one is unmapped, and matches no token or ETag (RFC 4918 section 10.4.4).</summary>
     private static DavPath? PathOf(string resource) => DavPath.TryParse(resource, out var path) is null ? path : null;
 }

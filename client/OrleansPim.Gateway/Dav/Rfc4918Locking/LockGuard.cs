@@ -6,7 +6,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918Locking;
 
-/// <summary>Lets a request pass if its <c>If</c> header holds and it names the locks that are in its way.</summary>
+/// <summary>Admits a request only if its <c>If</c> header holds and has the tokens of the locks that the request affects.</summary>
 internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
 {
     /// <summary>Checks a request before its method is served.</summary>
@@ -27,7 +27,7 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
         }
     }
 
-    /// <summary>Checks changes that come by another way than WebDAV, and so name no locks.</summary>
+    /// <summary>Checks changes that do not arrive through WebDAV, and therefore carry no lock tokens.</summary>
     /// <exception cref="HttpRefusal">423 if a lock is in the way.</exception>
     public void Check(SubscriberId subscriber, IReadOnlyList<Change> changes)
     {
@@ -51,7 +51,7 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
         }
     }
 
-    /// <summary>Checks a change of whatever a collection holds, or of everything.</summary>
+    /// <summary>Checks a change that may affect anything in a collection or, without a collection, in the whole account.</summary>
     /// <exception cref="HttpRefusal">423 if a lock is in the way.</exception>
     public void CheckTree(SubscriberId subscriber, CollectionId? collection)
     {
@@ -60,14 +60,14 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
             throw new HttpRefusal(StatusCodes.Status423Locked, $"A device holds a lock on {held.Root}.");
     }
 
-    /// <summary>Forgets the locks of what a successful request removed.</summary>
+    /// <summary>Removes the locks of the resources that a successful request deleted or moved.</summary>
     public void AfterSuccess(DavCall call)
     {
         if (call.Http.Request.Method is "DELETE" or "MOVE" && call.Http.Response.StatusCode is >= 200 and < 300)
             table.Forget(call.Subscriber.Id, call.Path.Href);
     }
 
-    /// <summary>Whoever holds one of several shared locks on a resource may write there.</summary>
+    /// <summary>Whether a shared lock is satisfied by another token: any one of a resource's shared locks permits a write.</summary>
     private static bool IsSharedWith(ActiveLock held, HashSet<string> tokens, IReadOnlyList<ActiveLock> locks) =>
         !held.IsExclusive && locks.Any(other => tokens.Contains(other.Token) && other.Covers(held.Root));
 
@@ -97,13 +97,13 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
     private static bool IsTouchedByRemoval(ActiveLock held, string href) =>
         held.Covers(href) || ActiveLock.IsBelow(held.Root, href) || ActiveLock.Same(held.Root, ActiveLock.ParentOf(href));
 
-    /// <summary>A LOCK at a free address makes an empty item there (RFC 4918 section 7.4); an address without its slash may be a folder's.</summary>
+    /// <summary>Whether a LOCK would add an empty item to a locked folder (RFC 4918 section 7.4). A path without a slash may be an existing folder.</summary>
     private static async ValueTask<bool> MakesItemAsync(DavCall call, ActiveLock held) =>
         call.Path.Kind == DavPathKind.Item && call.Path.Collection.Kind == CollectionKind.Photos
         && await AddsMemberAsync(call, call.Path, held)
         && !await CollectionLookup.ExistsAsync(call, call.Path.AsFolder);
 
-    /// <summary>A lock on a collection, even one of depth 0, keeps its list of members.</summary>
+    /// <summary>Whether a request adds a member to a locked collection. Even a lock of depth 0 protects the list of members.</summary>
     private static async ValueTask<bool> AddsMemberAsync(DavCall call, DavPath path, ActiveLock held)
     {
         if (!ActiveLock.Same(held.Root, ActiveLock.ParentOf(path.Href)))

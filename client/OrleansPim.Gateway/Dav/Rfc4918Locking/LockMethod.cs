@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918Locking;
 
-/// <summary>LOCK: takes or refreshes a write lock; at a free address of a photo folder it makes an empty item (RFC 4918 sections 7.3, 9.10).</summary>
+/// <summary>LOCK: takes or refreshes a write lock. At an unmapped URL in a photo folder, it creates an empty item (RFC 4918 sections 7.3, 9.10).</summary>
 internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMethod
 {
     public string Verb => "LOCK";
@@ -32,7 +32,7 @@ internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMetho
         }
         catch
         {
-            // A client that does not hear of its lock cannot give it back.
+            // A client that never receives the token could not release the lock.
             table.Release(call.Subscriber.Id, taken.Root, taken.Token);
             throw;
         }
@@ -86,12 +86,12 @@ internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMetho
     }
 }
 
-/// <summary>Reads what a LOCK asks for (RFC 4918 section 9.10).</summary>
+/// <summary>Parses the body and headers of a LOCK request (RFC 4918 section 9.10).</summary>
 internal static class LockRequest
 {
     private const int MaximumOwnerLength = 4_096;
 
-    /// <exception cref="HttpRefusal">The body is no lockinfo.</exception>
+    /// <exception cref="HttpRefusal">The body is not a valid lockinfo, or the Depth is invalid.</exception>
     public static ActiveLock Read(DavCall call, DavElement body)
     {
         var scope = body.Find(PropertyName.Dav("lockscope"));
@@ -111,7 +111,7 @@ internal static class LockRequest
         return new ActiveLock(string.Empty, call.Path.Href, isExclusive, depth == Depth.Infinity, owner, timeout, default);
     }
 
-    /// <returns>The first timeout that we know, at most ours; <see langword="null"/> if none is asked for.</returns>
+    /// <returns>The first valid timeout, capped at the maximum; <see langword="null"/> if there is none.</returns>
     public static TimeSpan? ReadTimeout(HttpRequest request)
     {
         foreach (var part in request.Headers["Timeout"].ToString().Split(',', StringSplitOptions.TrimEntries))

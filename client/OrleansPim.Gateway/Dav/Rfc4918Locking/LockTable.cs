@@ -7,8 +7,8 @@ namespace OrleansPim.Gateway.Dav.Rfc4918Locking;
 
 /// <summary>The locks of all subscribers whose requests this gateway serves.</summary>
 /// <remarks>
-/// Thread-safe. Locks are in memory and of this process: they keep polite clients from each other, while what protects the data is the
-/// grain, which checks every ETag with the commit. RFC 4918 section 6.6 lets a server forget locks, as a restart does.
+/// Thread-safe. Locks exist only in this process's memory, and only coordinate cooperating clients. The grain protects the data by checking every ETag at the
+/// commit. RFC 4918 section 6.6 allows a server to lose locks, as happens at a restart.
 /// </remarks>
 internal sealed class LockTable(TimeProvider time)
 {
@@ -26,7 +26,7 @@ internal sealed class LockTable(TimeProvider time)
     /// <summary>How many subscribers have an entry, expired locks included.</summary>
     public int Subscribers => _locks.Count;
 
-    /// <summary>The locks of a subscriber that have not ended.</summary>
+    /// <summary>Returns a subscriber's active locks, and removes the expired ones.</summary>
     public IReadOnlyList<ActiveLock> Of(SubscriberId subscriber)
     {
         if (!_locks.TryGetValue(subscriber, out var locks))
@@ -38,11 +38,11 @@ internal sealed class LockTable(TimeProvider time)
         return _locks.TryGetValue(subscriber, out locks) ? locks : [];
     }
 
-    /// <summary>Takes a lock unless another one is in its way.</summary>
-    /// <param name="subscriber">Whose.</param>
-    /// <param name="wanted">The lock; token and end are filled in.</param>
+    /// <summary>Takes a lock unless it conflicts with an existing one.</summary>
+    /// <param name="subscriber">The subscriber who owns the resource.</param>
+    /// <param name="wanted">The requested lock; its token and expiry are assigned here.</param>
     /// <param name="taken">The lock as taken.</param>
-    /// <returns>The one in its way; <see langword="null"/> when taken.</returns>
+    /// <returns>The conflicting lock; <see langword="null"/> on success.</returns>
     /// <exception cref="HttpRefusal">The subscriber has too many locks.</exception>
     public ActiveLock? TryTake(SubscriberId subscriber, ActiveLock wanted, out ActiveLock taken)
     {
@@ -62,7 +62,7 @@ internal sealed class LockTable(TimeProvider time)
         return rival;
     }
 
-    /// <summary>Makes a lock last longer.</summary>
+    /// <summary>Restarts a lock's timeout.</summary>
     /// <returns>The lock; <see langword="null"/> if there is none with this token that covers the address.</returns>
     public ActiveLock? Refresh(SubscriberId subscriber, string href, string token, TimeSpan? timeout)
     {
@@ -74,7 +74,7 @@ internal sealed class LockTable(TimeProvider time)
         return longer;
     }
 
-    /// <summary>Gives a lock back.</summary>
+    /// <summary>Releases a lock.</summary>
     /// <returns>Whether there was one with this token that covers the address.</returns>
     public bool Release(SubscriberId subscriber, string href, string token)
     {
@@ -84,7 +84,7 @@ internal sealed class LockTable(TimeProvider time)
         return found is not null;
     }
 
-    /// <summary>Forgets the locks of what was deleted or moved away.</summary>
+    /// <summary>Removes the locks on and below a resource that was deleted or moved.</summary>
     public void Forget(SubscriberId subscriber, string href)
     {
         if (_locks.ContainsKey(subscriber))
@@ -108,7 +108,7 @@ internal sealed class LockTable(TimeProvider time)
             _locks.TryRemove(KeyValuePair.Create(subscriber, locks));
     }
 
-    /// <summary>A random UUID, marked as such (RFC 9562 section 5.4).</summary>
+    /// <summary>Creates a random (version 4) UUID as a URN (RFC 9562 section 5.4).</summary>
     private static string NewToken()
     {
         var bytes = RandomNumberGenerator.GetBytes(16);
@@ -118,21 +118,21 @@ internal sealed class LockTable(TimeProvider time)
     }
 }
 
-/// <summary>A write lock that somebody holds (RFC 4918 section 6).</summary>
+/// <summary>An active write lock (RFC 4918 section 6).</summary>
 /// <param name="Token">Its token, a <c>urn:uuid:</c>.</param>
-/// <param name="Root">The address that was locked, in our spelling.</param>
-/// <param name="IsExclusive">Whether nobody else may hold one.</param>
+/// <param name="Root">The locked path, in canonical form.</param>
+/// <param name="IsExclusive">Whether the lock is exclusive rather than shared.</param>
 /// <param name="IsDeep">Whether it covers everything below.</param>
-/// <param name="Owner">What the client says about its owner: an XML element or text; empty when it says nothing.</param>
+/// <param name="Owner">The client's description of the lock's owner: an XML element or text; empty if there is none.</param>
 /// <param name="Timeout">How long it lasts unless refreshed.</param>
-/// <param name="Expires">When it ends.</param>
+/// <param name="Expires">The expiry time.</param>
 internal sealed record ActiveLock(
     string Token, string Root, bool IsExclusive, bool IsDeep, string Owner, TimeSpan Timeout, DateTimeOffset Expires)
 {
     /// <summary>Whether it covers an address.</summary>
     public bool Covers(string href) => Same(href, Root) || (IsDeep && IsBelow(href, Root));
 
-    /// <summary>Whether two addresses mean the same, a folder's being known with and without its slash.</summary>
+    /// <summary>Whether two paths are equal, ignoring a trailing slash.</summary>
     public static bool Same(string one, string other) => one.AsSpan().TrimEnd('/').SequenceEqual(other.AsSpan().TrimEnd('/'));
 
     /// <summary>Whether an address is within a collection.</summary>
@@ -142,7 +142,7 @@ internal sealed record ActiveLock(
         return href.Length > top.Length && href.AsSpan().StartsWith(top) && href[top.Length] == '/';
     }
 
-    /// <summary>The address of what holds an address.</summary>
+    /// <summary>Returns the path of the parent collection.</summary>
     public static string ParentOf(string href)
     {
         var path = href.AsSpan().TrimEnd('/');
