@@ -31,7 +31,7 @@ public static class GatewayEndpointRouteBuilderExtensions
         var davLimits = new RouteLimits(Math.Max(longestItem, XmlRequestReader.MaximumLength), StreamsFiles: true);
         var group = endpoints.MapLimitedGroup();
 
-        // One route for the whole tree: addresses are read from the raw target, and methods are told apart by ourselves.
+        // One route covers the whole tree, because DavEndpoint parses the raw request target and dispatches by method itself.
         group.Map("/dav/{**path}", AnswerAsync).WithMetadata(davLimits);
         group.MapDelete(PushRegistrations.Folder + "{id}", http => instruments.MeasureAsync(http, registrations.DeleteAsync));
         group.Map("/principals/{**path}", AnswerAsync).WithMetadata(davLimits);

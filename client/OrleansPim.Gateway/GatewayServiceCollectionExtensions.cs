@@ -45,7 +45,7 @@ public static class GatewayServiceCollectionExtensions
             options.Configure(configure);
         services.TryAddSingleton<IValidateOptions<GatewayOptions>, GatewayOptionsValidator>();
 
-        // What phones send was checked before it comes to the client library.
+        // The gateway validates items itself, so the client library need not repeat that.
         services.AddOrleansPimClient(client => client.ChecksItems = false);
         services.AddOptions<PimClientOptions>()
             .Configure<IOptions<GatewayOptions>>((client, gateway) => client.SubscriberQuota ??= gateway.Value.SubscriberQuota);

@@ -3,10 +3,10 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>Puts the birthdays and outside calendars that are on into the subscriber's home.</summary>
+/// <summary>Mounts the enabled feeds (the birthday calendar and external calendars) in the subscriber's calendar home.</summary>
 internal sealed class FeedProvider(BirthdayCalendars birthdays, OutsideCalendars outside) : ICollectionProvider
 {
-    /// <summary>How long a request for one outside calendar waits for its site.</summary>
+    /// <summary>How long a request for one external calendar waits for the remote server.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public bool Serves(CollectionId id) => Feed.IsAddress(id);
@@ -30,7 +30,7 @@ internal sealed class FeedProvider(BirthdayCalendars birthdays, OutsideCalendars
             }
             catch (Exception exception) when (exception is PimException or HttpRefusal)
             {
-                // Whoever asks for the calendar itself is told, and that is logged.
+                // One feed must not fail the listing. A request for the calendar itself returns and logs the error.
                 return FeedSource.Describe(feed, null);
             }
         }

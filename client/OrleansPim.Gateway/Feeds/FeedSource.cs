@@ -3,12 +3,12 @@ using OrleansPim.Contracts.Feeds;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>A feed as a calendar that can only be read, for one request, which sees one state of it.</summary>
-/// <remarks>In place of an epoch its sync tokens carry the hash of that state, so they mean the same to every gateway.</remarks>
-/// <param name="subscriber">Whose it is.</param>
-/// <param name="id">Its address.</param>
-/// <param name="feed">What is there; <see langword="null"/> if nothing is, or it is off.</param>
-/// <param name="make">Gives its events, or <see langword="null"/> if they are not to be had now.</param>
+/// <summary>Presents a feed as a read-only calendar. An instance serves one request from one state of the feed.</summary>
+/// <remarks>Its sync tokens carry the hash of that state instead of an epoch, so they mean the same to every gateway.</remarks>
+/// <param name="subscriber">The feed's subscriber.</param>
+/// <param name="id">The feed's collection id.</param>
+/// <param name="feed">The feed; <see langword="null"/> if it does not exist or is disabled.</param>
+/// <param name="make">Generates the feed's events; returns <see langword="null"/> if they are currently unavailable.</param>
 internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, Feed? feed, Func<Feed, CancellationToken, Task<MadeCalendar?>> make) : ICollectionSource
 {
     /// <summary>The property in which phones keep a calendar's colour.</summary>
@@ -25,7 +25,7 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
 
     public CollectionOrigin Origin => new() { IsReadOnly = true, Epoch = _made?.Tag };
 
-    /// <summary>A feed as the home lists it; without its events it has no sync token.</summary>
+    /// <summary>Describes a feed for the listing of the home. A feed whose events are unavailable has no sync token.</summary>
     public static CollectionInfo Describe(Feed feed, MadeCalendar? made)
     {
         var properties = new Dictionary<string, string>(feed.Properties, StringComparer.Ordinal);
@@ -65,7 +65,7 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
         return [.. names.Select(name => made?.Events.GetValueOrDefault(name) is { } one ? new Item { Info = InfoOf(made, name), Body = one.Body } : null)];
     }
 
-    // One state follows another at once, like one entry: no page ends in between.
+    // There is no position between two states of a feed, so all changes are returned in one page.
     public async Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken)
     {
         if (await ReadAsync(cancellationToken) is not { } made)
@@ -79,7 +79,7 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
         return page with { Token = SyncTokenState.Valid, Changes = [.. changed, .. removed] };
     }
 
-    // A device that deletes it only turns it off: no history would bring its address back.
+    // A DELETE from a device only disables the feed, because the history could not restore its URL.
     public async Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken)
     {
         var put = request.Changes switch

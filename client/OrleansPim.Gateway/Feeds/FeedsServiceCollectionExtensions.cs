@@ -4,10 +4,10 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>Registers secret links, birthdays and outside calendars.</summary>
+/// <summary>Registers the services for secret calendar URLs, birthday calendars and external calendars.</summary>
 internal static class FeedsServiceCollectionExtensions
 {
-    // Below warnings these write the path of each request, and that of a link is its secret.
+    // Below the level Warning, these loggers write the path of each request, which would leak secret calendar URLs.
     private static readonly string[] LoggersOfPaths = ["Microsoft.AspNetCore.Hosting.Diagnostics", "Microsoft.AspNetCore.Routing"];
 
     public static void AddFeeds(this IServiceCollection services)
@@ -23,7 +23,7 @@ internal static class FeedsServiceCollectionExtensions
         services.TryAddSingleton<LinkEndpoint>();
         services.AddSingleton<ICollectionProvider, FeedProvider>();
 
-        // In first place: an operator who names these very loggers gets them.
+        // The rules are inserted first, so that an operator's rule for exactly these loggers overrides them.
         services.PostConfigure<LoggerFilterOptions>(filters =>
         {
             foreach (var logger in LoggersOfPaths)

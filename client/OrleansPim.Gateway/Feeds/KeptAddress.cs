@@ -3,17 +3,17 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>An outside calendar of which only the address is kept, for devices that fetch it themselves: Apple's resource type <c>subscribed</c>.</summary>
-/// <remarks>In the ledger it is an empty calendar with the property <c>source</c> that takes nothing which a device can put. Every release can hold that.</remarks>
+/// <summary>An external calendar that devices fetch themselves, so only its URL is stored: Apple's resource type <c>subscribed</c>.</summary>
+/// <remarks>The ledger stores it as an empty calendar that has the property <c>source</c> and accepts no items. Every version supports that.</remarks>
 internal static class KeptAddress
 {
     public static readonly PropertyName Subscribed = PropertyName.CalendarServer("subscribed");
     public static readonly PropertyName Source = PropertyName.CalendarServer("source");
 
-    /// <summary>What such a calendar is made to take.</summary>
+    /// <summary>The supported components of such a calendar. Devices cannot store a VFREEBUSY, so the calendar stays empty.</summary>
     public static IReadOnlyList<string> Components { get; } = ["VFREEBUSY"];
 
-    /// <summary>Whether a collection is one. Whatever holds an item is not: no device would show it.</summary>
+    /// <summary>Whether a collection is such a calendar. A collection with items never is, because devices would not show them.</summary>
     public static bool Is(CollectionInfo? collection) =>
         collection is { ItemCount: 0, Components: ["VFREEBUSY"] } && collection.Properties.ContainsKey(Source.Expanded);
 

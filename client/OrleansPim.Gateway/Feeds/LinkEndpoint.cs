@@ -13,10 +13,10 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>Answers a secret link with the whole calendar, or not at all: its readers delete whatever an answer lacks.</summary>
+/// <summary>Serves a secret calendar URL. It returns the whole calendar or an error, because readers delete events that a response lacks.</summary>
 internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimit limit, GatewayLimits limits, FailureAnswer failures, TimeProvider time)
 {
-    /// <summary>A longer answer waits in a file until it is whole.</summary>
+    /// <summary>A response over this many bytes is buffered in a temporary file until it is complete.</summary>
     private const int MaximumInMemory = 4 * 1024 * 1024;
 
     private const string DisplayName = "{DAV:}displayname";
@@ -54,7 +54,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
             throw new HttpRefusal(StatusCodes.Status429TooManyRequests, $"A secret calendar URL is limited to {FeedLimit.PerMinute} requests per minute.");
         }
 
-        // From the first of a month, so that a calendar which nobody changes stays the same for that long.
+        // The published range starts on the first of a month, so that an unchanged calendar keeps its ETag for a month.
         var now = time.GetUtcNow();
         var since = new DateTime(now.Year - 1, now.Month, 1, 0, 0, 0, DateTimeKind.Utc);
         var version = VersionOf(secret, string.Create(CultureInfo.InvariantCulture, $"\"{linked.Calendar.Sequence}-{since:yyyyMM}\""), now);
@@ -120,7 +120,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         }
     }
 
-    // The ledger does not say when something was deleted. So the date is when this gateway first saw the state, and only that very date matches.
+    // The ledger gives no time for a deletion. So Last-Modified is when this gateway first saw the state, and If-Modified-Since must equal it.
     private Version VersionOf(LinkSecret secret, string tag, DateTimeOffset now)
     {
         var known = memory.Find<Version>(secret.Subscriber, secret.Hash);

@@ -2,25 +2,26 @@ using OrleansPim.Contracts.Feeds;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>Keeps the last good copy of each outside calendar, once for all who have its address, and reads it again when it is asked for and due.</summary>
+/// <summary>Caches the last good copy of each external calendar for all subscribers with its URL, and refreshes a stale copy on request.</summary>
 /// <remarks>
-/// The ledger knows a hash of the newest reading. So a gateway whose copy is older than what another one has shown reads again, or shows nothing.
-/// A reading without events is never recorded, so a feed has a recorded reading exactly if devices may have seen events of it.
+/// The ledger records the hash and time of the newest fetch (a reading). A gateway with an older copy fetches again, or serves no copy.
+/// A reading without events is never recorded, so a feed has a recorded reading exactly if devices may have seen its events.
 /// Thread-safe; one for a process.
 /// </remarks>
 internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, TimeProvider time)
 {
-    /// <summary>How long a list of many calendars waits for the site of one.</summary>
+    /// <summary>How long a listing of several calendars waits for one remote server.</summary>
     public static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan Usual = TimeSpan.FromHours(1), Longest = TimeSpan.FromDays(1);
 
-    // After a failure; and between two readings that are written down, or a site that differs at each request would keep gateways outdating each other.
+    // The retry delay after a failure, and the minimum time between two recorded readings. Without that minimum, a server whose every response
+    // differs would make gateways invalidate each other's copies all the time.
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, Task<FeedState>> _running = [];
 
-    /// <summary>What there is of a feed after a reading, if one is due and ends in time; a slower one goes on for the next request.</summary>
+    /// <summary>Returns a feed's state, after a fetch if one is due. A fetch that exceeds the timeout continues for the next request.</summary>
     public async Task<FeedState> ReadAsync(SubscriberClient subscriber, Feed feed, TimeSpan patience, CancellationToken cancellationToken)
     {
         var (address, keepsReminders) = (new Uri(feed.Source!), feed.Settings.KeepsReminders);
@@ -32,7 +33,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
         }
         catch (TimeoutException)
         {
-            // The copy from before will do.
+            // The cached copy is used instead.
         }
 
         if (IsBehind(state, feed))
@@ -41,7 +42,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
         return state;
     }
 
-    /// <summary>Reads a feed now, for all gateways.</summary>
+    /// <summary>Fetches a feed now and records the reading, so that other gateways refresh their copies too.</summary>
     public async Task<FeedState> ReadNowAsync(SubscriberClient subscriber, Feed feed, CancellationToken cancellationToken)
     {
         var state = For(feed, await FetchAsync(subscriber.Id, new Uri(feed.Source!), feed.Settings.KeepsReminders).WaitAsync(cancellationToken));
@@ -49,7 +50,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
         return state;
     }
 
-    /// <summary>Reads an address, or joins the reading that is under way.</summary>
+    /// <summary>Fetches a URL, or joins the fetch that is in progress.</summary>
     public Task<FeedState> FetchAsync(SubscriberId user, Uri address, bool keepsReminders)
     {
         var key = KeyOf(address, keepsReminders);
@@ -58,7 +59,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
 
         async Task<FeedState> RunAsync()
         {
-            // It must be listed before it can end.
+            // The task must be added to _running before it removes itself.
             await Task.Yield();
             try
             {
@@ -76,7 +77,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
         }
     }
 
-    /// <summary>Whether it is time to read again.</summary>
+    /// <summary>Whether the feed must be fetched again.</summary>
     public static bool IsDue(FeedState state, Feed feed, DateTimeOffset now)
     {
         var interval = state.Trouble is not null || state.Copy is null ? Pause
@@ -89,7 +90,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     private static FeedState For(Feed feed, FeedState state) =>
         state.Copy is { IsEmpty: true } && feed.Reading is not null ? state with { Copy = null, Trouble = state.Trouble ?? FeedTrouble.Empty } : state;
 
-    // It counts as a failed attempt, so that calendars which do not fit together are not fetched at each request.
+    // An evicted copy counts as a failed attempt, so that calendars which do not fit in memory together are not fetched at each request.
     private FeedState Dropped() => new(null, FeedTrouble.NoRoom, time.GetUtcNow());
 
     private static long BytesOf(string key, FeedState state) => (sizeof(char) * key.Length) + (state.Copy?.Calendar.Bytes ?? 0);
@@ -99,7 +100,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
 
     private static string KeyOf(Uri address, bool keepsReminders) => $"{keepsReminders} {address.AbsoluteUri}";
 
-    // What has not changed is told once in a day, so that "last read" outlives the gateway.
+    // Records a reading in the ledger. An unchanged calendar is recorded once a day, so that "last read" survives a gateway restart.
     private static async Task TellAsync(SubscriberClient subscriber, Feed feed, FeedCopy? copy, TimeSpan pause, CancellationToken cancellationToken)
     {
         if (copy is not { IsEmpty: false } || (feed.Reading is { } known && copy.ReadAt - known.At <= (copy.Calendar.Tag == known.Tag ? Longest : pause)))

@@ -4,24 +4,24 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>One file of an archive. The archive's directory may lie about it, so what is read is counted and checked.</summary>
+/// <summary>One file of an archive. The archive's directory is untrusted, so reads are limited in length and verified by checksum.</summary>
 internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowance allowance, ImportMemory memory)
 {
     private string? _tag;
 
-    /// <summary>Where it lies in the archive.</summary>
+    /// <summary>The file's path in the archive.</summary>
     public string Path => path;
 
-    /// <summary>Its length, as the directory has it.</summary>
+    /// <summary>The length that the archive's directory declares.</summary>
     public long Length => entry.Length;
 
     public uint Crc32 => entry.Crc32;
 
-    /// <summary>The ETag that it has as an item.</summary>
+    /// <summary>Computes the ETag that the file would have as an item.</summary>
     public async Task<string> TagAsync(CancellationToken cancellationToken) => _tag ??= Convert.ToHexStringLower(await ReadAsync(
         ImportLimits.ArchiveBytes, null, bytes => SHA256.HashDataAsync(bytes, cancellationToken).AsTask(), cancellationToken))[..ETag.Length];
 
-    /// <summary>Reserves the memory for what the import keeps of it until its end.</summary>
+    /// <summary>Reserves memory for data from this file that is kept until the import ends.</summary>
     public void Keep(long bytes) => memory.Keep(bytes);
 
     /// <summary>Its first bytes, which are not verified.</summary>
@@ -32,11 +32,11 @@ internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowan
         return start;
     }, cancellationToken);
 
-    /// <summary>Reads it from its start.</summary>
-    /// <param name="limit">How many bytes it may have.</param>
-    /// <param name="refusal">What is said of one that has more; <see langword="null"/> for the usual words.</param>
-    /// <param name="read">Makes something of the bytes.</param>
-    /// <param name="cancellationToken">Stops the wait for it to open.</param>
+    /// <summary>Opens the file and passes its stream to a callback.</summary>
+    /// <param name="limit">The maximum length, in bytes.</param>
+    /// <param name="refusal">Creates the error for a longer file; <see langword="null"/> for the default error.</param>
+    /// <param name="read">Consumes the stream.</param>
+    /// <param name="cancellationToken">Cancels the opening of the file.</param>
     public async Task<T> ReadAsync<T>(long limit, Func<HttpRefusal>? refusal, Func<Stream, Task<T>> read, CancellationToken cancellationToken)
     {
         var raw = await entry.OpenAsync(cancellationToken);
@@ -61,17 +61,17 @@ internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowan
     }
 }
 
-/// <summary>A file of an archive, whose end is only reached if its checksum holds: the archive's own reader never looks.</summary>
+/// <summary>Verifies the CRC-32 of an archived file at the end of the stream, because the archive reader does not.</summary>
 /// <param name="inner">The file.</param>
 /// <param name="expected">The checksum that the archive's directory names.</param>
-/// <param name="allowance">What may still be unpacked.</param>
+/// <param name="allowance">The import's remaining budget of decompressed bytes.</param>
 internal sealed class ChecksumStream(Stream inner, uint expected, ImportAllowance allowance) : ForwardStream
 {
     private readonly Crc32 _checksum = new();
 
     /// <inheritdoc/>
     /// <exception cref="HttpRefusal">The import has unpacked too many bytes.</exception>
-    /// <exception cref="InvalidDataException">The file is not the one that was put into the archive.</exception>
+    /// <exception cref="InvalidDataException">The checksum does not match.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         var read = await inner.ReadAsync(buffer, cancellationToken);

@@ -6,27 +6,27 @@ using OrleansPim.Gateway.Dav.Rfc6352CardDav;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Adds to a contact what another description of the same person says besides.</summary>
-/// <remarks>Nothing that it says is taken away, and the only value that changes is a phone number of which the other has a fuller form.</remarks>
+/// <summary>Adds to a contact the properties that only another vCard of the same person has.</summary>
+/// <remarks>No information is removed. The only value that changes is a phone number that the other card has in a more complete form.</remarks>
 internal static class ContactMerge
 {
     private const string Group = "merged";
 
-    // What is about the card and not about the person.
+    // Properties that are not merged on their own: the card's metadata, names and labels.
     private static readonly HashSet<string> OfCard = ["VERSION", "UID", "PRODID", "REV", "FN", "N", "SOURCE", "PROFILE", "KIND", "X-ADDRESSBOOKSERVER-KIND", "CLIENTPIDMAP", "SORT-STRING", "X-ABSHOWAS", "X-ABLABEL", "X-ABADR"];
 
-    // Parameters that are about other lines of the same card, and the character set, which is that of the whole by now.
+    // Parameters that are not copied: PID and ALTID refer to other lines of their card, and CHARSET no longer applies after decoding.
     private static readonly HashSet<string> OfOther = ["PID", "ALTID", "CHARSET"];
 
-    /// <summary>Of these a person has one, and the one that is there stays.</summary>
+    /// <summary>Single-valued properties, for which the existing value wins.</summary>
     public static IReadOnlyList<string> Single { get; } = ["BDAY", "PHOTO", "LOGO", "ANNIVERSARY", "GENDER", "ORG", "TITLE", "ROLE", "GEO", "TZ", "KEY", "SOUND"];
 
-    /// <summary>The contact with everything that it lacked.</summary>
-    /// <param name="body">The contact.</param>
-    /// <param name="there">The same, as read from these very bytes.</param>
-    /// <param name="otherBody">The other description, in either version.</param>
+    /// <summary>Returns the contact with the missing properties added.</summary>
+    /// <param name="body">The existing contact.</param>
+    /// <param name="there">The existing contact, parsed from this same buffer.</param>
+    /// <param name="otherBody">The other vCard, in version 3.0 or 4.0.</param>
     /// <param name="maximumLength">The longest result, in bytes.</param>
-    /// <returns><see langword="null"/> if it lacked nothing.</returns>
+    /// <returns><see langword="null"/> if the other card adds nothing.</returns>
     /// <exception cref="ItemTooLargeException">The result has too many bytes or lines.</exception>
     public static byte[]? Add(ReadOnlyMemory<byte> body, VCard there, ReadOnlyMemory<byte> otherBody, int maximumLength)
     {
@@ -63,14 +63,14 @@ internal static class ContactMerge
         ];
     }
 
-    /// <summary>Whether a line says nothing where programs show only the first of its name, and so would hide one that does.</summary>
+    /// <summary>Whether a line is empty and would hide an added value, because clients show only the first property of its name.</summary>
     private static bool IsBlank(ContentLine line) => (Single.Contains(line.Name) || line.Name is "NOTE" or "NICKNAME") && !ContactFields.SaysSomething(line);
 
     private static byte[] Append(ReadOnlySpan<byte> body, List<ContentLine> lines, VCard there, VCard other)
     {
         var output = new ArrayBufferWriter<byte>(body.Length + 256);
 
-        // The last line is its END, in whatever case.
+        // The last line is END:VCARD, in upper or lower case.
         var end = body.TrimEnd(" \t\r\n"u8).LastIndexOf((byte)'\n') + 1;
         output.Write(body[..end]);
         var labels = other.Lines.Where(line => line.Name is "X-ABLABEL" or "X-ABADR").ToLookup(line => line.Group, StringComparer.Ordinal);

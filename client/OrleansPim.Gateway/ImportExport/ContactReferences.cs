@@ -4,9 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>What contacts of one import say of each other by their UIDs: who is in a group, and whose sister somebody is.</summary>
+/// <summary>Rewrites the UID references between imported contacts: group members and related persons.</summary>
 /// <remarks>
-/// Somebody who is there already keeps the UID that phones know, so whatever speaks of them by the file's has to follow. For one import; not thread-safe.
+/// A contact that already exists keeps its stored UID, so references to its UID in the file must be redirected. For one import; not thread-safe.
 /// </remarks>
 internal sealed partial class ContactReferences
 {
@@ -16,13 +16,13 @@ internal sealed partial class ContactReferences
 
     private readonly Dictionary<string, string> _known = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether a contact speaks of others.</summary>
+    /// <summary>Whether a contact refers to other contacts.</summary>
     public static bool Are(VCard card) => card.Lines.Any(IsReference);
 
-    /// <summary>Notes down that a person of the file is there under another UID.</summary>
+    /// <summary>Records that a contact of the file is already stored under another UID.</summary>
     public void Add(string uid, string known) => _known[NameOf(uid)] = NameOf(known);
 
-    /// <summary>Writes a contact with the UIDs under which the others are there.</summary>
+    /// <summary>Returns the contact with its references redirected to the stored UIDs.</summary>
     public byte[] Follow(byte[] body)
     {
         var card = ComponentReader.Read(body);
@@ -42,7 +42,7 @@ internal sealed partial class ContactReferences
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>All that stands before the value, as it was written.</summary>
+    /// <summary>The line's original name, parameters and colon, unfolded.</summary>
     private static string HeaderOf(ContentLine line)
     {
         var source = Fold().Replace(Encoding.UTF8.GetString(line.Source.Span), string.Empty).TrimEnd('\r', '\n');

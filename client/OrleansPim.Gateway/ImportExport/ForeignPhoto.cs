@@ -1,9 +1,9 @@
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Finds the place of a photo that another service exported: the folder that it lies in there, without those into which the service packs everything.</summary>
+/// <summary>Maps a photo's path in a third-party export to a folder and a name, without the wrapper folders that the service adds.</summary>
 internal static class ForeignPhoto
 {
-    /// <returns><see langword="null"/> if its folders or its name cannot be kept.</returns>
+    /// <returns><see langword="null"/> if the folder path or the name is invalid.</returns>
     public static (CollectionId Folder, ItemName Name)? Find(string path)
     {
         var parts = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -18,7 +18,7 @@ internal static class ForeignPhoto
         return folder.IsValid && ItemName.IsValidForNew(parts[^1]) ? (folder, new ItemName(parts[^1])) : null;
     }
 
-    /// <summary>The next name to try where another photo has it: cameras begin to count anew.</summary>
+    /// <summary>Adds a number to a name that another photo already has. Names repeat because cameras reset their counters.</summary>
     public static ItemName Rename(ItemName name, int number) =>
         new($"{Path.GetFileNameWithoutExtension(name.Value)} ({number}){Path.GetExtension(name.Value)}");
 }

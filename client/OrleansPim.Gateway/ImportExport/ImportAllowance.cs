@@ -2,15 +2,15 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>What one import may still read: a short archive can unpack to far more than anybody could store, and hold it many times.</summary>
+/// <summary>The remaining bytes and objects that one import may read. It protects against small archives that expand hugely (zip bombs).</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
 internal sealed class ImportAllowance
 {
     private long _bytes = ImportLimits.UnpackedBytes;
     private int _objects = ImportLimits.ForeignObjects;
 
-    /// <summary>Takes so many unpacked bytes off.</summary>
-    /// <exception cref="HttpRefusal">That is more than is left.</exception>
+    /// <summary>Deducts decompressed bytes.</summary>
+    /// <exception cref="HttpRefusal">The byte limit is exceeded.</exception>
     public void TakeBytes(int count)
     {
         _bytes -= count;
@@ -18,8 +18,8 @@ internal sealed class ImportAllowance
             throw HttpRefusal.BadRequest($"An import is limited to {ImportLimits.UnpackedBytes} bytes after decompression.");
     }
 
-    /// <summary>Takes one contact, event or task of a foreign file off.</summary>
-    /// <exception cref="HttpRefusal">There is none left.</exception>
+    /// <summary>Deducts one contact, event or task of a third-party file.</summary>
+    /// <exception cref="HttpRefusal">The object limit is exceeded.</exception>
     public void TakeObject()
     {
         if (--_objects < 0)

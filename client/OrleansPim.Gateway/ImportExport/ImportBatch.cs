@@ -7,33 +7,33 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Stores what an archive holds in few commits: a commit costs the same for one item as for many.</summary>
-/// <remarks>Whatever stands in the way of one item is told of that item, and the others are stored without it.</remarks>
-/// <param name="call">Whose request.</param>
-/// <param name="tally">Counts what is done.</param>
-/// <param name="log">Gets the keys of what is stored.</param>
-/// <param name="locks">Of phones; what is locked is refused.</param>
+/// <summary>Batches imported items into few commits, because a commit costs the same for one item as for many.</summary>
+/// <remarks>A refused item is reported, and the rest of its batch is stored without it.</remarks>
+/// <param name="call">The import request.</param>
+/// <param name="tally">Counts the results.</param>
+/// <param name="log">The import log, which records the keys of stored items.</param>
+/// <param name="locks">The WebDAV locks. A locked item is refused.</param>
 /// <param name="quota">How much the subscriber may store, in bytes.</param>
-/// <param name="replaces">Whether what is there already is replaced, or kept.</param>
-/// <param name="isPreview">Whether it is only told what would be stored.</param>
+/// <param name="replaces">Whether existing items are replaced instead of kept.</param>
+/// <param name="isPreview">Whether items are only reported, not stored.</param>
 internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog log, LockGuard locks, long quota, bool replaces, bool isPreview)
 {
-    /// <summary>The most items of one commit.</summary>
+    /// <summary>The maximum number of items in one commit.</summary>
     public const int MaximumItems = 64;
 
-    /// <summary>The most bytes of bodies in one commit: leaves room for what else an entry says about them.</summary>
+    /// <summary>The maximum bytes of bodies and properties in one commit. It leaves space for the entry's other metadata.</summary>
     public const int MaximumBytes = 16 * 1024;
 
     /// <summary>A batch is committed once it names this many uploaded bytes, because a silo limits a device's uploads that no commit names.</summary>
     public const int MaximumUploadedBytes = 16 * 1024 * 1024;
 
-    /// <summary>Whether it is only told what would be stored: nothing is uploaded then.</summary>
+    /// <summary>Whether the import is a preview, which uploads and stores nothing.</summary>
     public bool IsPreview => isPreview;
 
-    /// <summary>Whether the file is compared with what is there: a preview for a program only says how the file is understood.</summary>
+    /// <summary>Whether the file is compared with the stored items. A preview through the API only shows how the file is parsed.</summary>
     public bool Compares => !isPreview || tally.Report is not null;
 
-    /// <summary>Whether what is there already is replaced.</summary>
+    /// <summary>Whether existing items are replaced.</summary>
     public bool Replaces => replaces;
 
     public ImportLog Log => log;
@@ -42,14 +42,14 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog 
     private int _bytes;
     private long _allocated;
 
-    /// <summary>Adds one item; those before it are stored when there is no room.</summary>
+    /// <summary>Queues one item. If the batch is full, it is committed first.</summary>
     /// <param name="path">Its path in the archive.</param>
-    /// <param name="put">Checked; its body may be longer than one that is stored inline.</param>
-    /// <param name="properties">What the archive says about it beside its body; <see langword="null"/> if nothing.</param>
-    /// <param name="before">The body that it takes the place of, for a preview.</param>
-    /// <param name="keys">What the log gets once it is stored.</param>
-    /// <remarks>With a tag it takes the place of the item that has it: what was there and what came were put together.</remarks>
-    /// <exception cref="HttpRefusal">It is locked, or there is no room for it.</exception>
+    /// <param name="put">The validated change. Its body may exceed the inline limit.</param>
+    /// <param name="properties">The item's properties in the archive; <see langword="null"/> if it has none.</param>
+    /// <param name="before">The body that the item replaces, for a preview.</param>
+    /// <param name="keys">The keys to add to the import log once the item is stored.</param>
+    /// <remarks>A change with IfMatch is the result of a merge, and replaces the stored item with that ETag.</remarks>
+    /// <exception cref="HttpRefusal">The item is locked, or exceeds the quota.</exception>
     public async Task AddAsync(string path, PutItem put, IReadOnlyDictionary<string, string>? properties, byte[]? before = null, ulong[]? keys = null)
     {
         locks.Check(call.Subscriber.Id, [put]);
@@ -82,10 +82,10 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog 
     public static int LengthOf(IReadOnlyDictionary<string, string?>? properties) =>
         properties?.Sum(property => property.Key.Length + Encoding.UTF8.GetByteCount(property.Value ?? string.Empty)) ?? 0;
 
-    /// <summary>Whether an item of that name waits to be stored: whoever asks the subscriber does not see it yet.</summary>
+    /// <summary>Whether an item of that name is queued. Reads from the grain do not see it yet.</summary>
     public bool Holds(CollectionId collection, ItemName name) => _waiting.Exists(item => item.Put.Collection == collection && item.Put.Name == name);
 
-    /// <summary>Stores all that wait.</summary>
+    /// <summary>Commits all queued items.</summary>
     public async Task FlushAsync()
     {
         while (_waiting.Count > 0)
@@ -100,7 +100,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog 
         Tidy();
     }
 
-    /// <summary>Has the garbage of a long import taken away now and then: a server's heap would let it grow to many times what is stored.</summary>
+    /// <summary>Forces periodic garbage collections. With server GC, a long import's garbage would grow to many times the imported size.</summary>
     private void Tidy()
     {
         const long MaximumGarbage = 24 * 1024 * 1024;
@@ -123,7 +123,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog 
     }
 
     /// <summary>Commits items together, or none of them.</summary>
-    /// <returns>Which one stood in the way; <see langword="null"/> if they are stored.</returns>
+    /// <returns>The index of an item to remove before the next attempt; <see langword="null"/> if all were stored.</returns>
     private async Task<int?> StoreAsync(List<Waiting> items)
     {
         try
@@ -149,7 +149,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog 
                 return refusal.Index;
             }
 
-            // Another contact or event has the name: a name is an accident, and both are wanted.
+            // A different contact or event has the name. Names are arbitrary, so both items are kept.
             var free = FreeName(put);
             if (put.Name != free && (refusal.Existing == put.Name || (refusal.Reason == RefusalReason.PreconditionFailed && await IsOfAnotherAsync(put))))
                 return await StoreUnderAsync(items, refusal.Index, free);
@@ -171,13 +171,13 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog 
         }
         catch (InvalidException refusal) when (ImportFailure.IsOfItem(refusal))
         {
-            // It does not say which: the first alone, then the others again.
+            // The exception does not identify the item. So the first item is tried alone, and the caller retries the others.
             await StoreAsync([items[0]]);
             return 0;
         }
     }
 
-    /// <summary>A name for an item that nothing else has: made of its UID, if it has one.</summary>
+    /// <summary>A unique name derived from the item's UID. An item without a UID keeps its name.</summary>
     private static ItemName FreeName(PutItem put) => put.Uid is { } uid
         ? new ItemName(ForeignUid.Of(Encoding.UTF8.GetBytes(uid)) + (put.Collection.Kind == CollectionKind.AddressBook ? ".vcf" : ".ics"))
         : put.Name;
@@ -204,7 +204,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, ImportLog 
         return await StoreAsync(items);
     }
 
-    /// <summary>Sets what the archive says of an item that was stored. One that was kept keeps what it says itself.</summary>
+    /// <summary>Sets the archive's properties on a newly stored item. An existing item that was kept retains its own properties.</summary>
     private async Task DescribeAsync(Waiting item)
     {
         var (values, refused) = ImportedProperties.Read(item.Properties!, DavPathKind.Item);

@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Makes the collections of an archive, with what is said about them. A collection that is there already keeps what it says itself, unless the caller asks to replace it.</summary>
+/// <summary>Creates an archive's collections and sets their properties. Existing values are kept, unless the caller asks to replace them.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
 internal sealed class ImportCollections(ImportCall call, ImportTally tally, ImportChoices choices)
 {
@@ -17,7 +17,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
     private readonly Dictionary<CollectionId, (string Name, string Component)> _planned = [];
     private readonly Dictionary<CollectionId, CollectionInfo?> _known = [];
 
-    /// <summary>Looks up what there is.</summary>
+    /// <summary>Loads the subscriber's existing collections.</summary>
     public async Task ReadAsync()
     {
         foreach (var info in await call.Subscriber.GetCollectionsAsync(call.Cancellation))
@@ -49,8 +49,8 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
         return _found[key] = existing?.Id ?? id;
     }
 
-    /// <summary>Makes a collection, and those that it is in.</summary>
-    /// <exception cref="HttpRefusal">It cannot be made.</exception>
+    /// <summary>Creates a collection and its parent folders, if they are missing.</summary>
+    /// <exception cref="HttpRefusal">The creation is refused.</exception>
     public async Task EnsureAsync(CollectionId collection, IReadOnlyList<string> components)
     {
         if (!_known.TryAdd(collection, null))
@@ -74,14 +74,14 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
             throw Refusals.Translate(refusal, call.Subscriber.Id, collection);
     }
 
-    /// <summary>Makes a collection as the archive describes it; a description that is not taken is told of and costs nothing else.</summary>
-    /// <exception cref="HttpRefusal">It cannot be made.</exception>
+    /// <summary>Creates a collection as the manifest describes it. A refused property is reported, and the import continues.</summary>
+    /// <exception cref="HttpRefusal">The creation is refused.</exception>
     public async Task EnsureAsync(ManifestCollection model)
     {
         var collection = CollectionAddress.Read(model.Kind, model.Name);
         var there = _known.GetValueOrDefault(collection)?.Properties;
 
-        // One that is left out is still created for an item that goes into it.
+        // A collection that is skipped here is still created later if an imported item needs it.
         if (!IsChosen(collection.Kind, model.Components))
             return;
         await EnsureAsync(collection, model.Components);

@@ -15,16 +15,16 @@ internal enum ImportFault
     ArchiveCutOff,
 }
 
-/// <summary>One item of a file, by what its owner calls it.</summary>
-/// <param name="Title">Empty if nothing.</param>
-/// <param name="Body">As it would be stored; <see langword="null"/> for a photo, and once many were kept.</param>
-/// <param name="Before">What is there and would be completed by it.</param>
+/// <summary>One item in an import report.</summary>
+/// <param name="Title">The item's human-readable title; empty if it has none.</param>
+/// <param name="Body">The body to store; <see langword="null"/> for a photo, a known item, or beyond the report's memory limit.</param>
+/// <param name="Before">The stored body into which the item would be merged.</param>
 internal sealed record ReportedItem(string Title, byte[]? Body = null, byte[]? Before = null);
 
-/// <summary>What is left out.</summary>
-/// <param name="Title">What its owner calls it, or where it is in an archive.</param>
-/// <param name="Fault">Why.</param>
-/// <param name="Reason">The same in detail, in English.</param>
+/// <summary>An item or file that is not imported.</summary>
+/// <param name="Title">Its human-readable title, or its path in the archive.</param>
+/// <param name="Fault">The category of the error.</param>
+/// <param name="Reason">The detailed error message, in English.</param>
 internal sealed record ReportedRefusal(string Title, ImportFault Fault, string Reason)
 {
     public static ReportedRefusal Of(string title, Exception refusal) => refusal switch
@@ -36,12 +36,12 @@ internal sealed record ReportedRefusal(string Title, ImportFault Fault, string R
     };
 }
 
-/// <summary>Something that is to be said about a file.</summary>
-/// <param name="Kind">Which sentence it is; <see langword="null"/> if it is only there in English, as the first value.</param>
-/// <param name="Values">What it is about.</param>
+/// <summary>A note or warning about an imported file.</summary>
+/// <param name="Kind">The key of the localized text; <see langword="null"/> if the first value is the text, in English only.</param>
+/// <param name="Values">The arguments of the text.</param>
 internal sealed record ImportRemark(string? Kind, params object[] Values);
 
-/// <summary>How many there are of something, and the first of them.</summary>
+/// <summary>A list that counts all added elements, but keeps only the first ones.</summary>
 internal sealed class ReportedList<T>(int maximumNamed = 100)
 {
     public int Count { get; private set; }
@@ -55,11 +55,11 @@ internal sealed class ReportedList<T>(int maximumNamed = 100)
     }
 }
 
-/// <summary>An import as a person is told of it: by name what is left out, and in a preview what is new, there already, or completed.</summary>
+/// <summary>The human-readable report of an import. It names the refused items, and in a preview the new, known and merged (completed) ones.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
 internal sealed class ImportReport
 {
-    /// <summary>The most bytes of bodies that are kept to be shown: 16 MiB.</summary>
+    /// <summary>The maximum total size of the bodies that are kept for display: 16 MiB.</summary>
     private const int MaximumBytes = 16 * 1024 * 1024;
 
     private readonly HashSet<string> _storedPhotos = new(StringComparer.Ordinal);
@@ -100,15 +100,15 @@ internal sealed class ImportReport
 
     public List<ImportRemark> Remarks { get; } = [];
 
-    /// <summary>How many there are of each component, and of photos under the empty name; without what is left out.</summary>
+    /// <summary>The number of importable items by component. Photos are counted under the empty string.</summary>
     public SortedDictionary<string, int> Found { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>In which character set letters were read that are not in UTF-8, and a word that has some; <see langword="null"/> if there are none.</summary>
+    /// <summary>The character set that was used for text that is not UTF-8, and a sample word; <see langword="null"/> if none was needed.</summary>
     public (string Name, string Word)? Charset { get; set; }
 
-    /// <summary>Notes down what would be stored.</summary>
+    /// <summary>Records an item of a preview.</summary>
     /// <param name="put">The item.</param>
-    /// <param name="before">What it would take the place of.</param>
+    /// <param name="before">The body that the item would replace.</param>
     /// <param name="isNew">Whether the account lacks it.</param>
     public void Add(PutItem put, byte[]? before, bool isNew)
     {
@@ -123,7 +123,7 @@ internal sealed class ImportReport
             : new ReportedItem(ItemTitle.Of(body), body, before));
     }
 
-    /// <summary>Notes down what says nothing that is not there already.</summary>
+    /// <summary>Records an item that adds nothing to the stored data.</summary>
     public void AddKnown(string component, Func<string> title)
     {
         Count(component);

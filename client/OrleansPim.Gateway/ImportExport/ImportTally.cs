@@ -3,13 +3,13 @@ using OrleansPim.Formats.Fields;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Counts what an import did.</summary>
-/// <param name="report">Is told as well, where a person is to read it.</param>
-/// <param name="progress">Is told how many items are done.</param>
-/// <param name="room">Measures a preview.</param>
+/// <param name="report">The human-readable report to fill as well, if any.</param>
+/// <param name="progress">Receives the number of finished items.</param>
+/// <param name="room">Computes the quota that the items of a preview need.</param>
 /// <param name="products">Counts the items of each product.</param>
 internal sealed class ImportTally(ImportReport? report, ImportProgress progress, ImportRoom room, ImportProducts products)
 {
-    /// <summary>The most remarks; a file of many odd events has one for each.</summary>
+    /// <summary>The maximum number of notes. A file may cause one for each unusual event.</summary>
     private const int MaximumNotes = 50;
 
     private readonly List<ImportRefusalModel> _refusedRests = [];
@@ -78,15 +78,15 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress,
     /// <inheritdoc cref="ImportProgress.Checkpoint"/>
     public Task CheckpointAsync() => _entries.Count > 0 ? progress.Checkpoint(this) : Task.CompletedTask;
 
-    /// <summary>Counts contacts that were put together with the same people.</summary>
+    /// <summary>Counts contacts that were merged into existing ones.</summary>
     public void Merge(int items)
     {
         _merged += items;
         progress.Count(items);
     }
 
-    /// <summary>Remembers an entry of this import, so that it can be undone without what devices do meanwhile.</summary>
-    /// <param name="sequence">Of the entry; 0 if nothing was done.</param>
+    /// <summary>Records a ledger entry of this import, so that an undo can spare concurrent changes by devices.</summary>
+    /// <param name="sequence">The entry's sequence; 0 if nothing was committed.</param>
     public void Commit(long sequence)
     {
         if (sequence == 0 || (_entries.Count > 0 && sequence <= _entries[^1]))
@@ -97,14 +97,14 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress,
             _entries.AddRange([sequence, sequence]);
     }
 
-    /// <summary>The same for an entry of the import log, which by itself is nothing to undo.</summary>
+    /// <summary>Records an entry that wrote the import log, unless the import has committed nothing else to undo.</summary>
     public void CommitLog(long sequence) => Commit(_entries.Count > 0 ? sequence : 0);
 
-    /// <summary>Shows how an item was understood that is not stored yet.</summary>
+    /// <summary>Adds a parsed item to the preview.</summary>
     /// <param name="put">The item.</param>
-    /// <param name="before">What it would take the place of.</param>
+    /// <param name="before">The body that the item would replace.</param>
     /// <param name="photo">The file of a photo.</param>
-    /// <param name="mayRename">Whether the photo is stored beside another one of its name.</param>
+    /// <param name="mayRename">Whether the photo is renamed if another one has its name.</param>
     public async Task ShowAsync(PutItem put, byte[]? before = null, ArchiveFile? photo = null, bool mayRename = false)
     {
         const int MaximumShown = 20;
@@ -114,10 +114,10 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress,
         report?.Add(put, before, isNew);
     }
 
-    /// <summary>Says something of the whole file, or of what was understood in another way than it is written.</summary>
+    /// <summary>Adds a note about the whole file, or about content that the import has reinterpreted.</summary>
     public void Note(string text) => Note(text, new ImportRemark(null, text));
 
-    /// <summary>The same with what a person is told of it, if anything.</summary>
+    /// <summary>Adds a note, and optionally its counterpart for the human-readable report.</summary>
     public void Note(string text, ImportRemark? remark)
     {
         if (_notes.Count >= MaximumNotes)
@@ -138,19 +138,19 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress,
         report?.Warnings.Add(remark);
     }
 
-    /// <summary>Tells from where on nothing of a file is stored. That comes first, since nobody knows how much it is.</summary>
+    /// <summary>Reports that the rest of a file is not stored. Such refusals are listed first, because their extent is unknown.</summary>
     public void RefuseRest(string path, ReportedRefusal refusal) => Refuse(_refusedRests, path, refusal);
 
-    /// <summary>Tells of a contact, an event or a task that is not stored.</summary>
+    /// <summary>Reports a contact, an event or a task that is not stored.</summary>
     public void Refuse(string path, string reason) => Refuse(path, new ReportedRefusal(path, ImportFault.Other, reason));
 
-    /// <summary>The same of one whose name is known.</summary>
+    /// <summary>Reports a contact, an event or a task that is not stored, with its title.</summary>
     public void Refuse(string path, ReportedRefusal refusal) => Refuse(_refusals, path, refusal);
 
-    /// <summary>Tells of any other file that is not stored. People look for their contacts first.</summary>
+    /// <summary>Reports any other file that is not stored. These are listed last, because users look for their contacts first.</summary>
     public void RefuseFile(string path, string reason) => Refuse(_refusedFiles, path, new ReportedRefusal(path, ImportFault.Other, reason));
 
-    /// <summary>The same with a known fault.</summary>
+    /// <summary>Reports any other file that is not stored, with the category of its error.</summary>
     public void RefuseFile(string path, ReportedRefusal refusal) => Refuse(_refusedFiles, path, refusal);
 
     public void Skip(string path, SkipReason reason) => _skipped.Add(path, reason);

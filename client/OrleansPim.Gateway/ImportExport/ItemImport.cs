@@ -11,10 +11,10 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>Stores a file of an archive as one item, byte for byte.</summary>
 internal sealed class ItemImport(ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, GatewayOptions options)
 {
-    /// <summary>All that the log keeps of an export: that one was imported.</summary>
+    /// <summary>The import log's only key for this service's own exports. It records just that an export was imported.</summary>
     private static readonly ulong[] ExportKeys = [ImportLog.KeyOf("export")];
 
-    /// <summary>Stores a file where its path says, as an export of ours has it.</summary>
+    /// <summary>Stores a file of this service's own export, under the collection and name in its path.</summary>
     /// <remarks>An export is a backup, so it also restores what was deleted after an earlier import.</remarks>
     public async Task ImportOwnAsync(ArchiveFile file, ManifestEntry? listed)
     {
@@ -40,11 +40,11 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             await ImportOwnPhotoAsync(file, collection, name, listed);
     }
 
-    /// <summary>Stores the photo of another program, beside another one that has its name.</summary>
+    /// <summary>Stores a photo of a third-party export. The photo is renamed if a different one has its name.</summary>
     /// <param name="file">The photo.</param>
     /// <param name="folder">Its folder.</param>
     /// <param name="name">Its name.</param>
-    /// <param name="facts">What the archive says about it.</param>
+    /// <param name="facts">The photo's metadata in the archive.</param>
     /// <returns>The change that waits to be stored; <see langword="null"/> if the folder has the photo, and in a preview.</returns>
     public async Task<PutItem?> ImportPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name, PhotoFacts facts)
     {
@@ -83,7 +83,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
     public static PutItem NewPreview(CollectionId folder, ItemName name) =>
         new() { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) };
 
-    /// <summary>The item that has a name, also if it is of this archive.</summary>
+    /// <summary>Reads the item with a name, after committing it if it is still in the batch.</summary>
     private async Task<Item?> FindAsync(CollectionId collection, ItemName name)
     {
         if (batch.Holds(collection, name))
@@ -105,7 +105,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             return;
         }
 
-        // As much of the record as one change takes goes with the photo, the albums last.
+        // The photo's own change carries as much of its metadata as fits. Album memberships have the lowest priority.
         var all = listed?.Properties ?? new Dictionary<string, string>();
         var first = all.Where(property => PhotoPropertyNames.Contains(property.Key))
             .OrderBy(property => property.Key.StartsWith(PhotoPropertyNames.InAlbum, StringComparison.Ordinal)).Take(PhotoEdit.MaximumAlbums).ToDictionary();
@@ -121,16 +121,16 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         await batch.AddAsync(listed?.Path ?? file.Path, put, rest.Count > 0 ? rest : null, keys: ExportKeys);
     }
 
-    /// <summary>Reads and checks one file; a photo is uploaded already.</summary>
+    /// <summary>Reads and verifies one file. A photo's content is uploaded during the read.</summary>
     private async Task<PutItem> ReadAsync(ArchiveFile file, CollectionId collection, ItemName name, ManifestEntry? listed)
     {
         var put = await NewPutAsync(file, collection, name, listed?.ContentType);
 
-        // The checksum of the archive is that of whoever packed it last.
+        // The manifest's ETag also detects changes in a repacked archive, whose own checksums were recomputed.
         return listed is null || listed.ETag == TagOf(put) ? put : throw HttpRefusal.BadRequest("The file was damaged or changed after it was exported.");
     }
 
-    /// <summary>The tag that an item will have.</summary>
+    /// <summary>The ETag that an item will have.</summary>
     public static string TagOf(PutItem put) => put.Content is { } content
         ? content.Sha256[..ETag.Length]
         : Convert.ToHexStringLower(SHA256.HashData(put.Body!))[..ETag.Length];
@@ -156,7 +156,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             : file.Length <= PutItem.MaximumInlineLength ? static () => HttpRefusal.BadRequest("The file is larger than the size recorded in the archive.")
             : room.Refuse;
 
-        // Otherwise every video that does not fit would first be uploaded as far as the room goes.
+        // Otherwise every video that does not fit would first be uploaded until the quota is reached.
         if (isPhoto && file.Length > room.Length)
             throw room.Refuse();
         var allowed = Math.Min(room.Length, limit);

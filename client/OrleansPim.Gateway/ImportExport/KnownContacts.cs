@@ -5,18 +5,18 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Finds people of an address book who are there already under another UID: phones export no UIDs, and every service has its own.</summary>
-/// <remarks>Only those who were there before the import: a file knows which of its own contacts are two people. For one import; not thread-safe.</remarks>
+/// <summary>Finds imported contacts that the address book already has under another UID. Phones export no UIDs, and each service assigns its own.</summary>
+/// <remarks>Only contacts from before the import are indexed, because the file is trusted to tell its own apart. For one import; not thread-safe.</remarks>
 internal sealed class KnownContacts(ImportCall call)
 {
-    /// <summary>The most bytes of portraits that are read to recognise whom they show: 256 MiB.</summary>
+    /// <summary>The maximum total size of the non-inline contacts (usually those with portraits) that are read for matching: 256 MiB.</summary>
     private const long MaximumBytes = 256L * 1024 * 1024;
 
     private readonly Dictionary<CollectionId, Book> _books = [];
     private long _read;
 
     /// <summary>Finds the item of the same person.</summary>
-    /// <returns><see langword="null"/> if there is none, or if the contact is there by its own UID.</returns>
+    /// <returns><see langword="null"/> if there is none, or if the contact is stored under its own UID.</returns>
     public async ValueTask<ItemName?> FindAsync(CollectionId book, string uid, ContactKey contact)
     {
         var index = await OpenAsync(book);
@@ -77,6 +77,6 @@ internal sealed class KnownContacts(ImportCall call)
 
     private static UInt128 HashOf(string key) => XxHash128.HashToUInt128(Encoding.UTF8.GetBytes(key));
 
-    /// <summary>What is known of one address book; names by their hashes, since there may be very many.</summary>
+    /// <summary>The index of one address book. Matching keys are stored as hashes to save memory.</summary>
     private sealed record Book(Dictionary<UInt128, ItemName> Names, Dictionary<string, ItemName> Uids, Dictionary<UInt128, ItemName?> PhotoKeys);
 }

@@ -4,13 +4,13 @@ using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Tells people apart to whom a file gives one UID: whoever copies a contact to make another one of it seldom changes that.</summary>
-/// <remarks>For one import; not thread-safe. UIDs and names by their hashes, since there may be very many.</remarks>
+/// <summary>Detects different contacts with the same UID in a file. A contact that was created by copying another often keeps its UID.</summary>
+/// <remarks>For one import; not thread-safe. UIDs and names are stored as hashes to save memory.</remarks>
 internal sealed class SharedUids
 {
     private readonly Dictionary<UInt128, UInt128> _names = [];
 
-    /// <summary>Whether somebody of another name had this UID before.</summary>
+    /// <summary>Records a contact, and returns whether the first contact with its UID had a different name.</summary>
     public bool IsOfAnother(CollectionId book, VCard card, ContactKey key)
     {
         var (uid, name) = (HashOf($"{book.Name}/{card.Uid}"), HashOf(key.Name));

@@ -9,7 +9,7 @@ using OrleansPim.Gateway.Requests.OpenIdConnect;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>Lets subscribers see what they have, and go back in time without asking an operator.</summary>
+/// <summary>The self-service routes of an account: overview, admin actions, deletion and point-in-time restore.</summary>
 internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptions<GatewayOptions> options, TimeProvider clock)
 {
     public async Task<Ok<AccountModel>> AccountAsync(HttpContext http)
@@ -30,7 +30,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
             info.Restore is { } restore ? new RestoreUnderWayModel(restore.Since, restore.Done, restore.Total) : null));
     }
 
-    /// <summary>What operators did to the account.</summary>
+    /// <summary>Lists the admin actions on the account.</summary>
     public async Task<Ok<IReadOnlyList<AccountOrderModel>>> OrdersAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
@@ -38,13 +38,13 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         return TypedResults.Ok<IReadOnlyList<AccountOrderModel>>([.. orders.Select(order => new AccountOrderModel(order.At, order.What, order.Role))]);
     }
 
-    /// <summary>Deletes the account; only an operator can bring it back, since no device is let in any more.</summary>
+    /// <summary>Deletes the account. Only an operator can recover it, because all devices lose access.</summary>
     public static async Task<Ok<AccountDeletionModel>> DeleteAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
         SubscriberProvider.RequireOwnerPasswords(http);
 
-        // Whoever made the password may be the one who comes with it, and needs a second person to delete an account.
+        // The operator who created a password could use it here to bypass the two-person approval for deleting an account.
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, call.Cancellation);
         var asker = info.Devices.FirstOrDefault(device => device.Id == call.Device);
         if (asker is not { IsByStaff: false })
@@ -62,9 +62,9 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         return TypedResults.Ok(new AccountDeletionModel(deletion.At, deletion.GoneAt));
     }
 
-    /// <summary>Brings back what there was, as changes that all devices receive; a restore to its "before" undoes it.</summary>
+    /// <summary>Restores an earlier state, as changes that all devices receive. A restore to the response's "before" undoes it.</summary>
     /// <param name="http">The request.</param>
-    /// <param name="order">Names the order.</param>
+    /// <param name="order">The idempotency key.</param>
     public async Task<Ok<RestoredModel>> RestoreAsync(
         HttpContext http,
         [FromHeader(Name = JsonApiEndpoints.OrderKey), HeaderParameter(
@@ -84,7 +84,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
             Sequence = await FindAsync(call, model.To),
             Collection = collection,
             OnlyMissing = model.OnlyMissing,
-            // A silo of an older release that does not know of entries undoes no more than restores.
+            // An older silo ignores OnlyEntries. OnlyRestores keeps it from undoing the changes of devices.
             OnlyRestores = model.OnlyRestores || model.Entries is not null,
             OnlyEntries = model.Entries,
             By = call.Device,

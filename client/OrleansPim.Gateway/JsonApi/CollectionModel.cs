@@ -5,12 +5,12 @@ namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>One collection.</summary>
 /// <param name="Kind">addressBook, calendar or photos.</param>
-/// <param name="Name">Unique within the kind; of photos a path of folders, empty for the root.</param>
+/// <param name="Name">Unique within the kind. For photos, a folder path, which is empty for the root folder.</param>
 /// <param name="ItemCount">How many items it holds.</param>
 /// <param name="Sequence">Changes whenever its contents do.</param>
-/// <param name="Components">What a calendar accepts; empty for other kinds.</param>
+/// <param name="Components">The component types that a calendar accepts; empty for other kinds.</param>
 /// <param name="Properties">
-/// What clients have said about it, such as its name for people and its colour, by <c>{namespace}local</c>: text, or one XML element.
+/// The client-defined properties, such as display name and colour, keyed by <c>{namespace}local</c>. Each value is text or one XML element.
 /// </param>
 internal sealed record CollectionModel(
     [property: OneOf<CollectionKind>] string Kind, string Name, int ItemCount, long Sequence, IReadOnlyList<string> Components,

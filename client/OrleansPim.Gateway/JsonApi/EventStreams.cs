@@ -14,13 +14,13 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class EventStreams
 {
-    /// <summary>The most streams of one subscriber at one gateway.</summary>
+    /// <summary>The maximum number of streams of one subscriber at one gateway.</summary>
     public const int MaximumOfSubscriber = 16;
 
-    /// <summary>After this time a client has to come again, and to show again who it is.</summary>
+    /// <summary>After this time the stream ends, so the client must reconnect and authenticate again.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
 
-    /// <summary>Changes that follow each other faster are told together.</summary>
+    /// <summary>Changes within this interval are sent together.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
@@ -40,20 +40,20 @@ internal sealed class EventStreams
         meters.Create(RequestInstruments.MeterName).CreateObservableGauge("pim.event.streams", () => _count, description: "Open event streams.");
     }
 
-    /// <summary>The most streams of one IP address: half of the total, but enough for a thousand phones with two streams each.</summary>
+    /// <summary>The limit of streams per IP address: half of the total, but enough for a thousand phones with two streams each.</summary>
     public static int MaximumOfAddress(int total) => Math.Max(total / 2, 2_000);
 
     /// <summary>Answers <c>GET /events</c>.</summary>
     public Task<IResult> EventsAsync(HttpContext http) =>
         OpenAsync(http, JsonCall.Of(http).Subscriber, JsonCall.Of(http).Device, since: null, withInbox: true);
 
-    /// <summary>The stream of a device that is authenticated.</summary>
+    /// <summary>Opens the stream of an authenticated device.</summary>
     /// <param name="http">The request.</param>
-    /// <param name="subscriber">Whose changes are told.</param>
-    /// <param name="device">With which it ends.</param>
-    /// <param name="since">An entry: the subscriber's own collections that have changed after it are told first. <c>Last-Event-ID</c> takes its place.</param>
-    /// <param name="withInbox">Whether changes of the scheduling inbox are told too.</param>
-    /// <exception cref="PimException">It cannot be told now how far things are.</exception>
+    /// <param name="subscriber">The subscriber whose changes are sent.</param>
+    /// <param name="device">The device whose sign-out ends the stream.</param>
+    /// <param name="since">A sequence. Own collections that changed after it are sent first. <c>Last-Event-ID</c> overrides it.</param>
+    /// <param name="withInbox">Whether changes of the scheduling inbox are sent too.</param>
+    /// <exception cref="PimException">The current sequences of the collections cannot be read.</exception>
     public async Task<IResult> OpenAsync(HttpContext http, SubscriberClient subscriber, DeviceId device, long? since, bool withInbox = false)
     {
         if (long.TryParse(http.Request.Headers["Last-Event-ID"].ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var seen))
@@ -72,7 +72,7 @@ internal sealed class EventStreams
 
     private static string Id(ChangeMarks marks) => string.Create(CultureInfo.InvariantCulture, $"id: {marks.Sequence}\n");
 
-    /// <summary>Takes a place for a stream.</summary>
+    /// <summary>Acquires a slot for a stream.</summary>
     /// <returns><see langword="null"/> if the stream was admitted.</returns>
     public Exceeded? Enter(SubscriberId subscriber, ClientAddress address)
     {
@@ -88,7 +88,7 @@ internal sealed class EventStreams
         }
     }
 
-    /// <summary>Returns a place.</summary>
+    /// <summary>Releases a stream's slot.</summary>
     public void Leave(SubscriberId subscriber, ClientAddress address)
     {
         lock (_lock)
@@ -132,7 +132,7 @@ internal sealed class EventStreams
             }
             catch (Exception exception) when (exception is PimException || end.IsCancellationRequested)
             {
-                // The stream ends, and its client comes again: it is told then what is the matter.
+                // The stream ends. The client reconnects, and then gets the error if it persists.
             }
             finally
             {
@@ -152,7 +152,7 @@ internal sealed class EventStreams
                     ? await subscriber.Scheduling.GetInfoAsync(cancellationToken)
                     : null;
 
-                // The id follows the events, so that a client that is cut off among them misses none. Alone it keeps proxies from closing the connection.
+                // The id follows the events, so that a client that is disconnected among them misses none. An id alone is a keep-alive for proxies.
                 (known, text) = (marks, $"{Changed(marks.ChangedSince(known))}{Invited(inbox, known.Sequence)}{Id(marks)}\n");
             }
 
@@ -167,7 +167,7 @@ internal sealed class EventStreams
             }
             catch (UnavailableException exception)
             {
-                // A silo has ended or is overloaded, or too few regions answer: the next answer has what is missed meanwhile.
+                // A silo has stopped or is overloaded, or there is no quorum. The next successful call returns the changes missed meanwhile.
                 await Task.Delay(exception.RetryAfter ?? RetryInterval, streams._time, cancellationToken);
                 return known;
             }

@@ -6,7 +6,7 @@ using OrleansPim.Gateway.Photos;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>One item; its body is in "body", or in "bodyBase64" if it is no text, or left out.</summary>
+/// <summary>One item. If its body is included, it is in "body" for text and in "bodyBase64" otherwise.</summary>
 internal sealed record ItemModel
 {
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -25,10 +25,10 @@ internal sealed record ItemModel
 
     public required DateTimeOffset ModifiedAt { get; init; }
 
-    /// <summary>When a photo was taken, by its camera's clock or as it was corrected; with an offset from UTC only if the camera told it.</summary>
+    /// <summary>When a photo was taken, by the camera's clock or as corrected later. It has a UTC offset only if the camera recorded one.</summary>
     public string? TakenAt { get; init; }
 
-    /// <summary>The record of a photo or video.</summary>
+    /// <summary>The metadata of a photo or video.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PhotoModel? Photo { get; init; }
 
@@ -55,7 +55,7 @@ internal sealed record ItemModel
 
     public static ItemModel Of(Item item, bool withBody) => withBody && item.Body is { } body ? Of(item.Info, body) : Of(item.Info);
 
-    /// <summary>With the body, exactly: text that is not UTF-8 goes as Base64, since a replacement character would lose bytes.</summary>
+    /// <summary>Includes the exact body. Text that is not valid UTF-8 is sent as Base64, because replacement characters would lose bytes.</summary>
     private static ItemModel Of(ItemInfo info, ReadOnlyMemory<byte> body)
     {
         if (info.Collection.Kind == CollectionKind.Photos)

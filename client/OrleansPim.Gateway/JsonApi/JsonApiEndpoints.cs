@@ -7,16 +7,16 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>The routes of the JSON front end, for gateway teams with a protocol of their own, and for a subscriber's own copy.</summary>
+/// <summary>Maps the routes of the JSON API, which serves other teams' front ends and a subscriber's own export and import.</summary>
 internal static class JsonApiEndpoints
 {
-    /// <summary>The name and version of the interface.</summary>
+    /// <summary>The API's version, which is also the name of its OpenAPI document.</summary>
     public const string Version = "v1";
 
-    /// <summary>The header by which a client names an order, so that it can be sent again.</summary>
+    /// <summary>The header that identifies a request, so that a retry takes effect only once.</summary>
     public const string OrderKey = "Idempotency-Key";
 
-    /// <summary>How the document groups its operations.</summary>
+    /// <summary>A tag that groups operations in the OpenAPI document.</summary>
     public const string Items = "items";
 
     /// <inheritdoc cref="Items"/>
@@ -80,7 +80,7 @@ internal static class JsonApiEndpoints
             .Accepts<RestoreModel>(Json).WithMetadata(new RouteLimits(JsonApiLimits.RestoreBytes))
             .ProducesProblem(StatusCodes.Status413PayloadTooLarge).ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status423Locked);
 
-        // Whatever no operation takes: routing itself would answer with an empty body.
+        // This fallback explains why no operation matches a request. Routing itself would respond with an empty body.
         var unmatched = services.GetRequiredService<UnmatchedAnswer>();
         var measure = services.GetRequiredService<RequestInstruments>();
         endpoints.Map("/api/{**path}", http => measure.MeasureAsync(http, unmatched.WriteAsync)).WithOrder(int.MaxValue);

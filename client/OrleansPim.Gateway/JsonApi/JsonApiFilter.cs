@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>Lets a device of the subscriber through, and nobody else. All that can go wrong becomes a problem document here.</summary>
+/// <summary>Admits only authenticated devices of the subscriber in the URL, and converts failures to problem documents.</summary>
 internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCredentials credentials, ProblemAnswer problems) : IEndpointFilter
 {
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
@@ -23,7 +23,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
             if (await authenticator.AuthenticateAsync(http, isForPerson) is not { } device)
                 return ProblemAnswer.Of(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
 
-            // The same words whether that subscriber exists or not.
+            // The response is the same whether that subscriber exists or not.
             if (!device.IsNamed(http.GetRouteValue("id") as string))
                 return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "You do not have access to this URL.");
             if (device.Scope != DeviceScope.Everything && !ServesPhotos(http.Request))

@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>Reads what clients send as JSON.</summary>
+/// <summary>Reads and deserializes JSON request bodies.</summary>
 internal static class JsonBody
 {
     /// <summary>A misspelt member is an error, not a request that silently lacks its condition.</summary>
@@ -20,9 +20,9 @@ internal static class JsonBody
     };
 
     /// <param name="http">The request.</param>
-    /// <param name="limit">The most bytes.</param>
-    /// <param name="name">What the body is, for a refusal.</param>
-    /// <exception cref="HttpRefusal">It is too long, or not that.</exception>
+    /// <param name="limit">The maximum length, in bytes.</param>
+    /// <param name="name">The noun for the body in error messages.</param>
+    /// <exception cref="HttpRefusal">The body is too long, or is not valid JSON of the expected type.</exception>
     /// <exception cref="RefusedException">One change of a batch is malformed.</exception>
     public static async Task<T> ReadAsync<T>(HttpContext http, int limit, string name)
     {

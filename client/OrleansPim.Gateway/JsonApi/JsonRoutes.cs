@@ -5,7 +5,7 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Maps the operations of one tag. Each gets its id, its summary, its limits and the problems that its kind of request can have.</summary>
 internal sealed class JsonRoutes(RouteGroupBuilder group, string tag)
 {
-    /// <summary>What may be asked by GET may be asked by HEAD (RFC 9110 section 9.1); the document describes GET.</summary>
+    /// <summary>Maps a read for both GET and HEAD (RFC 9110 section 9.1). The OpenAPI document describes only GET.</summary>
     public static RouteHandlerBuilder MapRead(RouteGroupBuilder group, string pattern, Delegate handler)
     {
         group.MapMethods(pattern, [HttpMethods.Head], handler).ExcludeFromDescription();

@@ -4,7 +4,7 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>Tells what went wrong as a problem document (RFC 9457).</summary>
+/// <summary>Converts failures to problem documents (RFC 9457).</summary>
 internal sealed class ProblemAnswer(FailureAnswer failures)
 {
     /// <summary>A problem that concerns the whole request.</summary>
@@ -14,7 +14,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
     public static IResult Of(int status, string detail, string? reason = null) =>
         Results.Problem(detail, statusCode: status, extensions: new Dictionary<string, object?> { ["reason"] = reason ?? ProblemReasons.Of(status) });
 
-    /// <summary>The answer to a failure.</summary>
+    /// <summary>Reports a failure and creates its response. Aborts the connection if a response has already started.</summary>
     public IResult Answer(HttpContext http, Exception exception)
     {
         failures.Report(http, exception);
@@ -56,7 +56,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
         _ => null,
     };
 
-    /// <summary>Never 404, never empty: whatever cannot be read now is still there.</summary>
+    /// <summary>Responds with 503, never with 404 or an empty result: data that cannot be read now still exists.</summary>
     private IResult Unavailable(HttpContext http, Exception exception)
     {
         failures.Postpone(http.Response, exception);
@@ -64,7 +64,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
     }
 }
 
-/// <summary>Tells in a problem document why no operation takes a request: its address, its method or the media type of its body.</summary>
+/// <summary>Explains in a problem document why no operation matches a request: its URL, its method or the media type of its body.</summary>
 internal sealed class UnmatchedAnswer(EndpointDataSource endpoints)
 {
     public Task WriteAsync(HttpContext http)

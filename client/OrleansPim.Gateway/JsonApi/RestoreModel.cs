@@ -2,33 +2,33 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>What a subscriber wants back.</summary>
+/// <summary>A request for a point-in-time restore.</summary>
 internal sealed record RestoreModel
 {
-    /// <summary>When it was as it is to be again: a time such as 2026-03-01T12:00:00Z, or the "sequence" or "before" of an answer.</summary>
+    /// <summary>The restore point: a time such as 2026-03-01T12:00:00Z, or the "sequence" or "before" of a response.</summary>
     public required string To { get; init; }
 
-    /// <summary>addressBook, calendar or photos; left out for everything.</summary>
+    /// <summary>addressBook, calendar or photos. Omit it to restore all collections.</summary>
     [OneOf<CollectionKind>]
     public string? Kind { get; init; }
 
-    /// <summary>The collection's name, with its kind; of photos the folders below it as well.</summary>
+    /// <summary>The collection's name; requires "kind". A photo folder includes its subfolders.</summary>
     public string? Collection { get; init; }
 
-    /// <summary>Whether only what is missing comes back; otherwise what came or changed since is undone too.</summary>
+    /// <summary>Whether to restore only missing items. Otherwise later additions and edits are undone too.</summary>
     public bool OnlyMissing { get; init; }
 
-    /// <summary>Only these changes are undone: the first and the last of each run of them, as the "undo" of an import names them.</summary>
+    /// <summary>Limits the restore to undoing these changes: pairs of first and last sequence, as in the "undo" of an import.</summary>
     public IReadOnlyList<long>? Entries { get; init; }
 
-    /// <summary>Whether only what restores have done since is undone, and what devices changed since stays.</summary>
+    /// <summary>Whether to undo only later restores, and keep the changes made by devices.</summary>
     public bool OnlyRestores { get; init; }
 }
 
 /// <summary>What a restore did.</summary>
-/// <param name="Before">The newest change before it: a restore to it undoes this one.</param>
-/// <param name="Sequence">The newest change now.</param>
-/// <param name="Restored">Items that were missing or different, and are as they were.</param>
-/// <param name="Removed">Items that were not there then, and are deleted.</param>
-/// <param name="Repeated">Whether it had been ordered and done before: nothing was changed now. To have it done anew, send another Idempotency-Key.</param>
+/// <param name="Before">The sequence before the restore. A restore to it undoes this one.</param>
+/// <param name="Sequence">The sequence of the newest change.</param>
+/// <param name="Restored">The number of missing or changed items that were restored.</param>
+/// <param name="Removed">The number of items that were deleted because they did not exist at the restore point.</param>
+/// <param name="Repeated">Whether this was a retry of a finished restore, and changed nothing. To restore again, send a new Idempotency-Key.</param>
 internal sealed record RestoredModel(long Before, long Sequence, int Restored, int Removed, bool Repeated);

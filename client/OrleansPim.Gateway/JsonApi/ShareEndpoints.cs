@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>Gives, ends, accepts and leaves shares. Each request may be sent again. All but a copy are answered with all shares.</summary>
+/// <summary>Grants, revokes, accepts, leaves and copies shares. Every request is safe to retry. All except a copy return the list of shares.</summary>
 internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestIds)
 {
     public const int MaximumBytes = 4 * 1024;
@@ -76,16 +76,16 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
 }
 
 /// <summary>All shares of a subscriber.</summary>
-/// <param name="Given">What others may see.</param>
-/// <param name="Received">What others share.</param>
-/// <param name="Ended">What others shared until their accounts were deleted, in the last 30 days.</param>
+/// <param name="Given">The shares that the subscriber has granted.</param>
+/// <param name="Received">The shares that other subscribers have granted to this one.</param>
+/// <param name="Ended">The received shares whose owners' accounts were deleted in the last 30 days.</param>
 internal sealed record SharesModel(IReadOnlyList<GivenModel> Given, IReadOnlyList<ReceivedModel> Received, IReadOnlyList<EndedShareModel> Ended);
 
 /// <summary>A share whose owner's account is deleted.</summary>
-/// <param name="Id">Names the share.</param>
+/// <param name="Id">The share's id.</param>
 /// <param name="Kind">addressBook or calendar.</param>
-/// <param name="Owner">Whose it was.</param>
-/// <param name="Name">What the owner called it.</param>
+/// <param name="Owner">The owner's user name.</param>
+/// <param name="Name">The owner's name for the collection.</param>
 /// <param name="DeletedAt">When the account was deleted.</param>
 /// <param name="CopyUntil">Until when it can be copied; null if an operator deleted the account, or the share was paused.</param>
 internal sealed record EndedShareModel(
@@ -98,23 +98,23 @@ internal sealed record EndedShareModel(
 /// <param name="Known">The number of items that the subscriber had already, in the copy or in another calendar.</param>
 internal sealed record ShareCopyModel([property: OneOf<CollectionKind>] string Kind, string Collection, int Copied, int Known);
 
-/// <summary>That one person may see one collection.</summary>
+/// <summary>A grant that gives one subscriber access to one collection.</summary>
 /// <param name="Kind">addressBook or calendar.</param>
 /// <param name="Collection">Its name.</param>
 /// <param name="With">The person's user name.</param>
 /// <param name="Access">read, read-write-except-private or read-write.</param>
 /// <param name="State">invited, accepted, declined or left.</param>
-/// <param name="Standing">open; paused after a loss, until it is given again; gone while the collection is deleted.</param>
+/// <param name="Standing">open; paused after a data loss, until it is granted again; or gone while the collection is deleted.</param>
 internal sealed record GivenModel(
     [property: OneOf<CollectionKind>] string Kind, string Collection, string With, [property: OneOf<ShareAccess>] string Access,
     [property: OneOf<ShareState>] string State, [property: OneOf<ShareStanding>] string Standing);
 
-/// <summary>Another person's collection.</summary>
-/// <param name="Id">Names the share.</param>
+/// <summary>A collection that another subscriber shares with this one.</summary>
+/// <param name="Id">The share's id.</param>
 /// <param name="Kind">addressBook or calendar.</param>
-/// <param name="Collection">Under this name its items are read and changed, once it is accepted.</param>
-/// <param name="Owner">Whose it is.</param>
-/// <param name="Name">What the owner calls it.</param>
+/// <param name="Collection">The collection name for reading and changing its items, once the share is accepted.</param>
+/// <param name="Owner">The owner's user name.</param>
+/// <param name="Name">The owner's name for the collection.</param>
 /// <param name="Access">read, read-write-except-private or read-write.</param>
 /// <param name="State">invited, accepted, declined or left.</param>
 /// <param name="Reminders">Whether events come with the owner's reminders; null while the collection cannot be read.</param>
@@ -122,15 +122,15 @@ internal sealed record ReceivedModel(
     string Id, [property: OneOf<CollectionKind>] string Kind, string Collection, string Owner, string Name, [property: OneOf<ShareAccess>] string Access,
     [property: OneOf<ShareState>] string State, bool? Reminders);
 
-/// <summary>A share that is to be given, or changed.</summary>
+/// <summary>A request to grant a share, or to change its access.</summary>
 /// <param name="Kind">addressBook or calendar.</param>
 /// <param name="Collection">Its name.</param>
-/// <param name="With">The person's user name; the answer is the same whether somebody has it or not.</param>
+/// <param name="With">The recipient's user name. The response does not reveal whether that account exists.</param>
 /// <param name="Access">read, read-write-except-private or read-write.</param>
 internal sealed record GiveModel([property: OneOf<CollectionKind>] string Kind, string Collection, string With, [property: OneOf<ShareAccess>] string Access);
 
-/// <summary>What somebody says to a share.</summary>
-/// <param name="State">accepted, declined or left; left out to leave it as it is.</param>
+/// <summary>A recipient's reply to a share.</summary>
+/// <param name="State">accepted, declined or left. Omit it to change only the reminders.</param>
 /// <param name="Reminders">Whether a calendar's events come with the owner's reminders.</param>
 internal sealed record ShareAnswerModel([property: OneOf<ShareReply>] string? State = null, bool? Reminders = null);
 

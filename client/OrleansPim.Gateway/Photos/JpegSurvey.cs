@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 
 namespace OrleansPim.Gateway.Photos;
 
-/// <summary>What decoding a JPEG would cost, from its markers alone (ITU-T T.81 annex B).</summary>
-/// <param name="Pixels">How many pixels it says it has.</param>
+/// <summary>Estimates the cost of decoding a JPEG from its markers alone (ITU-T T.81 annex B).</summary>
+/// <param name="Pixels">The number of pixels that the frame header declares.</param>
 /// <param name="IsWhole">Whether a decoder has to keep the whole picture in memory, because it comes in several passes.</param>
 internal readonly record struct JpegSurvey(long Pixels, bool IsWhole)
 {
@@ -16,7 +16,7 @@ internal readonly record struct JpegSurvey(long Pixels, bool IsWhole)
 
     /// <summary>Walks over the markers.</summary>
     /// <param name="photo">The whole photo.</param>
-    /// <exception cref="PictureException">They make no sense, or there are more scans than a photo has.</exception>
+    /// <exception cref="PictureException">The markers are malformed, or there are too many scans.</exception>
     public static JpegSurvey Of(ReadOnlySpan<byte> photo)
     {
         var survey = default(JpegSurvey);
@@ -46,7 +46,7 @@ internal readonly record struct JpegSurvey(long Pixels, bool IsWhole)
         return scans > 0 && survey.Pixels > 0 ? survey : throw new PictureException("The photo contains no image data.");
     }
 
-    /// <summary>The next marker that is none of a scan's own; what stands before it is skipped.</summary>
+    /// <summary>Skips to the next marker, ignoring those that can occur inside a scan.</summary>
     private static byte? NextMarker(ref ReadOnlySpan<byte> rest)
     {
         while (rest.IndexOf(Marker) is >= 0 and var at)

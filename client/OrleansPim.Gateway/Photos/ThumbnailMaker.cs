@@ -3,7 +3,7 @@ using SkiaSharp;
 
 namespace OrleansPim.Gateway.Photos;
 
-/// <summary>Makes a smaller picture of a photo, upright, in sRGB. Pure; any bytes are allowed.</summary>
+/// <summary>Creates an upright sRGB thumbnail of a photo. It has no side effects, and accepts untrusted input.</summary>
 internal static class ThumbnailMaker
 {
     public const string TooManyPixels = "The photo has too many pixels.";
@@ -15,7 +15,7 @@ internal static class ThumbnailMaker
     /// <summary>Makes a thumbnail.</summary>
     /// <param name="photo">The whole photo, at most <see cref="ThumbnailLimits.PhotoBytes"/>.</param>
     /// <param name="size">The length of its longer edge, in pixels; a smaller photo is not enlarged.</param>
-    /// <exception cref="PictureException">It is no picture, a damaged one, or beyond the limits.</exception>
+    /// <exception cref="PictureException">The format is unsupported, or the photo is damaged or exceeds the limits.</exception>
     public static Thumbnail Make(byte[] photo, int size)
     {
         CheckKind(photo);
@@ -25,7 +25,7 @@ internal static class ThumbnailMaker
         return Render(picture, OriginOf(codec, photo), size);
     }
 
-    /// <summary>Turns, scales and encodes decoded pixels.</summary>
+    /// <summary>Rotates, scales and encodes decoded pixels.</summary>
     public static Thumbnail Render(SKBitmap picture, SKEncodedOrigin origin, int size)
     {
         using var upright = Turn(picture, origin, size);
@@ -34,10 +34,10 @@ internal static class ThumbnailMaker
         return new Thumbnail(format == SKEncodedImageFormat.Jpeg ? "image/jpeg" : "image/png", encoded.ToArray());
     }
 
-    /// <summary>Whether a picture may be in memory whole.</summary>
+    /// <summary>Whether a picture is small enough to be held in memory completely.</summary>
     public static bool IsWithin(SKSizeI size) => (long)size.Width * size.Height <= ThumbnailLimits.WholePixels;
 
-    /// <summary>Refuses by the first bytes what is not decoded here, before a decoder of another kind allocates anything for it.</summary>
+    /// <summary>Rejects unsupported formats and oversized JPEGs before any decoder allocates memory for them.</summary>
     private static void CheckKind(ReadOnlySpan<byte> photo)
     {
         if (JpegSurvey.IsJpeg(photo))
@@ -62,7 +62,7 @@ internal static class ThumbnailMaker
         if (codec.GetPixels(picture.Info, picture.GetPixels()) == SKCodecResult.Success)
             return picture;
 
-        // A picture that ends too early is refused as well: half of one would be shown as if it were all.
+        // A truncated picture is refused too, because its thumbnail would present a part as the whole.
         picture.Dispose();
         throw new PictureException("The photo is damaged or truncated.");
     }
@@ -79,7 +79,7 @@ internal static class ThumbnailMaker
         return codec.Info.Size;
     }
 
-    /// <summary>How the picture has to be turned. The decoder does not look for that in a PNG.</summary>
+    /// <summary>Reads the EXIF orientation. The decoder does not read it from a PNG.</summary>
     private static SKEncodedOrigin OriginOf(SKCodec codec, byte[] photo)
     {
         var marker = "eXIf"u8;
@@ -110,7 +110,7 @@ internal static class ThumbnailMaker
         return upright;
     }
 
-    /// <summary>Turns a picture of this width and height as EXIF's orientation says (CIPA DC-008 section 4.6.4).</summary>
+    /// <summary>The transformation that applies an EXIF orientation to a picture of this size (CIPA DC-008 section 4.6.4).</summary>
     private static SKMatrix MatrixOf(SKEncodedOrigin origin, int width, int height) => origin switch
     {
         SKEncodedOrigin.TopRight => new SKMatrix(-1, 0, width, 0, 1, 0, 0, 0, 1),
@@ -129,22 +129,22 @@ internal static class ThumbnailMaker
 /// <param name="Body">Its bytes.</param>
 internal sealed record Thumbnail(string ContentType, byte[] Body);
 
-/// <summary>What one thumbnail may cost. A photo beyond that is stored and served like any other, but shown by no thumbnail.</summary>
+/// <summary>The resource limits for one thumbnail. A photo that exceeds them is still stored and served, but has no thumbnail.</summary>
 internal static class ThumbnailLimits
 {
     /// <summary>The longest photo that is read for a thumbnail, in bytes.</summary>
     public const int PhotoBytes = 32 * 1024 * 1024;
 
-    /// <summary>The most pixels of a JPEG that is decoded row by row.</summary>
+    /// <summary>The pixel limit for a JPEG that is decoded row by row.</summary>
     public const long RowPixels = 100_000_000;
 
-    /// <summary>The most pixels of a picture that has to be in memory whole: 50 MB of them, and the 12 megapixels of most phones.</summary>
+    /// <summary>The pixel limit for a picture that is completely in memory. It takes 50 MB, and admits the 12 megapixels of most phones.</summary>
     public const long WholePixels = 12_500_000;
 
-    /// <summary>The most pixels of a HEIC that is decoded tile by tile: the 48 and 50 megapixels of phones. A quarter of them is in memory.</summary>
+    /// <summary>The pixel limit for a HEIC that is decoded tile by tile. It admits 50-megapixel photos. A quarter of the pixels is in memory.</summary>
     public const long TiledPixels = 51_000_000;
 
-    /// <summary>The most scans of a JPEG: a usual progressive one has 10. Each costs the time of the whole picture, however short it is.</summary>
+    /// <summary>The scan limit for a JPEG; a typical progressive one has 10. Even a short scan costs a pass over the whole picture.</summary>
     public const int Scans = 24;
 
     /// <summary>The processor time of the process that decodes a HEIC photo, in seconds. A photo of 48 megapixels and 8 MB takes 5.</summary>
@@ -153,7 +153,7 @@ internal static class ThumbnailLimits
     /// <summary>The memory of that process, in bytes.</summary>
     public const long DecoderBytes = 384 * 1024 * 1024;
 
-    /// <summary>How long the gateway waits for that process, which may get little of a busy machine.</summary>
+    /// <summary>How long the gateway waits for that process, which may get little processor time on a busy machine.</summary>
     public static TimeSpan DecoderTimeout => TimeSpan.FromMinutes(2);
 
     /// <summary>The lengths of the longer edge that may be asked for, in pixels.</summary>
@@ -164,6 +164,6 @@ internal static class ThumbnailLimits
     public static int Decoders(long heapLimit, int processors) => (int)Math.Max(1, Math.Min(heapLimit / 3 / DecoderBytes, processors / 2));
 }
 
-/// <summary>A photo that no thumbnail is made of: it is none, is damaged, or is beyond the limits.</summary>
-/// <param name="message">Which of these; a sentence.</param>
+/// <summary>Thrown if no thumbnail can be created: the format is unsupported, or the photo is damaged or exceeds the limits.</summary>
+/// <param name="message">The reason, as a sentence.</param>
 internal sealed class PictureException(string message) : Exception(message);

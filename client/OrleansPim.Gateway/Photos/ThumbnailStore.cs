@@ -6,22 +6,22 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Photos;
 
-/// <summary>Thumbnails, made when they are asked for and remembered in memory for a while. Nothing else depends on them.</summary>
+/// <summary>Creates thumbnails on demand and caches them in memory. They are never persisted.</summary>
 /// <remarks>Thread-safe. Subscribers take turns at a few decoders, each of which holds one photo in memory.</remarks>
 internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, GatewayLimits limits, HeicDecoder? heic = null) : IDisposable
 {
-    /// <summary>A refusal is remembered, because it may have cost a whole decoding; but not for long, because a decoder may also fail by chance.</summary>
+    /// <summary>A refusal is cached because it may have cost a full decode, but only briefly, because the failure may be transient.</summary>
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromMinutes(10);
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Thumbnails });
     private readonly FairTurns _turns = new(ThumbnailLimits.Decoders(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount));
 
     /// <summary>The thumbnail of a photo.</summary>
-    /// <param name="subscriber">Whose photo; nobody learns from the time an answer takes what others have.</param>
+    /// <param name="subscriber">The photo's owner. Each subscriber has separate cache entries, so response times reveal no other account's photos.</param>
     /// <param name="photo">The photo.</param>
     /// <param name="size">One of <see cref="ThumbnailLimits.Sizes"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="HttpRefusal">422: no thumbnail is made of this photo. 429 or 503: too many requests wait already.</exception>
+    /// <exception cref="HttpRefusal">422: no thumbnail can be created for this photo. 429 or 503: too many requests are waiting.</exception>
     public async Task<Thumbnail> GetAsync(SubscriberClient subscriber, Item photo, int size, CancellationToken cancellationToken)
     {
         var key = (subscriber.Id, photo.Info.ETag, size);

@@ -16,8 +16,8 @@ internal static class BodyReader
 
     /// <summary>Reads the body to its end.</summary>
     /// <param name="http">The request.</param>
-    /// <param name="limit">The most bytes, unless the route declares fewer.</param>
-    /// <param name="precondition">What a longer body breaks, where the protocol names it.</param>
+    /// <param name="limit">The maximum length in bytes, unless the route declares a lower one.</param>
+    /// <param name="precondition">The DAV precondition that a longer body violates, if there is one.</param>
     /// <exception cref="HttpRefusal">413 as soon as the body is known to be longer, whatever its header says. 429 or 503 without memory for it.</exception>
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(HttpContext http, int limit, Precondition? precondition = null)
     {
@@ -33,7 +33,7 @@ internal static class BodyReader
         var sample = ServiceSample.Of(http);
         sample?.AwaitBody();
 
-        // Memory grows with what has arrived, not with what a header promises.
+        // The buffer grows with the received bytes, because Content-Length is untrusted.
         var buffer = new byte[Math.Min(reserved, FirstLength)];
         var length = 0;
         while (length != declared)
@@ -78,7 +78,7 @@ internal static class BodyReader
         return http.Request.Body;
     }
 
-    /// <summary>Hashes the request's body while it arrives, below all code that reads it later.</summary>
+    /// <summary>Wraps the request's body stream, so that the bytes are hashed as any later code reads them.</summary>
     public static HashedUpload Hash(HttpContext http)
     {
         var upload = new HashedUpload(http.Request.Body, http.Request.ContentLength);
@@ -91,14 +91,14 @@ internal static class BodyReader
         ? new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false)
         : new MemoryStream(body.ToArray(), writable: false);
 
-    /// <summary>A body as an array; the one that it was read into, if that is no longer.</summary>
+    /// <summary>Returns a body as an array, without copying if it fills its buffer exactly.</summary>
     public static byte[] ToArray(ReadOnlyMemory<byte> body) =>
         MemoryMarshal.TryGetArray(body, out var bytes) && bytes.Count == bytes.Array!.Length ? bytes.Array : body.ToArray();
 
-    /// <summary>Takes the server's own limit away; ours counts what is in the chunks and not their frames, and its answer names the limit.</summary>
+    /// <summary>Disables the web server's body limit. The gateway's own limit excludes chunk framing, and its error states the limit.</summary>
     /// <remarks>
-    /// Where bodies are long by nature, before anything can be refused: a server does not read to its end what is over its limit, and the client would
-    /// not hear why. Elsewhere only when the body is wanted: reading 100 MB for nothing costs 140 ms of processor time.
+    /// Routes for large uploads call this before any refusal: the server does not drain a body over its limit, so the client would miss the response.
+    /// Other routes call it only when they read the body, because draining 100 MB costs 140 ms of processor time.
     /// </remarks>
     public static void LiftServerLimit(HttpContext http)
     {

@@ -1,12 +1,12 @@
 namespace OrleansPim.Gateway.Requests;
 
 /// <summary>Finds where the items of a collection come from: the subscriber's ledger, or a provider.</summary>
-/// <remarks>What is the subscriber's own costs no call here. Thread-safe; one for a process.</remarks>
+/// <remarks>An id that no provider serves needs no grain call here. Thread-safe; one for a process.</remarks>
 internal sealed class CollectionDirectory(IEnumerable<ICollectionProvider> providers)
 {
     private readonly ICollectionProvider[] _providers = [.. providers];
 
-    /// <summary>The calls that serve one collection, for one request.</summary>
+    /// <summary>Returns the client through which one request accesses a collection.</summary>
     public async ValueTask<SubscriberClient> OpenAsync(SubscriberClient subscriber, CollectionId id, CancellationToken cancellationToken)
     {
         if (ProviderOf(id) is not { } provider)
@@ -15,7 +15,7 @@ internal sealed class CollectionDirectory(IEnumerable<ICollectionProvider> provi
         return IsOwn(info, id) ? subscriber : subscriber.With(info, provider.Open(subscriber, info, id));
     }
 
-    /// <summary>All that is in the subscriber's homes, their own first.</summary>
+    /// <summary>Lists all collections in the subscriber's homes, the subscriber's own first.</summary>
     public async ValueTask<IReadOnlyList<CollectionInfo>> ListAsync(SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
     {
         var others = await Task.WhenAll(_providers.Select(provider => provider.ListAsync(subscriber, info, cancellationToken)));
@@ -36,16 +36,16 @@ internal sealed class CollectionDirectory(IEnumerable<ICollectionProvider> provi
     }
 }
 
-/// <summary>Puts collections into subscribers' homes that are not in their ledgers.</summary>
+/// <summary>Mounts collections that are not stored in a subscriber's ledger, such as shares and feeds, in that subscriber's homes.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal interface ICollectionProvider
 {
-    /// <summary>Whether one of its collections can have this address. An own one of that name comes first.</summary>
+    /// <summary>Whether the id can belong to this provider. The subscriber's own collection with the same id takes precedence.</summary>
     bool Serves(CollectionId id);
 
-    /// <summary>What is at such an address, even if that is nothing.</summary>
+    /// <summary>Opens the source for such an id. It returns a source even if the collection does not exist.</summary>
     ICollectionSource Open(SubscriberClient subscriber, SubscriberInfo info, CollectionId id);
 
-    /// <summary>Those of one subscriber. What cannot be read now is among them, or devices would drop it.</summary>
+    /// <summary>Lists the provider's collections for a subscriber. It must include unavailable ones, or devices would delete their copies.</summary>
     Task<IReadOnlyList<CollectionInfo>> ListAsync(SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken);
 }

@@ -1,12 +1,12 @@
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>Media types as they are told to clients.</summary>
+/// <summary>The media types that are sent to clients.</summary>
 internal static class ContentTypes
 {
     /// <summary>Server-sent events.</summary>
     public const string EventStream = "text/event-stream";
 
-    /// <summary>The stored media type; that of a calendar object names its component, which some clients look at before they fetch it.</summary>
+    /// <summary>An item's media type. For a calendar object it names the component, which some clients check before they fetch the item.</summary>
     public static string Of(ItemInfo item) => item.Collection.Kind != CollectionKind.Calendar ? item.ContentType : item.Component switch
     {
         "VEVENT" => "text/calendar; charset=utf-8; component=vevent",

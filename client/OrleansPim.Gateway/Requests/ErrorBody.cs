@@ -37,7 +37,7 @@ internal static class ErrorBody
     /// <summary>Writes the element into a larger answer whose root binds the prefixes.</summary>
     public static void WriteElement(Utf8XmlWriter output, Precondition precondition) => Write(output, precondition, default, message: null);
 
-    // Its apps show the person a message only in this form.
+    // Nextcloud's apps display an error message only if it has the XML format of sabre/dav.
     private static bool IsForNextcloud(HttpContext http) => http.Response.StatusCode >= 400 && http.Request.Path.StartsWithSegments("/remote.php");
 
     private static void Write(Utf8XmlWriter output, Precondition precondition, ReadOnlySpan<byte> declarations, string? message)
@@ -52,7 +52,7 @@ internal static class ErrorBody
             return;
         }
 
-        // The sentence for people stands in the one element that parsers look for: another one beside it breaks some of them.
+        // The human-readable message goes inside the precondition element, because a sibling element breaks some clients' parsers.
         output.Raw(">"u8);
         if (precondition.Href is null)
         {

@@ -1,19 +1,19 @@
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>A client that wants nothing older than its own request says so: <c>Cache-Control: no-cache</c> (RFC 9111 section 5.2.1.4).</summary>
+/// <summary>Makes a read linearizable if the client sends <c>Cache-Control: no-cache</c> (RFC 9111 section 5.2.1.4).</summary>
 /// <remarks>
-/// Without it an answer may be 5 s behind a commit that was acknowledged through another cluster. Writes need nothing of the kind:
-/// whatever they are decided on is confirmed by their commit.
+/// Without the header, a response may miss commits of the last 5 s that were acknowledged through another cluster. Writes do not need it,
+/// because their commit confirms the state on which they were decided.
 /// </remarks>
 internal static class FreshRead
 {
     private const string Directive = "no-cache";
 
-    /// <summary>Confirms with a quorum, if the client asks for that, that what the following reads find is the newest.</summary>
+    /// <summary>If the client sends the header, confirms with a quorum that the subscriber's state is current.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="subscriber">Whose data it reads.</param>
+    /// <param name="subscriber">The subscriber whose data the request reads.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="PimException">It cannot be confirmed now, so nothing may be answered.</exception>
+    /// <exception cref="PimException">The state cannot be confirmed now, so the request must fail.</exception>
     public static async ValueTask EnsureAsync(HttpRequest request, SubscriberClient subscriber, CancellationToken cancellationToken)
     {
         if (IsRead(request.Method) && IsAsked(request))

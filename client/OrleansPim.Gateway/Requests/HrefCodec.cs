@@ -6,16 +6,16 @@ namespace OrleansPim.Gateway.Requests;
 
 /// <summary>Percent-encodes path segments, always in the same way, and decodes them strictly (RFC 3986).</summary>
 /// <remarks>
-/// Written are the unreserved characters and <c>@</c> as they are and everything else encoded: <c>+</c> too, since clients exist
-/// that read it as a space. Read is any equivalent spelling.
+/// Encoding escapes everything except the unreserved characters and <c>@</c>. It also escapes <c>+</c>, because some clients read that as a space.
+/// Decoding accepts any equivalent spelling.
 /// </remarks>
 internal static class HrefCodec
 {
-    /// <summary>The characters that stand for themselves.</summary>
+    /// <summary>The characters that are not escaped.</summary>
     public static SearchValues<char> Plain { get; } =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~@");
 
-    /// <summary>One segment as it stands in an href.</summary>
+    /// <summary>Encodes one segment for an href.</summary>
     public static string Encode(string segment)
     {
         if (!segment.AsSpan().ContainsAnyExcept(Plain))
@@ -31,12 +31,12 @@ internal static class HrefCodec
         return encoded.ToString();
     }
 
-    /// <summary>A path of segments joined by <c>/</c>, as it stands in an href.</summary>
+    /// <summary>Encodes each segment of a path, and keeps the slashes.</summary>
     public static string EncodePath(string path) =>
         path.Contains('/', StringComparison.Ordinal) ? string.Join('/', path.Split('/').Select(Encode)) : Encode(path);
 
-    /// <summary>Reads one segment.</summary>
-    /// <returns><see langword="false"/> if an escape is malformed or the bytes are no UTF-8.</returns>
+    /// <summary>Decodes one segment.</summary>
+    /// <returns><see langword="false"/> if an escape is malformed or the bytes are not valid UTF-8.</returns>
     public static bool TryDecode(ReadOnlySpan<char> segment, out string decoded)
     {
         decoded = string.Empty;

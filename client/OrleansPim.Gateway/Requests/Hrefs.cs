@@ -1,20 +1,20 @@
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>The addresses of everything, each in one spelling; collections end in a slash.</summary>
+/// <summary>Builds the canonical URL paths of DAV resources. The path of a collection ends with a slash.</summary>
 internal static class Hrefs
 {
     public const string Root = "/dav/";
 
-    /// <summary>Where a client begins that knows the host only.</summary>
+    /// <summary>The path at which a client starts discovery if it knows only the host.</summary>
     public const string Server = "/";
 
-    /// <summary>Where some clients look for principals without asking.</summary>
+    /// <summary>The path at which some clients expect principals without discovery.</summary>
     public const string OtherPrincipals = "/principals/";
 
-    /// <summary>What holds all principals.</summary>
+    /// <summary>The collection of all principals.</summary>
     public const string Principals = "/dav/principals/";
 
-    /// <summary>What the root holds.</summary>
+    /// <summary>The members of the DAV root.</summary>
     public static IReadOnlyList<string> Folders { get; } = [Principals, "/dav/addressbooks/", "/dav/calendars/", "/dav/photos/"];
 
     public static string Principal(SubscriberId subscriber) => $"/dav/principals/{HrefCodec.Encode(subscriber.Value)}/";

@@ -1,9 +1,9 @@
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>Reads a request's body and refuses it once it is longer than it may be.</summary>
+/// <summary>Wraps a stream, and throws a refusal once more bytes than the limit have been read.</summary>
 /// <param name="inner">The body.</param>
-/// <param name="limit">In bytes.</param>
-/// <param name="refusal">What to say then; <see langword="null"/> to name the limit.</param>
+/// <param name="limit">The maximum length, in bytes.</param>
+/// <param name="refusal">Creates the refusal; <see langword="null"/> for a 413 that states the limit.</param>
 internal sealed class LimitedStream(Stream inner, long limit, Func<HttpRefusal>? refusal = null) : ForwardStream
 {
     private long _read;

@@ -3,11 +3,11 @@ using System.Text;
 
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>Says why a name cannot be one.</summary>
+/// <summary>Creates the error messages for invalid item and collection names.</summary>
 internal static class NameRefusal
 {
-    /// <summary>Of an item, an address book, a calendar or one folder.</summary>
-    /// <returns><see langword="null"/> if the name can be one.</returns>
+    /// <summary>Checks the name of an item, an address book, a calendar or a single folder.</summary>
+    /// <returns>The error message; <see langword="null"/> if the name is valid.</returns>
     public static string? Of(string? name)
     {
         if (ItemName.IsValid(name))
@@ -18,7 +18,7 @@ internal static class NameRefusal
             : "A name must be text without slashes or control characters, and must not be '.' or '..'.";
     }
 
-    /// <summary>Of a collection, with the folders that it lies in.</summary>
+    /// <summary>Checks the name of a collection, including its parent folders.</summary>
     /// <inheritdoc cref="Of(string)"/>
     public static string? Of(CollectionId collection)
     {
@@ -32,6 +32,6 @@ internal static class NameRefusal
             $"The folder would be {folders.Length} levels deep, and the limit is {CollectionId.MaximumDepth}. Choose a higher level.");
     }
 
-    /// <summary>Whether a folder is the import log or is in it. No address names such a folder.</summary>
+    /// <summary>Whether a folder is the import log or is in it. No URL may refer to such a folder.</summary>
     private static bool IsReserved(CollectionId collection) => collection with { Name = collection.Name.Split('/', 2)[0] } == CollectionId.ImportLog;
 }

@@ -2,7 +2,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>The preconditions that we report.</summary>
+/// <summary>The DAV preconditions that the gateway reports in error responses.</summary>
 internal static class Preconditions
 {
     public static Precondition NoExternalEntities { get; } = new(PropertyName.Dav("no-external-entities"));
@@ -25,7 +25,7 @@ internal static class Preconditions
 
     public static Precondition QuotaNotExceeded { get; } = new(PropertyName.Dav("quota-not-exceeded"));
 
-    /// <summary>Ours: phones that were set up for a collection that every subscriber has would find nothing.</summary>
+    /// <summary>A non-standard precondition: a default collection must not be removed, because phones that are configured for it would find nothing.</summary>
     public static Precondition DefaultCollectionNeeded { get; } = new(new PropertyName(XmlNamespaces.Pim, "default-collection-needed"));
 
     public static Precondition NeedPrivileges { get; } = new(PropertyName.Dav("need-privileges"));
@@ -38,7 +38,7 @@ internal static class Preconditions
 
     public static Precondition LockTokenMatches { get; } = new(PropertyName.Dav("lock-token-matches-request-uri"));
 
-    /// <summary>A rule that CardDAV and CalDAV state in the same words, each in its namespace.</summary>
+    /// <summary>Selects the CardDAV or the CalDAV name of a precondition that both protocols define.</summary>
     public static Precondition Of(CollectionKind kind, string cardDav, string calDav) => new(
         kind == CollectionKind.AddressBook ? PropertyName.CardDav(cardDav) : PropertyName.CalDav(calDav));
 
@@ -81,5 +81,5 @@ internal static class Preconditions
 
 /// <summary>A rule of the protocol that a request broke, named in the body of the answer (RFC 4918 section 16).</summary>
 /// <param name="Name">The element that names it.</param>
-/// <param name="Href">The resource that stands in the way, where the rule wants it named.</param>
+/// <param name="Href">The conflicting resource, if the precondition requires one.</param>
 internal sealed record Precondition(PropertyName Name, string? Href = null);

@@ -1,10 +1,10 @@
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>Says to a client why the grain refused its change.</summary>
+/// <summary>Translates the grain's refusal of a change into an HTTP error.</summary>
 internal static class Refusals
 {
-    /// <param name="refusal">What the grain said.</param>
-    /// <param name="owner">Whose collection.</param>
+    /// <param name="refusal">The grain's refusal.</param>
+    /// <param name="owner">The subscriber in the collection's URL.</param>
     /// <param name="target">The collection that was to be changed.</param>
     public static HttpRefusal Translate(ChangeRefusal refusal, SubscriberId owner, CollectionId target) => refusal.Reason switch
     {
@@ -33,8 +33,8 @@ internal static class Refusals
         _ => HttpRefusal.Forbidden("This is not allowed here."),
     };
 
-    /// <summary>The answer to more than the subscriber may have (RFC 4331 section 6).</summary>
-    /// <param name="limit">Of what; <see langword="null"/> if a silo of an older release did not tell.</param>
+    /// <summary>The error for an exceeded quota or limit (RFC 4331 section 6).</summary>
+    /// <param name="limit">The exceeded limit; <see langword="null"/> if an older silo did not report it.</param>
     public static HttpRefusal Translate(ReachedLimit? limit) => limit is { Kind: LimitKind.FileBytes }
         ? HttpRefusal.TooLarge(limit.Maximum)
         : new(StatusCodes.Status507InsufficientStorage, Describe(limit), Preconditions.QuotaNotExceeded) { Reached = limit?.Kind };

@@ -5,7 +5,7 @@ using System.Diagnostics.Metrics;
 namespace OrleansPim.Gateway.Requests;
 
 /// <summary>Counts, times and traces the requests of phones.</summary>
-/// <remarks>Thread-safe; one for a process. The labels are few, whatever clients send, and never name a subscriber.</remarks>
+/// <remarks>Thread-safe; one for a process. Labels have a fixed set of values, whatever clients send, and never name a subscriber.</remarks>
 internal sealed class RequestInstruments
 {
     /// <summary>The meter of this assembly.</summary>
@@ -33,7 +33,7 @@ internal sealed class RequestInstruments
         _levels = new ServiceLevels(meter);
     }
 
-    /// <summary>Lets a request be answered, and measures it.</summary>
+    /// <summary>Runs a request's handler and measures it.</summary>
     public async Task MeasureAsync(HttpContext http, Func<HttpContext, Task> answer)
     {
         var start = _time.GetTimestamp();
@@ -54,7 +54,7 @@ internal sealed class RequestInstruments
             var method = new KeyValuePair<string, object?>("method", NameOf(http.Request.Method));
             _requests.Add(1, method, new KeyValuePair<string, object?>("class", ClassOf(http, isAnswered)));
 
-            // How long somebody listens says nothing of how fast we are.
+            // The duration of an event stream is not a latency.
             if (!IsStream(http))
                 _duration.Record(_time.GetElapsedTime(start).TotalSeconds, method);
         }
@@ -64,7 +64,7 @@ internal sealed class RequestInstruments
 
     private string NameOf(string method) => _methods.Contains(method) ? method : OtherMethod;
 
-    // What is not answered here is answered by the host, with a 500; a connection that was cut has no answer, whoever cut it.
+    // The host answers an unhandled exception with 500. A connection that either side aborted has no status.
     private static string ClassOf(HttpContext http, bool isAnswered) => http.RequestAborted.IsCancellationRequested && !IsStream(http) ? "aborted"
         : !isAnswered ? "5xx"
         : (http.Response.StatusCode / 100) switch
@@ -77,19 +77,19 @@ internal sealed class RequestInstruments
         };
 }
 
-/// <summary>The span of a request, with which its trace begins.</summary>
-/// <remarks>Thread-safe. It holds the method and the status, and no address: addresses name subscribers.</remarks>
+/// <summary>Creates the root span of a request's trace.</summary>
+/// <remarks>Thread-safe. The span has the method and the status, but not the URL, because URLs name subscribers.</remarks>
 internal static class RequestTrace
 {
-    /// <summary>The source of this assembly.</summary>
+    /// <summary>The name of this assembly's activity source.</summary>
     public const string SourceName = "OrleansPim.Gateway";
 
-    /// <summary>With this tag a request's span begins, so that samplers can tell it from everything else that begins a trace.</summary>
+    /// <summary>A request's span has this tag from its creation, so that samplers can distinguish it from other root spans.</summary>
     private const string MethodTag = "http.request.method";
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    /// <summary>A request begins.</summary>
+    /// <summary>Starts a request's span.</summary>
     /// <param name="method">From a small fixed set, whatever the client sent.</param>
     /// <returns><see langword="null"/> if it is not traced.</returns>
     public static Activity? Start(string method)
@@ -97,7 +97,7 @@ internal static class RequestTrace
         if (!Source.HasListeners())
             return null;
 
-        // The server has an activity of its own, which takes over what a client sends: a phone must not choose what is traced.
+        // ASP.NET Core's own activity adopts the client's trace context. It must not be the parent, or a client could decide what is traced.
         var server = Activity.Current;
         Activity.Current = null;
         var request = Source.StartActivity(
@@ -107,7 +107,7 @@ internal static class RequestTrace
         return request;
     }
 
-    /// <summary>The request was answered.</summary>
+    /// <summary>Records the response's status in the span.</summary>
     public static void Answer(Activity? request, int status)
     {
         if (request is null)

@@ -1,33 +1,33 @@
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>How much more a subscriber may store, so that nothing is uploaded to the regions that will be refused.</summary>
-/// <param name="Length">The most bytes of the body that is to come.</param>
+/// <summary>A subscriber's remaining quota. Checking it first avoids uploading content to the regions that the grain would then refuse.</summary>
+/// <param name="Length">The maximum length of the next body, in bytes.</param>
 /// <param name="Present">Bytes that are stored now.</param>
 /// <param name="Quota">Bytes that may be stored.</param>
-/// <remarks>A forecast from what is there now: what counts in the end is what the grain decides.</remarks>
+/// <remarks>This is an estimate from the current state. The grain makes the final decision.</remarks>
 internal sealed record StorageRoom(long Length, long Present, long Quota)
 {
     /// <summary>Whether the plan's largest file limits <see cref="Length"/>, and not the quota.</summary>
     private bool IsFileLimit { get; init; }
 
-    /// <summary>How long a body may be that is to lie under a name.</summary>
-    /// <param name="subscriber">Whose.</param>
-    /// <param name="quota">In bytes, unless the account has a plan.</param>
-    /// <param name="collection">Where it is to lie.</param>
-    /// <param name="name">Under which name.</param>
-    /// <param name="length">How long it is said to be.</param>
+    /// <summary>Computes the maximum length of a body that is to be stored under a name.</summary>
+    /// <param name="subscriber">The subscriber.</param>
+    /// <param name="quota">The quota in bytes, unless the account's plan sets one.</param>
+    /// <param name="collection">The target collection.</param>
+    /// <param name="name">The item's name.</param>
+    /// <param name="length">The declared length of the body.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public static async Task<StorageRoom> FindAsync(
         SubscriberClient subscriber, long quota, CollectionId collection, ItemName name, long length, CancellationToken cancellationToken)
     {
-        // It is not the subscriber's room that it takes.
+        // A mounted collection, such as a share, does not use this subscriber's quota.
         if (subscriber.Source is not null)
             return new StorageRoom(quota, 0, quota);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         quota = info.Plan?.Quota ?? quota;
         var room = quota - LeastUseOf(info, collection.Kind);
 
-        // When nothing is left, what is there may still be replaced by something no longer.
+        // Even if the quota is used up, an item may be replaced by one that is not longer.
         if (length > room)
             room = Math.Max(room, 0) + ((await subscriber.GetItemAsync(collection, name, cancellationToken))?.Info.Length ?? 0);
         return collection.Kind == CollectionKind.Photos && info.Plan?.LargestFile is { } largest && largest < room
@@ -46,7 +46,7 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
     public static long LargestFileOf(SubscriberInfo info, long usual) =>
         Math.Min(info.Plan?.LargestFile ?? usual, info.UploadBytes is null ? ContentReference.MaximumLengthBeforeFinalizing : long.MaxValue);
 
-    /// <summary>Refuses changes after which more would be stored than may be, in whichever order they are done.</summary>
+    /// <summary>Refuses a batch whose net growth would exceed the quota. Intermediate states within the batch are not checked.</summary>
     /// <exception cref="HttpRefusal">507.</exception>
     public static async Task CheckAsync(SubscriberClient subscriber, long quota, IReadOnlyList<Change> changes, CancellationToken cancellationToken)
     {
@@ -70,13 +70,13 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
             throw new StorageRoom(0, info.Bytes, quota).Refuse();
     }
 
-    /// <summary>The bytes that surely count against the quota of a change.</summary>
+    /// <summary>A lower bound of the bytes that count against the quota for a change of this kind.</summary>
     /// <remarks>Photos do not count against contacts and calendars. A summary lacks their bytes, so the grain alone decides if there are any.</remarks>
     public static long LeastUseOf(SubscriberInfo info, CollectionKind kind) =>
         kind == CollectionKind.Photos ? info.Bytes
         : info.Collections.Any(one => one is { Id.Kind: CollectionKind.Photos, ItemCount: > 0 }) ? 0
         : info.Bytes - (info.UploadBytes ?? 0);
 
-    /// <summary>The answer to a body for which there is none.</summary>
+    /// <summary>The error for a body that does not fit.</summary>
     public HttpRefusal Refuse() => IsFileLimit ? HttpRefusal.TooLarge(Length) : Refusals.Translate(new ReachedLimit(LimitKind.Bytes, Present, Quota));
 }

@@ -3,7 +3,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918Locking;
 
-/// <summary>UNLOCK: gives a lock back (RFC 4918 section 9.11).</summary>
+/// <summary>UNLOCK: releases a lock (RFC 4918 section 9.11).</summary>
 internal sealed class UnlockMethod(LockTable table) : IDavMethod
 {
     public string Verb => "UNLOCK";
@@ -12,7 +12,7 @@ internal sealed class UnlockMethod(LockTable table) : IDavMethod
     {
         var header = call.Http.Request.Headers["Lock-Token"].ToString().Trim();
 
-        // Clients exist that leave out the brackets; their locks would stand in everybody's way until they end.
+        // Some clients omit the angle brackets. If they were refused, their locks would block other clients until they expire.
         var token = header is ['<', .., '>'] ? header[1..^1] : header;
         if (token.Length == 0)
             throw HttpRefusal.BadRequest("An UNLOCK request must have a Lock-Token header.");

@@ -6,8 +6,8 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
-/// <summary>COPY and MOVE of an item between a subscriber's own collection and one that comes from elsewhere.</summary>
-/// <remarks>No commit covers two ledgers: the item is stored before it is deleted, so what breaks off leaves it in both.</remarks>
+/// <summary>COPY and MOVE of an item when the source or the destination is not the subscriber's own collection, but a share or a feed.</summary>
+/// <remarks>No commit covers two ledgers. The item is stored before it is deleted, so an interrupted move leaves it in both collections.</remarks>
 internal sealed class CrossTransfer(PimClient client, CollectionDirectory directory, RequestIdSource requestIds)
 {
     /// <returns>Whether the item is new at its destination; <see langword="null"/> if both collections are the subscriber's own, and nothing was done.</returns>

@@ -6,8 +6,8 @@ namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 internal static class DepthHeader
 {
     /// <param name="request">The request.</param>
-    /// <param name="missing">What it means to send none.</param>
-    /// <exception cref="HttpRefusal">It is none of the three values.</exception>
+    /// <param name="missing">The depth to use if the header is absent.</param>
+    /// <exception cref="HttpRefusal">The header is not 0, 1 or infinity.</exception>
     public static Depth Read(HttpRequest request, Depth missing) => request.Headers["Depth"].ToString().Trim().ToLowerInvariant() switch
     {
         "" => missing,

@@ -14,11 +14,11 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
-/// <summary>A property whose value the server makes.</summary>
-/// <param name="name">Its name. A namespace that has no prefix in our answers is bound to <c>x</c>.</param>
+/// <summary>A WebDAV property whose value the server computes.</summary>
+/// <param name="name">The property's name. A namespace without a predefined prefix is bound to <c>x</c>.</param>
 /// <param name="has">Whether a resource has it.</param>
-/// <param name="write">Writes what stands within its element.</param>
-/// <param name="bound">The prefix of its namespace, if only the answers that hold this property bind one.</param>
+/// <param name="write">Writes the content of the property's element.</param>
+/// <param name="bound">The namespace prefix, if only responses that can contain this property declare it.</param>
 internal sealed class LiveProperty(
     PropertyName name, Func<DavResource, PropertyContext, bool> has, Action<DavResource, PropertyContext, Utf8XmlWriter> write, string? bound = null)
 {
@@ -28,7 +28,7 @@ internal sealed class LiveProperty(
 
     public PropertyName Name { get; } = name;
 
-    /// <summary>Whether <c>allprop</c> includes it: so it is with those of RFC 4918 only.</summary>
+    /// <summary>Whether <c>allprop</c> includes the property. That is true only for properties of RFC 4918.</summary>
     public bool IsInAllProperties { get; init; }
 
     /// <summary>Whether a client may set it, which replaces the server's value.</summary>
@@ -45,7 +45,7 @@ internal sealed class LiveProperty(
     }
 }
 
-/// <summary>All properties that the server makes.</summary>
+/// <summary>The registry of all live properties.</summary>
 internal static class LiveProperties
 {
     public static FrozenDictionary<PropertyName, LiveProperty> All { get; } = new[]

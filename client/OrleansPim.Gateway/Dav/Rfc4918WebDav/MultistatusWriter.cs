@@ -7,10 +7,10 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
-/// <summary>Writes a 207 answer while it is being produced (RFC 4918 section 13).</summary>
+/// <summary>Streams a 207 Multi-Status response (RFC 4918 section 13).</summary>
 /// <remarks>
-/// Once begun it is either completed or the connection is cut: a client must never take half a listing for a whole one, since it
-/// infers deletion from absence.
+/// A started response is either completed or its connection is aborted. A client must never mistake a partial listing for a complete one,
+/// because it treats absent items as deleted.
 /// </remarks>
 internal sealed class MultistatusWriter
 {
@@ -23,7 +23,7 @@ internal sealed class MultistatusWriter
         _output = new Utf8XmlWriter(call.Http.Response.BodyWriter);
     }
 
-    /// <summary>Begins the answer: from here on nothing else can be answered.</summary>
+    /// <summary>Starts the response. After this call, no other response can be sent.</summary>
     public static MultistatusWriter Begin(DavCall call, PropertySelection? selection = null)
     {
         call.HasBegunAnswer = true;
@@ -79,7 +79,7 @@ internal sealed class MultistatusWriter
         return _output.FlushIfFullAsync(_call.Cancellation);
     }
 
-    /// <summary>Writes one resource whose properties were to be changed.</summary>
+    /// <summary>Writes one resource with the outcomes of a property update.</summary>
     public void WriteOutcomes(string href, IEnumerable<IGrouping<int, PropertyOutcome>> outcomes)
     {
         _output.Raw("<d:response><d:href>"u8);
@@ -89,11 +89,11 @@ internal sealed class MultistatusWriter
         _output.Raw("</d:response>"u8);
     }
 
-    /// <summary>Writes responses that hold others.</summary>
+    /// <summary>Lets the caller write its own <c>response</c> elements, such as nested ones.</summary>
     public void WriteExpanded(Action<Utf8XmlWriter> write) => write(_output);
 
-    /// <summary>Ends the answer.</summary>
-    /// <param name="syncToken">What the client passes next time; <see langword="null"/> where there is no such thing.</param>
+    /// <summary>Ends the response.</summary>
+    /// <param name="syncToken">The token for the client's next sync; <see langword="null"/> if the response has none.</param>
     public ValueTask EndAsync(string? syncToken = null)
     {
         if (syncToken is not null)

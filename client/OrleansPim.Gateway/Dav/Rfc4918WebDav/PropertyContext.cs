@@ -9,9 +9,9 @@ using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
-/// <summary>What properties are made from besides the resource itself.</summary>
-/// <param name="Subscriber">Whose resources these are, and who asks.</param>
-/// <param name="Info">The subscriber's figures; <see langword="null"/> where only items are answered.</param>
+/// <summary>The request-wide inputs from which live properties are computed.</summary>
+/// <param name="Subscriber">The requesting subscriber, in whose tree the resources are.</param>
+/// <param name="Info">The subscriber's account and collections; <see langword="null"/> if the response contains only items.</param>
 /// <param name="Options">The limits that some properties state.</param>
 /// <param name="Tokens">Writes sync tokens.</param>
 /// <param name="Locks">The subscriber's locks.</param>
@@ -32,13 +32,13 @@ internal sealed record PropertyContext(
     public CollectionOrigin? OriginOf(DavResource resource) => resource.Item is null ? resource.Collection?.Origin : Source?.Origin;
 }
 
-/// <summary>Makes what the properties of one request are made from.</summary>
+/// <summary>Creates the property context of a request.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class PropertyContextSource(
     IOptions<GatewayOptions> options, SyncTokenCodec tokens, LockTable locks, SchedulingSupport scheduling, IOptions<BrandOptions> brand, TimeProvider time)
 {
     /// <param name="call">The request.</param>
-    /// <param name="info">The subscriber's figures; <see langword="null"/> where only items are answered.</param>
+    /// <param name="info">The subscriber's account and collections; <see langword="null"/> if the response contains only items.</param>
     public PropertyContext New(DavCall call, SubscriberInfo? info)
     {
         if (info is not null)

@@ -3,9 +3,9 @@ using OrleansPim.Gateway.Requests.Xml;
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
 /// <summary>Which properties a request asks for.</summary>
-/// <param name="Kind">Named ones, all, or the names of all.</param>
-/// <param name="Names">Those named, or those to include with all.</param>
-/// <param name="IsMinimal">Whether properties that a resource lacks go without mention (RFC 8144).</param>
+/// <param name="Kind">Whether it asks for named properties, all properties, or only their names.</param>
+/// <param name="Names">The named properties, or those in the <c>include</c> element of <c>allprop</c>.</param>
+/// <param name="IsMinimal">Whether the response omits properties that a resource lacks (RFC 8144).</param>
 internal sealed record PropertySelection(PropertySelectionKind Kind, IReadOnlyList<RequestedProperty> Names, bool IsMinimal)
 {
     /// <summary>Whether a listing is wanted without the collection itself.</summary>
@@ -54,10 +54,10 @@ internal enum PropertySelectionKind
 
 /// <summary>One property that a request names.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Live">The one of ours; <see langword="null"/> if only a client can have set it.</param>
-/// <param name="Element">As it stands in the request: that of bodies has parts.</param>
+/// <param name="Live">The live property of this name; <see langword="null"/> if it can only be a dead (client-defined) property.</param>
+/// <param name="Element">The element in the request. Those of <c>address-data</c> and <c>calendar-data</c> may have children.</param>
 internal sealed record RequestedProperty(PropertyName Name, LiveProperty? Live, DavElement Element)
 {
-    /// <summary>The key under which the ledger would keep it, made once for all resources of a listing.</summary>
+    /// <summary>The property's key in the ledger, computed once for all resources of a listing.</summary>
     public string Expanded { get; } = Name.Expanded;
 }

@@ -3,7 +3,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
-/// <summary>Writes the <c>propstat</c> elements of one resource: what it has, then what it has not.</summary>
+/// <summary>Writes the <c>propstat</c> elements of one resource: first the properties found (200), then the missing ones (404).</summary>
 internal sealed class PropertyStatusWriter(Utf8XmlWriter output, DavResource resource, PropertyContext context)
 {
     private bool _isOpen;
@@ -25,7 +25,7 @@ internal sealed class PropertyStatusWriter(Utf8XmlWriter output, DavResource res
                 break;
         }
 
-        // A response has at least one propstat, even if there is nothing to tell.
+        // A response needs at least one propstat, even an empty one.
         if (!_isOpen && (missing == 0 || selection.IsMinimal))
             Open();
         Close("HTTP/1.1 200 OK"u8);
@@ -53,7 +53,7 @@ internal sealed class PropertyStatusWriter(Utf8XmlWriter output, DavResource res
         }
         foreach (var (expanded, value) in resource.DeadProperties)
         {
-            // Those of CalDAV and CardDAV are not part of all properties (RFC 4791 section 5.2, RFC 6352 section 6.2).
+            // CalDAV and CardDAV properties are not part of allprop (RFC 4791 section 5.2, RFC 6352 section 6.2).
             var name = PropertyName.FromExpanded(expanded);
             if (IsInAllProperties(name))
                 DeadPropertyCodec.Write(name, value, Open());

@@ -8,7 +8,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
-/// <summary>What a PROPPATCH, or the <c>set</c> of an extended MKCOL, wants to change, in order.</summary>
+/// <summary>The parsed and validated property changes of a PROPPATCH, an extended MKCOL or a MKCALENDAR.</summary>
 internal sealed class PropertyUpdate
 {
     /// <summary>The longest expanded name, in characters.</summary>
@@ -18,13 +18,13 @@ internal sealed class PropertyUpdate
     private static readonly PropertyName Remove = PropertyName.Dav("remove");
     private readonly List<PropertyOutcome> _outcomes = [];
 
-    /// <summary>New values by expanded name, <see langword="null"/> to remove; the last word on a name counts.</summary>
+    /// <summary>New values by expanded name; <see langword="null"/> removes the property. The last instruction for a name wins.</summary>
     public Dictionary<string, string?> Values { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Whether something in it cannot be done, so that nothing of it is.</summary>
+    /// <summary>Whether any property is refused, in which case none is changed.</summary>
     public bool IsRefused => _outcomes.Any(outcome => outcome.Status != StatusCodes.Status200OK);
 
-    /// <summary>One outcome for each property, by status: where one was refused, the others depended on it.</summary>
+    /// <summary>One outcome for each property, grouped by status. If one property is refused, the valid ones get 424 Failed Dependency.</summary>
     public IEnumerable<IGrouping<int, PropertyOutcome>> Outcomes
     {
         get
@@ -41,8 +41,8 @@ internal sealed class PropertyUpdate
 
     /// <summary>Reads the instructions in an element.</summary>
     /// <param name="parent">The <c>propertyupdate</c>, <c>mkcol</c> or <c>mkcalendar</c>.</param>
-    /// <param name="isCreation">Whether the collection is being made, when more may be said about it.</param>
-    /// <param name="kind">What the target is.</param>
+    /// <param name="isCreation">Whether the request creates the collection, which allows it to set more properties.</param>
+    /// <param name="kind">The kind of the target resource.</param>
     public static PropertyUpdate Read(DavElement parent, bool isCreation, DavPathKind kind)
     {
         var update = new PropertyUpdate();
@@ -57,7 +57,7 @@ internal sealed class PropertyUpdate
         return update;
     }
 
-    /// <summary>Refuses one property with a rule that it breaks.</summary>
+    /// <summary>Refuses one property, optionally with the precondition that it violates.</summary>
     public void Refuse(PropertyName name, int status, Precondition? precondition)
     {
         _outcomes.RemoveAll(outcome => outcome.Name == name);
@@ -89,15 +89,15 @@ internal sealed class PropertyUpdate
             Values[property.Name.Expanded] = value;
     }
 
-    /// <summary>Whether a client may say what a property of ours is: more so while the collection is being made.</summary>
+    /// <summary>Whether a client may set a live property. The resource type and the supported components can be set only at creation.</summary>
     private static bool IsOpen(LiveProperty live, bool isCreation, DavPathKind kind) => live.IsSettable
         || (isCreation && kind == DavPathKind.Collection && (live.Name == WebDavProperties.ResourceType || live.Name == CalDavProperties.SupportedComponents));
 }
 
-/// <summary>What became of one property that a client wanted to change.</summary>
+/// <summary>The result of a requested change of one property.</summary>
 /// <param name="Name">The property.</param>
-/// <param name="Status">200, 403, 409, or 424 where another one failed.</param>
-/// <param name="Precondition">The rule that it broke.</param>
+/// <param name="Status">The HTTP status, such as 200, 403, or 424 if another property failed.</param>
+/// <param name="Precondition">The violated precondition, if any.</param>
 internal sealed record PropertyOutcome(PropertyName Name, int Status, Precondition? Precondition = null)
 {
     /// <summary>Writes one <c>propstat</c> for each status.</summary>
@@ -117,7 +117,7 @@ internal sealed record PropertyOutcome(PropertyName Name, int Status, Preconditi
     }
 }
 
-/// <summary>Properties that the standards protect and that we do not have: a client that could set one would be told something that is not so.</summary>
+/// <summary>Protected standard properties that this server does not implement. Storing a client's value for one would mislead clients.</summary>
 internal static class ProtectedProperties
 {
     private static readonly FrozenSet<PropertyName> Names = new[]

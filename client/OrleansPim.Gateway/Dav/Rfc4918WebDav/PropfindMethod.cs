@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
-/// <summary>PROPFIND: properties of a resource and of what is in it (RFC 4918 section 9.1).</summary>
+/// <summary>PROPFIND: returns the properties of a resource and of its members (RFC 4918 section 9.1).</summary>
 internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionDirectory directory) : IDavMethod
 {
     private static readonly PropertyName Propfind = PropertyName.Dav("propfind");

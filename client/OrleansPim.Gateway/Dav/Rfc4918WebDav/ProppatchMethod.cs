@@ -48,7 +48,7 @@ internal sealed class ProppatchMethod : IDavMethod
     }
 
     /// <summary>Commits the update unless it is refused already.</summary>
-    /// <returns>The address of what was changed.</returns>
+    /// <returns>The href of the target resource.</returns>
     private static async Task<string> ApplyAsync(DavCall call, PropertyUpdate update)
     {
         var path = call.Path;

@@ -8,8 +8,8 @@ namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
 /// <summary>COPY and MOVE within a subscriber: an item, or a whole collection, each in one commit (RFC 4918 sections 9.8, 9.9).</summary>
 /// <remarks>
-/// Who is in step with a collection that was moved finds 404 at its address and the collection in its home under the new one, with the same items under the same
-/// tags. Never an empty listing: there is no moment in which either is there without its items.
+/// After a collection is moved, a syncing client gets 404 at the old URL, and finds the collection in its home under the new URL, with the same items
+/// and ETags. The client never gets an empty listing, because neither URL ever exists without the items.
 /// </remarks>
 internal abstract class TransferMethod(CrossTransfer crossing, SchedulingSupport scheduling, bool isCopy) : IDavMethod
 {
@@ -35,7 +35,7 @@ internal abstract class TransferMethod(CrossTransfer crossing, SchedulingSupport
         call.Answer(isCreated.Value ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
     }
 
-    /// <summary>Whether an address without a slash means a folder.</summary>
+    /// <summary>Whether a URL without a trailing slash names a photo folder.</summary>
     private static async ValueTask<bool> IsFolderAsync(DavCall call)
     {
         if (call.Path.Collection.Kind != CollectionKind.Photos)
@@ -122,18 +122,18 @@ internal sealed class MoveMethod(CrossTransfer crossing, SchedulingSupport sched
 }
 
 /// <summary>Where a COPY or MOVE goes (RFC 4918 sections 10.3 and 10.6).</summary>
-/// <param name="Path">The address.</param>
-/// <param name="MayOverwrite">Whether something there may be replaced.</param>
+/// <param name="Path">The destination path.</param>
+/// <param name="MayOverwrite">Whether an existing resource at the destination may be replaced.</param>
 internal readonly record struct Destination(DavPath Path, bool MayOverwrite)
 {
-    /// <exception cref="HttpRefusal">There is none, or nothing can be put there.</exception>
+    /// <exception cref="HttpRefusal">A header is missing or malformed, or the destination is not allowed.</exception>
     public static Destination Read(DavCall call)
     {
         string? header = call.Http.Request.Headers["Destination"];
         if (string.IsNullOrWhiteSpace(header))
             throw HttpRefusal.BadRequest("A COPY or MOVE request must have a Destination header.");
 
-        // An address ends before its query; whoever did not escape the mark would get another name than was meant.
+        // A path ends at the question mark, so a client that did not escape it would get a different name than it intended.
         if (header.Contains('?', StringComparison.Ordinal))
             throw HttpRefusal.BadRequest("The Destination must not have a query. Encode a question mark in a name as %3F.");
         var path = DavPath.ParseNew(call.ToOwn(header.Trim()));
@@ -148,10 +148,10 @@ internal readonly record struct Destination(DavPath Path, bool MayOverwrite)
         return new Destination(path, mayOverwrite);
     }
 
-    /// <summary>The collection that this address would be.</summary>
-    /// <param name="kind">The kind of what is to come there.</param>
+    /// <summary>Interprets the destination as a collection id.</summary>
+    /// <param name="kind">The kind of the source collection.</param>
     /// <exception cref="HttpRefusal">
-    /// There can be none of that kind (RFC 4791 section 5.3.2.1, RFC 6352 section 5.2 allow no collections within each other).
+    /// No collection of that kind can exist at this URL (RFC 4791 section 5.3.2.1 and RFC 6352 section 5.2 forbid nesting).
     /// </exception>
     public CollectionId CollectionOf(CollectionKind kind)
     {

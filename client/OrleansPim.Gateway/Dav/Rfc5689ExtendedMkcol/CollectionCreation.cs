@@ -8,7 +8,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc5689ExtendedMkcol;
 
-/// <summary>Makes a collection, with or without properties said at once.</summary>
+/// <summary>Creates a collection, optionally with initial properties.</summary>
 internal static class CollectionCreation
 {
     private static readonly PropertyName Collection = PropertyName.Dav("collection");
@@ -16,8 +16,8 @@ internal static class CollectionCreation
     private static readonly PropertyName Calendar = PropertyName.CalDav("calendar");
     private static readonly PropertyName Component = PropertyName.CalDav("comp");
 
-    /// <summary>The collection that an address would be.</summary>
-    /// <exception cref="HttpRefusal">No collection can be there.</exception>
+    /// <summary>The id of the collection to create at a path.</summary>
+    /// <exception cref="HttpRefusal">No collection can be created at this path.</exception>
     public static CollectionId TargetOf(DavPath path) => path.Kind switch
     {
         DavPathKind.Collection => path.Collection,
@@ -28,7 +28,7 @@ internal static class CollectionCreation
         _ => throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "A resource already exists at this URL."),
     };
 
-    /// <summary>Checks what the client says the collection is, and which components it takes.</summary>
+    /// <summary>Validates the requested resource type and supported components, and records refusals in the update.</summary>
     /// <returns>The components; empty for the default.</returns>
     public static IReadOnlyList<string> ReadComponents(DavElement body, PropertyUpdate update, CollectionKind kind)
     {

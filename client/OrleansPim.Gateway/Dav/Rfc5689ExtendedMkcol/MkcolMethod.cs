@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Xml;
 namespace OrleansPim.Gateway.Dav.Rfc5689ExtendedMkcol;
 
 /// <summary>MKCOL, plain (RFC 4918 section 9.3) or with properties (RFC 5689).</summary>
-/// <remarks>A plain one makes what its home holds: an address book, a calendar, or a folder.</remarks>
+/// <remarks>The home in the URL decides what a plain MKCOL creates: an address book, a calendar or a photo folder.</remarks>
 internal sealed class MkcolMethod : IDavMethod
 {
     private static readonly PropertyName Mkcol = PropertyName.Dav("mkcol");
@@ -50,7 +50,7 @@ internal sealed class MkcolMethod : IDavMethod
         }
         catch (HttpRefusal exception) when (type.Length == 0 && exception.Status == StatusCodes.Status400BadRequest)
         {
-            // Nobody said that it is XML.
+            // The request has no Content-Type, so a body that is not XML is unsupported rather than malformed.
             throw Unsupported();
         }
     }

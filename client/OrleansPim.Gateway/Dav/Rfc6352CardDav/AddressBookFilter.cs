@@ -7,10 +7,10 @@ using OrleansPim.Gateway.Requests.Xml;
 namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
 
 /// <summary>The <c>filter</c> of an addressbook-query (RFC 6352 section 10.5).</summary>
-/// <remarks>For one request, whose budget it spends.</remarks>
+/// <remarks>An instance serves one request, because it holds that request's step budget.</remarks>
 internal sealed class AddressBookFilter : IItemFilter
 {
-    /// <summary>The most parts of one filter.</summary>
+    /// <summary>The maximum number of prop-filters in a filter, and of text-match elements in a prop-filter.</summary>
     public const int MaximumParts = 256;
 
     private static readonly PropertyName PropFilter = PropertyName.CardDav("prop-filter");
@@ -36,7 +36,7 @@ internal sealed class AddressBookFilter : IItemFilter
         return new AddressBookFilter([.. element.Elements.Select(VCardPropertyFilter.Read)], IsAllOf(element));
     }
 
-    /// <summary>Whether all conditions of an element must hold, and not any.</summary>
+    /// <summary>Whether all conditions of an element must hold (<c>allof</c>) instead of at least one (<c>anyof</c>).</summary>
     public static bool IsAllOf(DavElement element) => element.Attribute("test") switch
     {
         null or "anyof" => false,
@@ -91,7 +91,7 @@ internal sealed class VCardPropertyFilter
         element.Attribute("name")?.ToUpperInvariant()
             ?? throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), "A prop-filter must have a name."));
 
-    /// <summary>Whether a card fulfils it; where the budget does not tell, it may.</summary>
+    /// <summary>Whether a card matches the filter. A condition that cannot be decided within the budget counts as a match.</summary>
     public bool Matches(VCard card, StepBudget budget)
     {
         var lines = card.Lines.Where(line => line.Name == _name && (_group.Length == 0 || line.Group == _group)).ToList();
@@ -104,7 +104,7 @@ internal sealed class VCardPropertyFilter
         return lines.Any(line => Matches(line, budget));
     }
 
-    /// <summary>All conditions are about one and the same line: a home address at example.org, not a home address and one at example.org.</summary>
+    /// <summary>Tests all conditions against the same line: "home" and "example.org" must match one address, not two different ones.</summary>
     private bool Matches(ContentLine line, StepBudget budget) => _isAllOf
         ? _texts.All(text => text.Matches(line, budget)) && _parameters.All(parameter => parameter.Matches(line, budget))
         : _texts.Any(text => text.Matches(line, budget)) || _parameters.Any(parameter => parameter.Matches(line, budget));

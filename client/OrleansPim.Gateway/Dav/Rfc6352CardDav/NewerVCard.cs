@@ -7,8 +7,8 @@ using OrleansPim.Gateway.Dav.Rfc3253Reports;
 
 namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
 
-/// <summary>A contact in version 4.0 for whoever asks for it (RFC 6352 sections 5.1.1 and 10.4), as DAVx5 does.</summary>
-/// <remarks>What is stored stays as it is, and so does its tag.</remarks>
+/// <summary>Converts a vCard 3.0 to version 4.0 for clients that request it (RFC 6352 sections 5.1.1 and 10.4), such as DAVx5.</summary>
+/// <remarks>The stored body and its ETag do not change.</remarks>
 internal sealed class NewerVCard : IBodySelection
 {
     public static NewerVCard Instance { get; } = new();
@@ -47,13 +47,13 @@ internal sealed class NewerVCard : IBodySelection
 }
 
 /// <summary>Rewrites the properties of one vCard 3.0 (RFC 2426), with the extensions of Apple's programs, as those of version 4.0 (RFC 6350, appendix A).</summary>
-/// <remarks>For one card; not thread-safe. Whatever version 4.0 has no word for stays as an extension, since programs that save a card keep those.</remarks>
+/// <remarks>For one card; not thread-safe. Properties that version 4.0 lacks become X- extensions, which clients preserve when they save.</remarks>
 internal sealed partial class NewerVCardLines
 {
-    /// <summary>Properties that are no more. They go on as extensions, and <see cref="OlderVCardLines"/> gives them their names back.</summary>
+    /// <summary>Properties that version 4.0 removed. They get the prefix X-, which <see cref="OlderVCardLines"/> removes again.</summary>
     public static readonly IReadOnlySet<string> Retired = new HashSet<string> { "AGENT", "CLASS", "LABEL", "MAILER", "NAME" };
 
-    // What has another place in version 4.0, or none.
+    // Parameters that are not copied, because version 4.0 expresses them differently or lacks them.
     private static readonly HashSet<string> Dropped = ["TYPE", "VALUE", "ENCODING", "CHARSET"];
 
     private static readonly HashSet<string> Binary = ["PHOTO", "LOGO", "SOUND", "KEY"];
@@ -90,7 +90,7 @@ internal sealed partial class NewerVCardLines
         ContentLine? Find(string name) => lines.FirstOrDefault(line => line.Name == name);
     }
 
-    /// <summary>The property; <see langword="null"/> where another one says it.</summary>
+    /// <summary>Converts one property; <see langword="null"/> if it is dropped or merged into another one.</summary>
     public string? Rewrite(ContentLine line)
     {
         var value = line.Value;
@@ -118,8 +118,8 @@ internal sealed partial class NewerVCardLines
         };
     }
 
-    /// <summary>What stands before the data of a picture, sound or key that is in the card itself: it is an address in version 4.0.</summary>
-    /// <returns><see langword="null"/> if it is none.</returns>
+    /// <summary>For an embedded picture, sound or key, the text that precedes its Base64 data. Version 4.0 uses a <c>data:</c> URI.</summary>
+    /// <returns><see langword="null"/> if the line has no embedded data.</returns>
     public static string? FindData(ContentLine line)
     {
         if (!Binary.Contains(line.Name) || line.Parameter("ENCODING")?.ToUpperInvariant() is not ("B" or "BASE64"))
@@ -149,7 +149,7 @@ internal sealed partial class NewerVCardLines
         return text.ToString();
     }
 
-    /// <summary>A date in the one form that version 4.0 has; <see langword="null"/> if it is none.</summary>
+    /// <summary>The line's date in the format of version 4.0; <see langword="null"/> if the line has no date.</summary>
     private static string? DateOf(ContentLine line) => VCardMeaning.DayOf(line) switch
     {
         null => null,
@@ -163,7 +163,7 @@ internal sealed partial class NewerVCardLines
 
     private static bool IsIn(ContentLine line, string? group) => line.Group.Equals(group, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Without the signs between the parts, and without parts of seconds.</summary>
+    /// <summary>Converts a time or an offset to the basic ISO 8601 format: no separators and no fractional seconds.</summary>
     private static string Shorten(string moment, bool keepsSign = false)
     {
         var text = moment.Trim();
@@ -174,7 +174,7 @@ internal sealed partial class NewerVCardLines
         return time < 0 ? date : date + Fraction().Replace(text[time..], string.Empty).Replace(":", string.Empty, StringComparison.Ordinal).ToUpperInvariant();
     }
 
-    /// <summary>Parameters of version 4.0 have escapes of their own (RFC 6868).</summary>
+    /// <summary>Escapes (RFC 6868) and quotes a parameter value for version 4.0.</summary>
     private static string Quote(string value) => LineHeader.Quote(value.Replace("^", "^^", StringComparison.Ordinal).ReplaceLineEndings("^n").Replace("\"", "^'", StringComparison.Ordinal));
 
     [GeneratedRegex("^[0-9]{4}-?[0-9]{2}-?[0-9]{2}(?:T[0-9]{2}:?[0-9]{2}:?[0-9]{2}(?:[.,][0-9]{1,9})?(?:Z|[+-][0-9]{2}:?[0-9]{2})?)?$", RegexOptions.IgnoreCase)]

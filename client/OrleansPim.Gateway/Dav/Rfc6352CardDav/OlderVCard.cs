@@ -7,15 +7,18 @@ using OrleansPim.Gateway.Dav.Rfc3253Reports;
 
 namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
 
-/// <summary>A contact in version 3.0 for whoever reads no other (RFC 6352 sections 5.1.1 and 10.4): macOS gives up a whole address book for one card of version 4.0.</summary>
-/// <remarks>What is stored stays as it is, and so does its tag.</remarks>
+/// <summary>
+/// Converts a vCard 4.0 to version 3.0 for clients that read only 3.0 (RFC 6352 sections 5.1.1 and 10.4).
+/// macOS stops syncing a whole address book if one card has version 4.0.
+/// </summary>
+/// <remarks>The stored body and its ETag do not change.</remarks>
 internal sealed class OlderVCard : IBodySelection
 {
     public static OlderVCard Instance { get; } = new();
 
     public ReadOnlyMemory<byte>? Apply(ReadOnlyMemory<byte> body)
     {
-        // Most are people in that version already, and are not taken apart.
+        // Most cards already have version 3.0 and are not groups, so they need no parsing.
         if (VCardHeader.IsFirst(body.Span, "3.0"u8) && body.Span.IndexOf("KIND:"u8) < 0 && body.Span.IndexOf("kind:"u8) < 0)
             return body;
         try
@@ -29,7 +32,7 @@ internal sealed class OlderVCard : IBodySelection
         }
     }
 
-    /// <summary>Other programs, and the portal up to 0.4.0, store groups with a structured <c>N</c>. All other bytes stay.</summary>
+    /// <summary>Replaces a group's structured <c>N</c>, as stored by other programs and the portal up to 0.4.0, with the plain name.</summary>
     private static ReadOnlyMemory<byte> WithPlainGroupName(VCard card, ReadOnlyMemory<byte> body)
     {
         if (VCardMeaning.GroupNameOf(card.Lines) is not { } plain || card.Lines.FirstOrDefault(line => line.Name == "N") is not { } name
@@ -60,7 +63,7 @@ internal sealed class OlderVCard : IBodySelection
                 ContentLineWriter.WriteFolded(output, written);
         }
 
-        // It was optional for a while.
+        // N is optional in version 4.0, but required in 3.0.
         if (!card.Lines.Any(line => line.Name == "N"))
         {
             var name = card.Lines.First(line => line.Name == "FN").Value.Replace(";", "\\;", StringComparison.Ordinal);
@@ -72,11 +75,11 @@ internal sealed class OlderVCard : IBodySelection
     }
 }
 
-/// <summary>Rewrites the properties of one vCard 4.0 (RFC 6350) as those of version 3.0 (RFC 2426), with the extensions that Apple's programs read where it has none.</summary>
+/// <summary>Rewrites the properties of one vCard 4.0 (RFC 6350) for version 3.0 (RFC 2426), using Apple's extensions for those that 3.0 lacks.</summary>
 /// <remarks>For one card; not thread-safe.</remarks>
 internal sealed partial class OlderVCardLines(IReadOnlyList<ContentLine> lines)
 {
-    // What version 3.0 would not understand and what would hide the value from whoever does not.
+    // Parameters that are not copied, because a 3.0 client that does not understand them might ignore the whole value.
     private static readonly HashSet<string> Dropped = ["PID", "ALTID", "SORT-AS", "MEDIATYPE", "INDEX", "LEVEL", "GEO", "TZ", "LABEL", "VALUE", "PREF", "TYPE"];
 
     private readonly HashSet<string> _single = [];
@@ -84,7 +87,7 @@ internal sealed partial class OlderVCardLines(IReadOnlyList<ContentLine> lines)
     private readonly string? _groupName = VCardMeaning.GroupNameOf(lines);
     private int _labels;
 
-    /// <summary>The property; several where its parts have become properties of their own, none where version 3.0 means the same without it.</summary>
+    /// <summary>Converts one property. Returns several lines if parts become separate properties, and none if version 3.0 does not need it.</summary>
     public IEnumerable<string> Rewrite(ContentLine line)
     {
         var value = line.Value;
@@ -93,7 +96,7 @@ internal sealed partial class OlderVCardLines(IReadOnlyList<ContentLine> lines)
             case "VERSION":
                 return ["VERSION:3.0"];
             case "FN" or "N" when !_single.Add(line.Name):
-                // Others may be there in other languages.
+                // Version 4.0 allows further names in other languages. They become extensions.
                 return [$"X-{line.Name}{ParametersOf(line)}:{value}"];
             case "N" when _groupName is not null:
                 return [_groupName];
@@ -129,8 +132,8 @@ internal sealed partial class OlderVCardLines(IReadOnlyList<ContentLine> lines)
         }
     }
 
-    /// <summary>What stands before the data of a picture, sound or key that is in the card itself, and where in the value that begins.</summary>
-    /// <returns><see langword="null"/> if it is none.</returns>
+    /// <summary>For an embedded picture, sound or key, the 3.0 header and the offset of the Base64 data in the value.</summary>
+    /// <returns><see langword="null"/> if the line has no embedded data.</returns>
     public static (string Header, int Start)? FindData(ContentLine line)
     {
         const int MaximumStart = 64;
@@ -170,14 +173,14 @@ internal sealed partial class OlderVCardLines(IReadOnlyList<ContentLine> lines)
         return [$"{group}.{property}", $"{group}.X-ABLabel:{label}"];
     }
 
-    /// <summary>A date with what has to stand before it; <see langword="null"/> for a part of one, which version 3.0 has not.</summary>
+    /// <summary>The parameters and value of a date; <see langword="null"/> without a month and a day, which version 3.0 requires.</summary>
     private static string? DateOf(ContentLine line) => VCardMeaning.DayOf(line) is not { } day ? null
         : FormattableString.Invariant($"{(day.Year is null ? $";{VCardMeaning.OmitYear}={Birthday.NoYear}" : string.Empty)};VALUE=date:{day.Date:yyyy-MM-dd}");
 
-    /// <summary>Parameters of version 4.0 have escapes of their own (RFC 6868), and those of 3.0 have neither quotes nor lines.</summary>
+    /// <summary>Unescapes a 4.0 parameter (RFC 6868) for a 3.0 parameter, which can contain neither double quotes nor line breaks.</summary>
     private static string Decode(string value) => Resolve(value).ReplaceLineEndings(" ").Replace('"', '\'');
 
-    /// <summary>The same for a value, which may have both.</summary>
+    /// <summary>Converts a 4.0 parameter to a text value, which keeps its quotes and line breaks.</summary>
     private static string ToText(string value) => Escape(Resolve(value).Replace("\\", "\\\\", StringComparison.Ordinal)).ReplaceLineEndings("\\n");
 
     private static string Resolve(string value) => !value.Contains('^', StringComparison.Ordinal) ? value : Caret().Replace(value, escape => escape.Value[1] switch

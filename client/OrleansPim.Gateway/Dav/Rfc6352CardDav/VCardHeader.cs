@@ -3,12 +3,12 @@ using System.Text;
 
 namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
 
-/// <summary>What stands before the value of a property, for whoever writes it in another version.</summary>
+/// <summary>Reads and writes the name and parameters of a vCard property, for conversions between versions.</summary>
 internal static class VCardHeader
 {
     private static readonly SearchValues<char> TypeCharacters = SearchValues.Create("-0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz");
 
-    /// <summary>Whether a card begins with its version, as nearly all do: then it need not be taken apart to know it.</summary>
+    /// <summary>Whether the card's first property is VERSION with the given value. Nearly all cards start with VERSION, so this avoids parsing.</summary>
     public static bool IsFirst(ReadOnlySpan<byte> card, ReadOnlySpan<byte> version)
     {
         if (!card.StartsWith("BEGIN:VCARD"u8))
@@ -17,7 +17,7 @@ internal static class VCardHeader
         return line.StartsWith("VERSION:"u8) && line["VERSION:"u8.Length..] is var rest && rest.StartsWith(version) && rest[version.Length..].StartsWith("\r\n"u8);
     }
 
-    /// <summary>The name with its group, as it was written: Apple's own are in mixed case.</summary>
+    /// <summary>The property's group and name in their original case, because Apple's extensions use mixed case.</summary>
     public static string NameOf(ContentLine line)
     {
         var source = line.Source.Span;
@@ -25,11 +25,11 @@ internal static class VCardHeader
             .Replace("\t", string.Empty, StringComparison.Ordinal);
     }
 
-    /// <summary>All types, however they were listed. There may be millions, so do not keep them all.</summary>
+    /// <summary>Enumerates the values of all TYPE parameters. There may be millions, so callers must not collect them.</summary>
     public static IEnumerable<string> TypesOf(ContentLine line) => line.ParametersNamed("TYPE").SelectMany(parameter => parameter.Values)
         .SelectMany(types => TextList.Entries(types)).Where(type => !type.AsSpan().ContainsAnyExcept(TypeCharacters));
 
-    /// <summary>The parameter that lists some types; empty if there are none. More than a parameter may have become one quoted value.</summary>
+    /// <summary>Formats a TYPE parameter; empty if there are no types. A list over the parser's limit becomes one quoted value.</summary>
     public static string ParameterOf(IEnumerable<string> types) => string.Join(',', types) switch
     {
         "" => string.Empty,

@@ -10,11 +10,11 @@ namespace OrleansPim.Gateway.Dav.Rfc6578Sync;
 
 /// <summary>sync-collection: what changed since a token (RFC 6578 section 3).</summary>
 /// <remarks>
-/// The amnesia guard's heart. A removal is reported only where the ledger holds a tombstone. A token that we cannot place is refused,
-/// and one that is ahead of the ledger holds the subscriber; neither is ever answered with an empty or shortened listing. Even a token that another
-/// key has signed may be all that is left of a loss, so the ledger judges it.
-/// Folders of photos are members of the folder that they lie in. What is below them is theirs to tell: the sync level is 1, and <c>infinite</c> is refused, since
-/// one token for a whole tree would be that of its top, which no folder of the tree could take.
+/// This report must never pass a data loss on to a device. It reports a removal only if the ledger has a tombstone. A malformed or expired token is
+/// refused, and a token that is ahead of the ledger puts the subscriber on hold; neither gets an empty or shortened listing. A token signed with
+/// another key may be the only evidence of a loss, so the grain checks it too.
+/// A photo folder is a member of its parent, but its own members need a separate report. The sync level is 1, and <c>infinite</c> is refused,
+/// because a token for a whole tree would belong to the top folder and be invalid for the subfolders.
 /// </remarks>
 internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncTokenCodec tokens) : IReport
 {
@@ -71,7 +71,7 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
     }
 
     /// <summary>
-    /// 403 (RFC 6578 section 3.2). Thunderbird's address book begins anew after a 400 only: with any other answer it keeps the token, and never changes again.
+    /// Refuses a token with 403 (RFC 6578 section 3.2). Thunderbird's address book gets 400: after any other status it keeps the token and stays stale.
     /// </summary>
     private static HttpRefusal Refuse(DavCall call, CollectionId collection, string message) =>
         collection.Kind == CollectionKind.AddressBook && KnownClients.IsThunderbird(call.Http.Request)
@@ -87,7 +87,7 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
             : throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "The limit must be a positive number.");
     }
 
-    /// <summary>Depth is 0 by the RFC; its drafts, which some clients still speak, said 1 and had no sync-level.</summary>
+    /// <summary>Validates sync-level and Depth. The RFC requires Depth 0, but some clients follow its drafts, with Depth 1 and no sync-level.</summary>
     private static void CheckLevel(DavCall call, DavElement body)
     {
         var level = body.Find(SyncLevel)?.Text.Trim().ToLowerInvariant();
@@ -106,7 +106,7 @@ internal sealed class SyncAnswer(DavCall call, CollectionId collection, Property
     private readonly string _href = Hrefs.Collection(call.Subscriber.Id, collection);
 
     /// <param name="page">The first page.</param>
-    /// <param name="limit">The most members that the client wants.</param>
+    /// <param name="limit">The maximum number of members that the client requested.</param>
     /// <param name="next">Reads a further page.</param>
     public async Task WriteAsync(SyncPage page, int limit, Func<(SyncToken Token, int Limit), Task<SyncPage>> next)
     {

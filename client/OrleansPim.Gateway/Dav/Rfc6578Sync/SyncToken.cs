@@ -8,28 +8,28 @@ using OrleansPim.Contracts.Feeds;
 
 namespace OrleansPim.Gateway.Dav.Rfc6578Sync;
 
-/// <summary>How far a client has seen a collection.</summary>
+/// <summary>The position up to which a client has synced a collection.</summary>
 /// <param name="Epoch">The ledger's epoch.</param>
 /// <param name="Sequence">The newest sequence that it has seen.</param>
 /// <param name="LedgerSequence">
-/// How far the ledger had come where the page before was read, if more pages follow; 0 after the last one.
+/// The ledger's sequence when the previous page was read, if more pages follow; 0 after the last page.
 /// </param>
 internal readonly record struct SyncToken(Guid Epoch, long Sequence, long LedgerSequence = 0)
 {
-    /// <summary>Whether its signature does not fit: made under another key, for another collection, or changed on its way.</summary>
+    /// <summary>Whether the signature is invalid: the token was signed with another key or for another collection, or was altered.</summary>
     public bool IsUnproven { get; init; }
 
-    /// <summary>That of somebody who has seen a collection as it is.</summary>
+    /// <summary>The token for a collection's current state.</summary>
     public static SyncToken Of(SubscriberInfo subscriber, CollectionInfo collection) => new(collection.Origin?.Epoch ?? subscriber.Epoch, collection.Sequence);
 
-    /// <summary>What to pass for the page that follows.</summary>
+    /// <summary>The token with which a client continues after a page.</summary>
     public static SyncToken After(SyncPage page) => new(page.Epoch, page.Sequence, page.HasMore ? page.LedgerSequence : 0);
 }
 
-/// <summary>Writes sync tokens as URIs, and tells those that it wrote for the same subscriber and collection from all others.</summary>
+/// <summary>Encodes sync tokens as signed URIs, and verifies that a token was issued for the same subscriber and collection.</summary>
 /// <remarks>
-/// The signature matters because a token ahead of the ledger is taken as proof that data was lost (the amnesia guard):
-/// nobody may forge that proof. Thread-safe.
+/// Tokens are signed because a token that is ahead of the ledger counts as proof of data loss (rule L2), and a client must not be able to
+/// forge that proof. Thread-safe.
 /// </remarks>
 internal sealed class SyncTokenCodec(IOptions<GatewayOptions> options)
 {
@@ -37,30 +37,30 @@ internal sealed class SyncTokenCodec(IOptions<GatewayOptions> options)
     private const string PrefixOfLink = "urn:orleanspim:link:";
     private const byte Version = 1;
 
-    // Of a page that others follow: says in addition how far the ledger had come.
+    // The format of a token that more pages follow. It also contains the ledger's sequence.
     private const byte VersionOfPage = 2;
     private const int SignedLength = 1 + 16 + sizeof(long);
     private const int SignedLengthOfPage = SignedLength + sizeof(long);
     private const int SignatureLength = 16;
 
-    // No subscriber changes something a million times a day for years: what says so was garbled.
+    // Reaching this sequence would take a million changes a day for years, so an unverified token with a higher one is garbled.
     private const long MaximumSequence = 1L << 32;
 
     private readonly byte[] _key = Convert.FromBase64String(options.Value.SyncTokenKey);
 
-    // After a declared total loss the key proves nothing, so the grain is told none.
+    // After a declared total loss the key proves nothing, so the grain gets no fingerprint of it.
     private readonly long _fingerprint = options.Value.AfterTotalLoss
         ? 0
         : BinaryPrimitives.ReadInt64BigEndian(HMACSHA256.HashData(Convert.FromBase64String(options.Value.SyncTokenKey), "fingerprint"u8)) | 1;
 
-    /// <summary>What to ask the ledger.</summary>
-    /// <param name="collection">Which collection.</param>
+    /// <summary>Builds the sync request for the grain.</summary>
+    /// <param name="collection">The collection to sync.</param>
     /// <param name="since">The client's token; <see langword="null"/> on a first sync.</param>
-    /// <param name="device">Whose token it is.</param>
-    /// <param name="limit">How many changes end a page.</param>
+    /// <param name="device">The device that sent the token.</param>
+    /// <param name="limit">The page size, in changes.</param>
     /// <remarks>
-    /// What is not proven is only a hint of how far somebody was, and no place to go on from: a silo of a release that does not know the
-    /// difference tells everything from the beginning, and removes nothing.
+    /// An unverified token is only a hint of the client's position, so its sequence is sent as AtLeast and not as Since. An older silo that ignores
+    /// IsUnproven then lists all items and reports no removals.
     /// </remarks>
     public SyncRequest ToRequest(CollectionId collection, SyncToken? since, DeviceId? device, int limit) => new()
     {
@@ -94,8 +94,8 @@ internal sealed class SyncTokenCodec(IOptions<GatewayOptions> options)
     public SyncToken? Read(SubscriberId subscriber, CollectionId collection, string text) =>
         ReadAny(subscriber, collection, text) is { IsUnproven: false } token ? token : null;
 
-    /// <summary>Reads a token that we may have written under another key, which is lost when everything is.</summary>
-    /// <returns><see langword="null"/> if no key makes a token of it; otherwise <see cref="SyncToken.IsUnproven"/> tells whether it is ours.</returns>
+    /// <summary>Reads a token even if its signature is invalid: it may have been signed with a key that was lost together with all data.</summary>
+    /// <returns><see langword="null"/> if it is malformed or implausible. <see cref="SyncToken.IsUnproven"/> marks an invalid signature.</returns>
     public SyncToken? ReadAny(SubscriberId subscriber, CollectionId collection, string text)
     {
         var prefix = PrefixOf(collection);
@@ -122,14 +122,15 @@ internal sealed class SyncTokenCodec(IOptions<GatewayOptions> options)
         return IsPossible(token.Sequence) && IsPossible(token.LedgerSequence) && token.Epoch != Guid.Empty ? token with { IsUnproven = true } : null;
     }
 
-    // That of a link speaks of another person's ledger, that of a feed of none. Taken for one of the subscriber's own, by whatever release, it would prove a loss.
+    // A share's token refers to the owner's ledger, and a feed's token to no ledger. They have their own prefix, so that no version of the gateway
+    // compares them with the subscriber's own ledger and infers a loss.
     private static string PrefixOf(CollectionId collection) => ShareId.Of(collection) is null && !Feed.IsAddress(collection) ? Prefix : PrefixOfLink;
 
     private static bool IsPossible(long sequence) => sequence is >= 0 and < MaximumSequence;
 
     private void Sign(SubscriberId subscriber, CollectionId collection, ReadOnlySpan<byte> signed, Span<byte> signature)
     {
-        // A line feed can be in none of the parts, so that no two triples sign the same bytes.
+        // No part can contain a line feed, so different scopes never produce the same bytes.
         var scope = Encoding.UTF8.GetBytes($"{subscriber.Value}\n{(int)collection.Kind}\n{collection.Name}\n");
         Span<byte> hash = stackalloc byte[HMACSHA256.HashSizeInBytes];
         HMACSHA256.HashData(_key, [.. scope, .. signed], hash);

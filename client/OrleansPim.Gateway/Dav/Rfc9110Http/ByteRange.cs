@@ -10,16 +10,16 @@ namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 /// <param name="Length">Its length; at least 1.</param>
 internal readonly record struct ByteRange(long Start, long Length)
 {
-    /// <summary>The most parts of one answer; who asks for more gets the whole.</summary>
+    /// <summary>The maximum number of ranges in a response. A request for more gets the whole body.</summary>
     public const int MaximumParts = 16;
 
-    /// <summary>As <c>Content-Range</c> names it.</summary>
+    /// <summary>Formats the range as a <c>Content-Range</c> value.</summary>
     public string ContentRange(long whole) => string.Create(CultureInfo.InvariantCulture, $"bytes {Start}-{Start + Length - 1}/{whole}");
 
     /// <summary>Reads the header.</summary>
     /// <returns>
-    /// <see langword="null"/> when the whole body is to be sent: no range, a malformed one, a changed item, or parts that together are no less than it.
-    /// Empty when the body has none of the parts.
+    /// <see langword="null"/> if the whole body must be sent: the header is absent or malformed, the item has changed, or the ranges are too many
+    /// or add up to at least its length. Empty if no range is satisfiable.
     /// </returns>
     public static IReadOnlyList<ByteRange>? Parse(HttpRequest request, ItemInfo info) =>
         request.Headers.Range.Count > 0 && IsUnchanged(request, info) ? Parse(request, info.Length) : null;
@@ -33,7 +33,7 @@ internal readonly record struct ByteRange(long Start, long Length)
             return null;
         var parts = value.Ranges.Select(range => Of(range, length)).Where(part => part.Length > 0).ToList();
 
-        // Parts that overlap are a way to ask for a photo many times at once.
+        // Overlapping ranges would let one request download a photo many times.
         return parts.Count > 1 && parts.Sum(part => part.Length) >= length ? null : parts;
     }
 
@@ -64,12 +64,12 @@ internal readonly record struct ByteRange(long Start, long Length)
 /// <param name="parts">The parts, in the order in which they were asked for.</param>
 internal sealed class MultipartRanges(Item item, IReadOnlyList<ByteRange> parts)
 {
-    // Whoever could guess the boundary could put it into a photo; who stores it first does not know the tag of what contains it.
+    // The boundary must not occur in the body. The ETag is a hash of the body, so an uploader cannot embed it there.
     private readonly string _boundary = $"pim-{item.Info.ETag.Value}";
 
     /// <summary>Writes the answer, holding one chunk in memory.</summary>
     /// <param name="http">The request and its answer.</param>
-    /// <param name="subscriber">Whose item.</param>
+    /// <param name="subscriber">The client that reads the item's content.</param>
     public async Task WriteAsync(HttpContext http, SubscriberClient subscriber)
     {
         var response = http.Response;

@@ -8,7 +8,7 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
-/// <summary>GET: an item, byte for byte as it was stored.</summary>
+/// <summary>GET: returns an item byte for byte as it was stored, unless the client needs another vCard version.</summary>
 internal class GetMethod(ItemAnswer items) : IDavMethod
 {
     public virtual string Verb => "GET";
@@ -45,8 +45,8 @@ internal class GetMethod(ItemAnswer items) : IDavMethod
         await items.WriteAsync(call.Http, call.Subscriber, item);
     }
 
-    /// <summary>The one version of contacts that the client reads: it says so, or is known for it.</summary>
-    /// <returns><see langword="null"/> if it reads what is stored.</returns>
+    /// <summary>Selects the conversion for a client that reads only one vCard version, according to its Accept or User-Agent header.</summary>
+    /// <returns><see langword="null"/> if the stored body needs no conversion.</returns>
     private static IBodySelection? FormFor(DavCall call)
     {
         if (call.Path.Collection.Kind != CollectionKind.AddressBook)
@@ -62,12 +62,12 @@ internal class GetMethod(ItemAnswer items) : IDavMethod
         };
     }
 
-    /// <summary>What a person sees who opens a collection in a browser.</summary>
+    /// <summary>Writes a short explanation for a user who opens a collection in a browser.</summary>
     private static Task WelcomeAsync(DavCall call)
     {
         call.Http.Response.StatusCode = StatusCodes.Status200OK;
 
-        // Of HEAD the server sends the headers only.
+        // For HEAD, the web server discards the body.
         return ErrorBody.WriteTextAsync(call.Http, "This is a collection for CardDAV, CalDAV or WebDAV clients.");
     }
 }

@@ -6,16 +6,16 @@ using OrleansPim.Gateway.Requests.Limits;
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
 /// <summary>
-/// Answers GET and HEAD of an item, whichever address it was asked at: byte for byte as it was stored, whole or in parts, if its conditions
-/// hold; of a photo a thumbnail, if a size is given.
+/// Writes the response to GET and HEAD of an item, for any route: the stored bytes, whole or in ranges, if the request's preconditions hold.
+/// A request for a photo with a size gets a thumbnail.
 /// </summary>
 internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
 {
     /// <summary>Writes the answer, holding one chunk in memory.</summary>
     /// <param name="http">The request and its answer.</param>
-    /// <param name="subscriber">Whose item.</param>
+    /// <param name="subscriber">The client that reads the item's content.</param>
     /// <param name="item">The item.</param>
-    /// <exception cref="HttpRefusal">A thumbnail is asked for that cannot be made.</exception>
+    /// <exception cref="HttpRefusal">The requested thumbnail cannot be created.</exception>
     public async Task WriteAsync(HttpContext http, SubscriberClient subscriber, Item item)
     {
         if (ThumbnailAnswer.IsAsked(http.Request, item.Info.Collection))
@@ -30,7 +30,7 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
             await WriteBodyAsync(http, subscriber, item);
     }
 
-    /// <summary>Writes an item in another form than the stored one: whole, under the item's tag, by which the client will change it.</summary>
+    /// <summary>Writes a converted body, without range support. It carries the stored item's ETag, which the client needs for updates.</summary>
     public static async Task WriteFormAsync(HttpContext http, ItemInfo info, ReadOnlyMemory<byte> body)
     {
         WriteHeaders(http.Response, info);
@@ -52,7 +52,7 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
         if (!HttpMethods.IsHead(http.Request.Method))
             RequestBudget.Of(http).ReserveResponse(ItemBody.BytesToCopy(item.Info));
 
-        // A range is of GET only (RFC 9110 section 14.2).
+        // Range applies only to GET (RFC 9110 section 14.2).
         switch (HttpMethods.IsHead(http.Request.Method) ? null : ByteRange.Parse(http.Request, item.Info))
         {
             case null:
@@ -93,10 +93,10 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
         response.Headers.LastModified = modified.ToString("R", System.Globalization.CultureInfo.InvariantCulture);
         response.Headers.AcceptRanges = "bytes";
 
-        // Without a word on it a cache takes what is ten days old for fresh for another day (RFC 9111 section 4.2.2), whatever other devices change.
+        // Without this header, a cache may treat a ten-day-old item as fresh for another day (RFC 9111 section 4.2.2), and hide other devices' changes.
         response.Headers.CacheControl = "private, no-cache";
 
-        // A photo or contact is shown by the client that asked for it, never as a page of this origin.
+        // A browser must never run an uploaded item as a page of this origin.
         response.Headers.XContentTypeOptions = "nosniff";
         response.Headers.ContentSecurityPolicy = "default-src 'none'; sandbox";
     }

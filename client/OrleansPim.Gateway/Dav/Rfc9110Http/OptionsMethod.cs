@@ -3,7 +3,7 @@ using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
-/// <summary>OPTIONS: what an address allows.</summary>
+/// <summary>OPTIONS: returns the methods and DAV features that a URL supports.</summary>
 internal sealed class OptionsMethod(SchedulingSupport scheduling) : IDavMethod
 {
     public string Verb => "OPTIONS";

@@ -1,17 +1,17 @@
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
-/// <summary>What a client would like to be spared (RFC 8144 section 2).</summary>
+/// <summary>Reads the <c>Prefer</c> header, with which a client asks for a shorter response (RFC 8144 section 2).</summary>
 internal static class PreferHeader
 {
-    /// <summary>Whether a minimal answer is preferred; <c>Brief: t</c> is its elder.</summary>
+    /// <summary>Whether the client prefers a minimal response. <c>Brief: t</c> is the legacy form.</summary>
     public static bool IsMinimal(HttpRequest request) =>
         Has(request, "return=minimal") || request.Headers["Brief"].ToString().Equals("t", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Whether a listing is wanted without the collection itself; <c>Depth: 1,noroot</c> is its elder.</summary>
+    /// <summary>Whether the client wants a listing without the collection itself. <c>Depth: 1,noroot</c> is the legacy form.</summary>
     public static bool IsWithoutRoot(HttpRequest request) =>
         Has(request, "depth-noroot") || request.Headers["Depth"].ToString().Replace(" ", "", StringComparison.Ordinal).Equals("1,noroot", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Says which preferences an answer follows.</summary>
+    /// <summary>Sets the <c>Preference-Applied</c> header.</summary>
     public static void Confirm(HttpResponse response, bool isMinimal, bool isWithoutRoot)
     {
         if (isMinimal || isWithoutRoot)
@@ -29,7 +29,7 @@ internal static class PreferHeader
         {
             foreach (var part in (line ?? string.Empty).Split(','))
             {
-                // Parameters after a semicolon say more about a preference, and white space may stand around the equals sign.
+                // Parameters after a semicolon are ignored, and the equals sign may have white space around it.
                 var name = part.Split(';')[0].Replace(" ", "", StringComparison.Ordinal).Replace("\"", "", StringComparison.Ordinal);
                 if (name.Equals(preference, StringComparison.OrdinalIgnoreCase))
                     return true;

@@ -4,8 +4,8 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
-/// <summary>Judges the conditions of a request that changes something, where the grain cannot check them with the commit (RFC 9110 section 13).</summary>
-/// <remarks>PUT and DELETE of an item have <see cref="WriteCondition"/> for that. A collection has no tag, so no tag of a client's matches it.</remarks>
+/// <summary>Evaluates the HTTP preconditions of a write that the grain cannot check atomically with the commit (RFC 9110 section 13).</summary>
+/// <remarks>PUT and DELETE of an item use <see cref="WriteCondition"/> instead. A collection has no ETag, so only <c>*</c> matches it.</remarks>
 internal static class ResourceCondition
 {
     /// <exception cref="HttpRefusal">412: a condition does not hold.</exception>
@@ -51,14 +51,14 @@ internal static class ResourceCondition
     }
 }
 
-/// <summary>What must hold for a change of one item, in the terms in which the grain can check it with the commit.</summary>
-/// <param name="IfMatch">The tag that it must have.</param>
+/// <summary>The precondition of a change of one item, in a form that the grain checks atomically with the commit.</summary>
+/// <param name="IfMatch">The ETag that the item must have.</param>
 /// <param name="MustNotExist">Whether it must not exist.</param>
 /// <param name="MustExist">Whether it must exist.</param>
 internal readonly record struct WriteCondition(ETag? IfMatch, bool MustNotExist, bool MustExist)
 {
-    /// <summary>Reads the request's headers, and the item where they say more than the grain can be asked in one go.</summary>
-    /// <exception cref="HttpRefusal">412 if it does not hold already.</exception>
+    /// <summary>Reads the conditional headers. If the grain cannot check them directly, reads the item and evaluates them first.</summary>
+    /// <exception cref="HttpRefusal">412: the precondition already fails.</exception>
     public static async Task<WriteCondition> ReadAsync(DavCall call)
     {
         var headers = call.Http.Request.Headers;
@@ -89,7 +89,7 @@ internal readonly record struct WriteCondition(ETag? IfMatch, bool MustNotExist,
             : new WriteCondition(item.Info.ETag, MustNotExist: false, MustExist: false);
     }
 
-    /// <summary>Judges the item as it is now, and has the grain commit only if it is still that one.</summary>
+    /// <summary>Evaluates the headers against the current item, and returns a condition that holds only while the item is unchanged.</summary>
     private static async Task<WriteCondition> ResolveAsync(DavCall call, EntityTags? match, EntityTags? noneMatch)
     {
         var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation);

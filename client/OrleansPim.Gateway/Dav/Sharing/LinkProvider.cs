@@ -2,7 +2,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>Puts what others share into the subscriber's own homes: iPhones look nowhere else.</summary>
+/// <summary>Mounts received shares (links) in the subscriber's own homes, because iPhones look for collections nowhere else.</summary>
 internal sealed class LinkProvider(PimClient client) : ICollectionProvider
 {
     public bool Serves(CollectionId id) => ShareId.Of(id) is not null;

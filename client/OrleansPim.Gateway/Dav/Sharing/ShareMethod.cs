@@ -7,8 +7,8 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>POST: Apple's calendars share a calendar, and answer an invitation (caldav-sharing.txt of Apple's CalendarServer, sections 5.4.2 and 5.4.3).</summary>
-/// <remarks>WebDAV-Push registers by the same method, so that is handed on from here.</remarks>
+/// <summary>POST: shares a calendar, or replies to a share invitation (caldav-sharing.txt of Apple's CalendarServer, sections 5.4.2 and 5.4.3).</summary>
+/// <remarks>WebDAV-Push registrations also use POST, so this class forwards them.</remarks>
 internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, PushRegistrations registrations) : IDavMethod
 {
     private static readonly PropertyName Href = PropertyName.Dav("href");
@@ -85,7 +85,7 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
         return new GiveShare(call.Path.Collection, person, instruction.Find(Named("read-write")) is null ? ShareAccess.Read : write);
     }
 
-    /// <summary>A principal's address, or what somebody has typed, which these programs send as an e-mail address.</summary>
+    /// <summary>Reads the recipient from a principal URL, or from a typed user name, which Apple's clients send as a <c>mailto:</c> address.</summary>
     private static SubscriberId PersonOf(string href)
     {
         const string Scheme = "mailto:";

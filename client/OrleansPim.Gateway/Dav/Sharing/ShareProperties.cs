@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>The properties by which Apple's calendars share (caldav-sharing.txt section 5.2).</summary>
+/// <summary>The properties of Apple's calendar sharing protocol (caldav-sharing.txt section 5.2).</summary>
 internal static class ShareProperties
 {
     public static IReadOnlyList<LiveProperty> All { get; } =
@@ -21,7 +21,7 @@ internal static class ShareProperties
         }),
     ];
 
-    /// <summary>Writes what the type of a calendar says of shares.</summary>
+    /// <summary>Writes the element of a calendar's <c>resourcetype</c> that marks it as shared, if it is.</summary>
     public static void WriteType(DavResource calendar, PropertyContext context, Utf8XmlWriter output)
     {
         if (calendar.Collection?.Origin?.Owner is not null)
@@ -30,7 +30,7 @@ internal static class ShareProperties
             output.Raw("<s:shared-owner/>"u8);
     }
 
-    // The owner is never among the users: iPhones would show an unknown one whom nobody can remove.
+    // The owner is never listed as a user, because iPhones would show an unknown participant that cannot be removed.
     private static void WriteInvite(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {
         if (LinkOf(resource, context) is { } link)

@@ -2,14 +2,14 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>Says to a client why nothing was shared.</summary>
+/// <summary>Validates the recipient's name, and translates a refused share into an HTTP error.</summary>
 internal static class ShareRefusals
 {
-    /// <summary>A user name as somebody has typed it.</summary>
-    /// <returns><see langword="null"/> if nobody can have it.</returns>
+    /// <summary>Parses a typed user name, ignoring case and surrounding white space.</summary>
+    /// <returns><see langword="null"/> if it is not a valid user name.</returns>
     public static SubscriberId? FindPerson(string? typed) => SubscriberId.TryParse(typed?.Trim().ToLowerInvariant(), out var person) ? person : null;
 
-    /// <exception cref="HttpRefusal">Nobody can have that name.</exception>
+    /// <exception cref="HttpRefusal">The text is not a valid user name.</exception>
     public static SubscriberId ReadPerson(string? typed) =>
         FindPerson(typed) ?? throw HttpRefusal.BadRequest("Enter the user name or the confirmed email address of the other person.");
 

@@ -9,14 +9,14 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>What is there for shares alone: a subscriber's notifications, and the principal of somebody who shares with the subscriber.</summary>
-/// <remarks>Notifications are not stored: they are the waiting invitations and the answers that no program has dismissed.</remarks>
+/// <summary>Serves the DAV resources that exist only for sharing: a subscriber's notifications, and the principals of share owners.</summary>
+/// <remarks>Notifications are not stored. They are derived from the pending invitations and the replies that no client has dismissed.</remarks>
 internal sealed class ShareResources(PimClient client)
 {
     private static readonly PropertyName Tag = PropertyName.Dav("getetag");
 
-    /// <summary>Answers PROPFIND of another person's principal: DAVx5 shows by it whose calendar that is.</summary>
-    /// <exception cref="HttpRefusal">They share nothing with who asks: the same words as for nobody.</exception>
+    /// <summary>Answers PROPFIND of another subscriber's principal, which DAVx5 uses to show a calendar's owner.</summary>
+    /// <exception cref="HttpRefusal">That subscriber shares nothing with the caller. An unknown subscriber gets the same message.</exception>
     public static async Task AnswerOwnerAsync(DavCall call)
     {
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
@@ -126,6 +126,6 @@ internal sealed class ShareResources(PimClient client)
         public string Name => $"{Share}.xml";
     }
 
-    /// <summary>A resource with the XML that stands in each of its properties.</summary>
+    /// <summary>A resource and the XML content of each of its properties.</summary>
     private sealed record Described(string Href, Dictionary<PropertyName, string> Properties);
 }

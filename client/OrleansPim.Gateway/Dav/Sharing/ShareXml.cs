@@ -7,12 +7,12 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>The elements of Apple's protocol for shares (caldav-sharing.txt section 6), with the prefixes of all our answers. Pure.</summary>
+/// <summary>Builds the XML of Apple's sharing protocol (caldav-sharing.txt section 6), with the gateway's usual namespace prefixes.</summary>
 internal static class ShareXml
 {
     public static string Href(string address) => $"<d:href>{Text(address)}</d:href>";
 
-    /// <summary>Text as it stands in XML, without what no XML can carry.</summary>
+    /// <summary>Escapes text for XML, and removes control characters and other characters that XML forbids.</summary>
     public static string Text(string text) =>
         SecurityElement.Escape(string.Concat(text.EnumerateRunes().Where(rune => !Rune.IsControl(rune) && rune.Value is not (0xFFFE or 0xFFFF))));
 
@@ -52,12 +52,12 @@ internal static class ShareXml
 
     private static string Person(SubscriberId person, string? name) => $"{Href(AddressOf(person))}<s:common-name>{Text(name ?? person.Value)}</s:common-name>";
 
-    // One of those that the person's principal names as its own.
+    // The result is one of the addresses that the subscriber's principal lists.
     private static string AddressOf(SubscriberId person) => person.Value.Contains('@', StringComparison.Ordinal) ? $"mailto:{person}" : Hrefs.Principal(person);
 
     private static string Access(ShareAccess access) => $"<s:access><s:{(access == ShareAccess.Read ? "read" : "read-write")}/></s:access>";
 
-    // Never invite-invalid, which would tell who has an account.
+    // The status invite-invalid is never used, because it would reveal which accounts exist.
     private static string Status(ShareState state) => state switch
     {
         ShareState.Accepted => "<s:invite-accepted/>",

@@ -4,7 +4,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>Registers what the protocols need for shares.</summary>
+/// <summary>Registers the gateway's services for sharing.</summary>
 internal static class SharingServiceCollectionExtensions
 {
     public static void AddSharing(this IServiceCollection services)

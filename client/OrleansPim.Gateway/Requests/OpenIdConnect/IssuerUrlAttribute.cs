@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace OrleansPim.Gateway.Requests.OpenIdConnect;
 
-/// <summary>Accepts the address of an identity provider: nobody on the way may hand us other keys.</summary>
+/// <summary>Validates an identity provider's URL. It requires HTTPS, except on loopback, so that an attacker cannot substitute the signing keys.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class IssuerUrlAttribute : ValidationAttribute
 {

@@ -6,7 +6,7 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
-/// <summary>Finds out who makes a request.</summary>
+/// <summary>Authenticates a request's device by its app password, with HTTP Basic authentication.</summary>
 internal sealed partial class BasicAuthenticator(
     PimClient client, AuthenticationCache cache, DenialThrottle throttle, OverloadThrottle overload, PendingMessages messages, DeviceTraffic traffic,
     SignInNames names, ILogger<BasicAuthenticator> logger)
@@ -16,13 +16,13 @@ internal sealed partial class BasicAuthenticator(
     /// <summary>Checks the request's app password.</summary>
     /// <param name="http">The request.</param>
     /// <param name="isForPerson">See <see cref="CallContext.IsForPerson"/>.</param>
-    /// <returns>Who it is; <see langword="null"/> when denied, with the challenge already in the answer's headers.</returns>
-    /// <exception cref="PimException">The subscriber's state cannot be read now: never taken for a wrong password.</exception>
+    /// <returns>The device; <see langword="null"/> if it is denied, in which case the response already has the challenge header.</returns>
+    /// <exception cref="PimException">The subscriber's state cannot be read now. That is never treated as a wrong password.</exception>
     /// <exception cref="HttpRefusal">Too many denials, or <see cref="DeviceTraffic"/> refuses the device.</exception>
     public async ValueTask<AuthenticatedDevice?> AuthenticateAsync(HttpContext http, bool isForPerson = false)
     {
         string? header = http.Request.Headers.Authorization;
-        // Clients ask without a credential first, to see whether one is wanted: no denial yet.
+        // Clients first probe without a credential, so that does not count as a denial.
         if (string.IsNullOrEmpty(header))
             return Challenge(http);
         if (header.Length > BasicCredentials.MaximumLength)
@@ -39,7 +39,7 @@ internal sealed partial class BasicAuthenticator(
         return await ConfirmAsync(http, credentials, fingerprint, isForPerson) ?? Challenge(http);
     }
 
-    /// <summary>Checks what was typed into a form, under the same throttle; no challenge is made.</summary>
+    /// <summary>Checks credentials from a sign-in form, under the same throttle, but sends no challenge.</summary>
     /// <inheritdoc cref="AuthenticateAsync"/>
     public async Task<AuthenticatedDevice?> CheckAsync(HttpContext http, BasicCredentials credentials)
     {
@@ -82,10 +82,10 @@ internal sealed partial class BasicAuthenticator(
         if (cache.IsSuspended(fingerprint))
             throw AccountSuspension.Refusal();
 
-        // Changes, and devices in the middle of a sync, are left to the silo.
+        // The gateway sheds only new polls. The silo decides about changes, and about devices in the middle of a sync.
         var isNewPoll = RequestPurpose.Of(http.Request) == CallPurpose.Read && !cache.IsActive(fingerprint);
 
-        // An address that was right before needs no directory, as long as its account still confirms it.
+        // An e-mail address that signed in before needs no directory lookup, as long as it is still the account's confirmed address.
         var accepted = former is { Address: not null } && await TryAsync(former.Subscriber) is { } again
             && user.Equals(again.Result.ConfirmedEmail, StringComparison.OrdinalIgnoreCase)
                 ? again
@@ -160,16 +160,16 @@ internal sealed partial class BasicAuthenticator(
     private sealed record AcceptedPassword(SubscriberId Subscriber, DeviceId Device, AuthenticationResult Result);
 }
 
-/// <summary>Who makes a request.</summary>
+/// <summary>The authenticated caller of a request.</summary>
 /// <param name="Subscriber">The subscriber.</param>
 /// <param name="Device">The device whose app password was given.</param>
 /// <param name="Stamp">The <see cref="AuthenticationResult.Stamp"/> of that device.</param>
 internal sealed record AuthenticatedDevice(SubscriberId Subscriber, DeviceId Device, long Stamp)
 {
-    /// <summary>The confirmed e-mail address that stood for the user name; <see langword="null"/> if none did.</summary>
+    /// <summary>The confirmed e-mail address that was given as the user name; <see langword="null"/> if the id was given.</summary>
     public string? Address { get; init; }
 
-    /// <summary>The data that it reaches. The grain enforces that; a front end only refuses early, and never shows what is withheld as empty.</summary>
+    /// <summary>The data that the device may access. The grain enforces it; a front end only refuses early, and never shows denied data as empty.</summary>
     public DeviceScope Scope { get; init; }
 
     /// <summary>Whether a name in a URL is the subscriber's id, or the address of this sign-in.</summary>
@@ -179,8 +179,8 @@ internal sealed record AuthenticatedDevice(SubscriberId Subscriber, DeviceId Dev
 }
 
 /// <summary>User and password of an <c>Authorization: Basic</c> header.</summary>
-/// <param name="User">Before the first colon.</param>
-/// <param name="Password">After it.</param>
+/// <param name="User">The text before the first colon.</param>
+/// <param name="Password">The text after the first colon.</param>
 internal sealed record BasicCredentials(string User, string Password)
 {
     /// <summary>The longest header value, in characters.</summary>
@@ -188,7 +188,7 @@ internal sealed record BasicCredentials(string User, string Password)
 
     private const string Scheme = "Basic ";
 
-    /// <summary>Reads a header; anything that is not Basic with UTF-8 text is no credential.</summary>
+    /// <summary>Parses a header. Fails unless it has the Basic scheme and UTF-8 text.</summary>
     public static bool TryParse(string? header, [NotNullWhen(true)] out BasicCredentials? credentials)
     {
         credentials = null;
@@ -205,9 +205,9 @@ internal sealed record BasicCredentials(string User, string Password)
         return true;
     }
 
-    /// <summary>The header that says the same.</summary>
+    /// <summary>Formats the credentials as a header value.</summary>
     public string ToHeader() => Scheme + Convert.ToBase64String(Encoding.UTF8.GetBytes($"{User}:{Password}"));
 
-    /// <summary>Without the password, so that no log shows it.</summary>
+    /// <summary>Omits the password, so that it cannot appear in a log.</summary>
     public override string ToString() => $"BasicCredentials {{ User = {User} }}";
 }

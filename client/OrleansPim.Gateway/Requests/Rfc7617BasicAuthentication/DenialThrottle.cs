@@ -5,21 +5,21 @@ using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
-/// <summary>Slows down whoever guesses passwords: so many denials for one account from one address, and from one address in all, then a pause.</summary>
+/// <summary>Throttles (pauses) sign-ins from an IP address after too many denials, for one account or for all accounts together.</summary>
 /// <remarks>
-/// Thread-safe. It bounds load, since app passwords have 128 random bits. Credentials that were right before pass it, and of others one at a time is
-/// still looked at during a pause: so guessing from behind the same address, such as that of a proxy, slows down the other devices there
-/// and locks out none. Each <see cref="ClientAddress"/> has its own counts.
+/// Thread-safe. Its purpose is to limit load: app passwords have 128 random bits and cannot be guessed. Credentials that were accepted before bypass it,
+/// and during a pause one other credential is still checked in each interval (turn). So an attacker behind a shared address, such as a proxy, slows
+/// down the other devices there, but does not lock them out. Each <see cref="ClientAddress"/> has its own counts.
 /// </remarks>
 internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvider time)
 {
-    /// <summary>The most addresses, and pairs of account and address, that are counted at once.</summary>
+    /// <summary>The maximum number of counters, for addresses and for pairs of account and address.</summary>
     public const int MaximumEntries = 65_536;
 
-    /// <summary>How often an unknown credential is looked at while its account is paused.</summary>
+    /// <summary>The interval between checks of unknown credentials while their account is paused.</summary>
     public static readonly TimeSpan AccountTurn = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often one is looked at while its address is paused for all accounts.</summary>
+    /// <summary>The interval between checks of unknown credentials while their address is paused for all accounts.</summary>
     public static readonly TimeSpan AddressTurn = TimeSpan.FromMilliseconds(20);
 
     // No account has this name, so it stands for all of them.
@@ -30,7 +30,7 @@ internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvi
     private readonly KeyedCounter<(ClientAddress, string)> _accountTurns = new(AccountTurn, MaximumEntries / 8, time);
     private readonly KeyedCounter<ClientAddress> _addressTurns = new(AddressTurn, MaximumEntries / 8, time);
 
-    /// <summary>Tells whether an unknown credential may be looked at now: outside of a pause always, during one in turns.</summary>
+    /// <summary>Whether an unknown credential may be checked now: always outside a pause, and once per turn during one.</summary>
     public bool TryEnter(IPAddress? address, string user)
     {
         var client = new ClientAddress(address);
@@ -38,10 +38,10 @@ internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvi
             && (_denials.CountOf((client, AllAccounts)) < _options.MaximumDenialsPerAddress || _addressTurns.TryTake(client, 1));
     }
 
-    /// <summary>Like <see cref="TryEnter"/>, for a further account of a request that has entered.</summary>
+    /// <summary>Like <see cref="TryEnter"/>, for a further account that an admitted request tries.</summary>
     public bool TryEnterAccount(IPAddress? address, string user) => !IsPaused(address, user) || _accountTurns.TryTake((new ClientAddress(address), user), 1);
 
-    /// <summary>Creates the refusal of a request that has not entered.</summary>
+    /// <summary>Creates the 429 for a request that was not admitted.</summary>
     public HttpRefusal Refuse(HttpContext http, string user)
     {
         http.Response.Headers.RetryAfter = ((long)_options.DenialWindow.TotalSeconds).ToString(CultureInfo.InvariantCulture);
@@ -50,7 +50,7 @@ internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvi
             : "Too many failed sign-ins to other accounts from this IP address. The password was not checked. Try again in a moment.");
     }
 
-    /// <summary>Whether a pause is for this account; otherwise it is for all that are tried from the address.</summary>
+    /// <summary>Whether this account has reached its own limit of denials from the address.</summary>
     public bool IsPaused(IPAddress? address, string user) => _denials.CountOf((new ClientAddress(address), user)) >= _options.MaximumDenialsPerAccount;
 
     /// <summary>Counts one denial. The first one of a window also takes a turn.</summary>

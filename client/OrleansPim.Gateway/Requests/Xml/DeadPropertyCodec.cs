@@ -4,7 +4,7 @@ using System.Text;
 
 namespace OrleansPim.Gateway.Requests.Xml;
 
-/// <summary>Turns a property that a client sets into the text that the ledger keeps, and back into XML.</summary>
+/// <summary>Converts a dead (client-defined) WebDAV property between XML and the string that the ledger stores.</summary>
 /// <remarks>
 /// Plain text is kept as it is, readable by other tools. Anything with attributes, a language or elements inside is kept as one XML
 /// element that declares its own namespaces; its first character <c>&lt;</c> tells the two forms apart.
@@ -40,7 +40,7 @@ internal static class DeadPropertyCodec
         output.Raw(">"u8);
     }
 
-    /// <summary>The text of a kept property, for those whose meaning is text.</summary>
+    /// <summary>The text content of a stored property, in either form.</summary>
     public static string TextOf(string value) =>
         value.StartsWith('<') ? XmlRequestReader.Read(Encoding.UTF8.GetBytes(value)).Text : value;
 

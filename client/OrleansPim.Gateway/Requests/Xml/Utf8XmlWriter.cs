@@ -5,7 +5,7 @@ using System.Text;
 namespace OrleansPim.Gateway.Requests.Xml;
 
 /// <summary>Writes XML as UTF-8 straight into a pipe's memory.</summary>
-/// <remarks>For one request; not thread-safe. Elements are the caller's: only text is escaped here.</remarks>
+/// <remarks>For one request; not thread-safe. The caller writes the tags and keeps them well formed; this class only escapes text.</remarks>
 internal sealed class Utf8XmlWriter(PipeWriter output)
 {
     /// <summary>How much is written before it is sent, in bytes: 32 KiB.</summary>
@@ -13,7 +13,7 @@ internal sealed class Utf8XmlWriter(PipeWriter output)
 
     private const int BlockLength = 4 * 1024;
 
-    // A carriage return is escaped because a reader of XML would otherwise turn CRLF into LF, and bodies travel byte for byte.
+    // A carriage return is escaped because XML parsers would otherwise turn CRLF into LF, and bodies must arrive byte for byte.
     private static readonly SearchValues<byte> Special = SearchValues.Create("&<>\"\r"u8);
     private static readonly SearchValues<char> SpecialCharacters = SearchValues.Create("&<>\"\r\uFFFE\uFFFF");
 
@@ -47,7 +47,7 @@ internal sealed class Utf8XmlWriter(PipeWriter output)
     }
 
     /// <summary>Writes text, escaped for use in an element or an attribute.</summary>
-    /// <remarks>The two characters of older names that XML cannot carry are replaced: one name must not cost a phone the whole listing.</remarks>
+    /// <remarks>U+FFFE and U+FFFF, which older names may contain, are replaced. XML forbids them, so one name would invalidate a whole listing.</remarks>
     public void Text(string text)
     {
         if (text.AsSpan().ContainsAny(SpecialCharacters))
@@ -96,7 +96,7 @@ internal sealed class Utf8XmlWriter(PipeWriter output)
         Raw("/>"u8);
     }
 
-    /// <summary>Writes a name as it stands in a start tag.</summary>
+    /// <summary>Writes the name for a start tag, with a namespace declaration if it needs one.</summary>
     public void OpenName(PropertyName name)
     {
         QualifiedName(name);
@@ -108,7 +108,7 @@ internal sealed class Utf8XmlWriter(PipeWriter output)
         }
     }
 
-    /// <summary>Writes a name as it stands in an end tag.</summary>
+    /// <summary>Writes the prefixed name, as for an end tag.</summary>
     public void QualifiedName(PropertyName name)
     {
         if (name.Namespace.Length > 0)
@@ -119,7 +119,7 @@ internal sealed class Utf8XmlWriter(PipeWriter output)
         Raw(name.Local);
     }
 
-    /// <summary>Sends what was written once it is worth a packet, waiting while the client is slow to read.</summary>
+    /// <summary>Flushes if enough bytes are buffered. The flush waits while the client is slow to read.</summary>
     public ValueTask FlushIfFullAsync(CancellationToken cancellationToken) =>
         _unflushed + _used < FlushLength ? ValueTask.CompletedTask : FlushAsync(cancellationToken);
 

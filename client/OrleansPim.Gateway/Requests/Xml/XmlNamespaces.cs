@@ -1,6 +1,6 @@
 namespace OrleansPim.Gateway.Requests.Xml;
 
-/// <summary>The namespaces that phones speak.</summary>
+/// <summary>The XML namespaces of the DAV protocols, and their prefixes in responses.</summary>
 internal static class XmlNamespaces
 {
     public const string Dav = "DAV:";
@@ -9,16 +9,16 @@ internal static class XmlNamespaces
     public const string CalendarServer = "http://calendarserver.org/ns/";
     public const string AppleCalendar = "http://apple.com/ns/ical/";
 
-    /// <summary>That of <c>xml:lang</c>; no element is in it.</summary>
+    /// <summary>The namespace of <c>xml:lang</c>. It has no elements.</summary>
     public const string Xml = "http://www.w3.org/XML/1998/namespace";
 
-    /// <summary>That of namespace declarations.</summary>
+    /// <summary>The namespace of <c>xmlns</c> attributes.</summary>
     public const string Xmlns = "http://www.w3.org/2000/xmlns/";
 
-    /// <summary>Ours: when a photo was taken, and what clients say of a home.</summary>
+    /// <summary>This service's own namespace, for example for a photo's date and the stored properties of a home.</summary>
     public const string Pim = "urn:orleanspim";
 
-    /// <summary>The prefix that every answer of ours binds at its root; <see langword="null"/> for a namespace that has none.</summary>
+    /// <summary>The prefix that the root element of every response declares; <see langword="null"/> for other namespaces.</summary>
     public static string? PrefixOf(string name) => name switch
     {
         Dav => "d",

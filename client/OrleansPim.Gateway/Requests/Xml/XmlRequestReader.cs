@@ -12,7 +12,7 @@ internal static class XmlRequestReader
     /// <summary>The deepest nesting of elements.</summary>
     public const int MaximumDepth = 64;
 
-    /// <summary>The most elements of one body.</summary>
+    /// <summary>The maximum number of elements in one body.</summary>
     public const int MaximumElements = 32_768;
 
     private static readonly XmlReaderSettings Settings = new()
@@ -33,7 +33,7 @@ internal static class XmlRequestReader
         return body;
     }
 
-    /// <summary>The most bytes that parsing a document allocates, beside the parser's fixed buffers.</summary>
+    /// <summary>An upper bound of the bytes that parsing a document allocates, excluding the parser's fixed buffers.</summary>
     public static long CostOf(ReadOnlySpan<byte> body)
     {
         const int PerByte = 10, PerNode = 384, DensestPerByte = 80;
@@ -44,7 +44,7 @@ internal static class XmlRequestReader
     }
 
     /// <summary>Reads a whole document.</summary>
-    /// <exception cref="HttpRefusal">It is no XML, or beyond a limit.</exception>
+    /// <exception cref="HttpRefusal">The body is not well-formed XML, or exceeds a limit.</exception>
     public static DavElement Read(ReadOnlyMemory<byte> body)
     {
         try
@@ -117,7 +117,7 @@ internal static class XmlRequestReader
         {
             var name = new PropertyName(reader.NamespaceURI, reader.LocalName);
 
-            // Reserved, and we could not name it in an answer: no prefix but its own may be bound to that namespace.
+            // A response could not echo such an element, because only the prefix "xml" may be bound to this reserved namespace.
             if (name.Namespace == XmlNamespaces.Xml)
                 throw HttpRefusal.BadRequest("Elements in the reserved XML namespace are not allowed.");
             var (language, isEmpty) = (reader.XmlLang, reader.IsEmptyElement);
