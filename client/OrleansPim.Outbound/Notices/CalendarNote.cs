@@ -6,8 +6,8 @@ using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Gateway.Notices;
 
-/// <summary>A message of the service in a subscriber's calendar, for somebody who gets no mail. Pure.</summary>
-/// <param name="Uid">The same for every attempt, so that there is one entry.</param>
+/// <summary>Builds a calendar entry that carries a message from the service, for a subscriber who cannot be reached by mail.</summary>
+/// <param name="Uid">The entry's UID. It is the same for every attempt, so that retries create no duplicates.</param>
 /// <param name="Title">The title.</param>
 /// <param name="Text">The description.</param>
 /// <param name="Now">The time, with the subscriber's offset.</param>
@@ -15,11 +15,13 @@ internal sealed record CalendarNote(string Uid, string Title, string Text, DateT
 {
     private const string Event = "VEVENT", ToDo = "VTODO";
 
-    /// <summary>Who writes into the calendar. Not the administration: the history would say that the support desk did.</summary>
+    /// <summary>The author of these entries. It is not the administration's id, which the history would show as the support desk.</summary>
     public static DeviceId Author { get; } = new("orleanspim");
 
-    /// <summary>A private event of today and tomorrow with a reminder, or else a task; <see langword="null"/> if there is no place for either.</summary>
-    /// <param name="mayBeWiped">Such a calendar gets no entry: some programs refuse to wipe their copy only as long as the calendar is empty.</param>
+    /// <summary>A private event for today and tomorrow with a reminder, or else a task; <see langword="null"/> if neither collection may be used.</summary>
+    /// <param name="mayBeWiped">
+    /// Whether a collection may have been wiped. It then gets no entry, because some clients protect their copy only while the server's is empty.
+    /// </param>
     public PutItem? ToPut(Func<CollectionId, bool> mayBeWiped)
     {
         var (collection, component) = !mayBeWiped(CollectionId.Calendar) ? (CollectionId.Calendar, Event) : (CollectionId.Tasks, ToDo);
@@ -40,7 +42,7 @@ internal sealed record CalendarNote(string Uid, string Title, string Text, DateT
         };
     }
 
-    // The reminder is tomorrow at nine: one that is past when a phone next asks would never ring.
+    // The reminder is tomorrow at 09:00, because a reminder that has passed before the phone's next sync would never ring.
     private string[] LinesOf(string component) =>
     [
         "BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//OrleansPim//Messages//EN", $"BEGIN:{component}", $"UID:{Uid}", "CLASS:PRIVATE",

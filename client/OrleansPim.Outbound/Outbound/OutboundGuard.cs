@@ -4,13 +4,13 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Gateway.Outbound;
 
-/// <summary>Keeps requests to addresses that subscribers gave out of the operator's own network.</summary>
+/// <summary>Prevents server-side request forgery (SSRF): requests to URLs from subscribers must not reach the operator's network.</summary>
 internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
 {
     /// <summary>The message of a connection that the guard refuses.</summary>
     public const string Refusal = $"The host is not on the public internet and is not listed in {OutboundOptions.Section}:AllowedHosts.";
 
-    // What the registries of special addresses (RFC 6890) do not call globally reachable, and multicast.
+    // The special-purpose ranges (RFC 6890) that are not globally reachable, and multicast.
     private static readonly IPNetwork[] Special =
     [
         .. new[]
@@ -27,7 +27,7 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         (options.Value.AllowedHosts ?? string.Empty).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(Bare),
         StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether an address is not one of the public internet. An IPv4 address within an IPv6 one counts as itself.</summary>
+    /// <summary>Whether an IP address is not public. An IPv4-mapped or NAT64 address is checked as its IPv4 address.</summary>
     public static bool IsInside(IPAddress address)
     {
         if (address.IsIPv4MappedToIPv6 || Nat64.Contains(address))
@@ -35,7 +35,7 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         return (address.AddressFamily != AddressFamily.InterNetwork && !GlobalUnicast.Contains(address)) || Special.Any(network => network.Contains(address));
     }
 
-    /// <summary>Whether a request may go there, as far as the address itself tells. What its name stands for is checked at each connection.</summary>
+    /// <summary>Whether a URL is allowed, without resolving its host. The resolved addresses are checked at each connection.</summary>
     public bool Allows(Uri address)
     {
         if (address is not { IsAbsoluteUri: true, Scheme: "http" or "https" } || FindHost(address) is not { } host)
@@ -47,10 +47,12 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
                 && !(IPAddress.TryParse(host, out var literal) && IsInside(literal)));
     }
 
-    /// <summary>Whether a host may be connected to. One address inside refuses them all.</summary>
+    /// <summary>Whether a host may be connected to: it is on the allowlist, or all of its addresses are public.</summary>
     public bool Allows(string host, IReadOnlyList<IPAddress> resolved) => resolved.Count > 0 && (_allowed.Contains(Bare(host)) || !resolved.Any(IsInside));
 
-    /// <summary>A handler that connects only to addresses that it has checked. It follows no redirect: the caller does, and asks <see cref="Allows(Uri)"/> each time.</summary>
+    /// <summary>
+    /// Creates a handler that connects only to checked addresses. It follows no redirects: the caller must check each with <see cref="Allows(Uri)"/>.
+    /// </summary>
     public SocketsHttpHandler NewHandler() => new()
     {
         ConnectCallback = ConnectAsync,
@@ -62,7 +64,7 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
     };
 
-    /// <summary>The host in ASCII; <see langword="null"/> if it is no international domain name, such as one with letters of both directions.</summary>
+    /// <summary>The host in ASCII; <see langword="null"/> for an invalid international domain name, such as one that mixes writing directions.</summary>
     public static string? FindHost(Uri address)
     {
         try
@@ -87,7 +89,7 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            // To the addresses, not to the name: a second lookup might answer otherwise.
+            // The socket connects to the checked addresses, because a second lookup of the name could return others (DNS rebinding).
             await socket.ConnectAsync(resolved, context.DnsEndPoint.Port, cancellationToken);
             return new NetworkStream(socket, ownsSocket: true);
         }

@@ -2,41 +2,41 @@ using System.Threading.Channels;
 
 namespace OrleansPim.Gateway.Push;
 
-/// <summary>Holds hints for a moment, so that many about one thing become one, and delivers each kind by itself: none waits for another.</summary>
-/// <remarks>Thread-safe. In memory only: what waits when the process ends is lost.</remarks>
-/// <typeparam name="TName">Tells which hints of a subscriber are about the same.</typeparam>
+/// <summary>Delays change notifications (hints) briefly to merge those with the same key. Each key has its own lane, so keys do not block each other.</summary>
+/// <remarks>Thread-safe. The queue is in memory only, so waiting hints are lost when the process exits.</remarks>
+/// <typeparam name="TName">The key by which one subscriber's hints are merged.</typeparam>
 /// <typeparam name="THint">A hint.</typeparam>
-/// <param name="window">How long the first hint waits for others, and the least time between two about the same.</param>
-/// <param name="merge">Makes one of an older and a newer hint.</param>
-/// <param name="deliver">Throws only when it is stopped. Answers how long to wait before another attempt, or <see langword="null"/> if none is needed.</param>
+/// <param name="window">How long the first hint waits for others, and the minimum time between two deliveries for a key.</param>
+/// <param name="merge">Combines an older and a newer hint.</param>
+/// <param name="deliver">Delivers a hint, and returns the retry delay, or <see langword="null"/> for no retry. It may throw only on cancellation.</param>
 /// <param name="time">The clock.</param>
 internal sealed class HintQueue<TName, THint>(
     TimeSpan window, Func<THint, THint, THint> merge, Func<SubscriberId, THint, CancellationToken, Task<TimeSpan?>> deliver, TimeProvider time)
     where TName : notnull
     where THint : class
 {
-    /// <summary>The most things about which hints wait.</summary>
+    /// <summary>The maximum number of lanes.</summary>
     public const int Capacity = 50_000;
 
-    /// <summary>The most for one subscriber, whose push service may let each of them wait for long.</summary>
+    /// <summary>The maximum number of lanes of one subscriber, so that one slow push service cannot fill the queue.</summary>
     public const int CapacityOfSubscriber = 128;
 
-    /// <summary>How often one hint is tried.</summary>
+    /// <summary>The maximum number of delivery attempts for one hint.</summary>
     public const int MaximumAttempts = 3;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<SubscriberId, Dictionary<TName, Lane>> _lanes = [];
 
-    // Never more than there are lanes. Whoever offers a hint starts nothing: it is a grain, within a commit.
+    // New lanes, bounded by Capacity. RunAsync starts them, because the caller of Offer is a grain in the middle of a commit.
     private readonly Channel<Lane> _new = Channel.CreateUnbounded<Lane>(new UnboundedChannelOptions { SingleReader = true });
 
     /// <summary>Waits until a hint may be delivered; newer hints are merged with it meanwhile. If it returns false, the hint is dropped.</summary>
     public Func<SubscriberId, THint, CancellationToken, Task<bool>>? Admit { get; init; }
 
-    /// <summary>About how many things hints wait, are under way, or have just been delivered.</summary>
+    /// <summary>The number of lanes: keys with a hint that is waiting, being delivered, or just delivered.</summary>
     public int Count { get; private set; }
 
-    /// <returns>Whether there was room.</returns>
+    /// <returns>Whether the hint was queued. It is dropped if a capacity is reached.</returns>
     public bool Offer(SubscriberId subscriber, TName name, THint hint)
     {
         lock (_lock)

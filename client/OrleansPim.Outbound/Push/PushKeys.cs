@@ -8,21 +8,21 @@ namespace OrleansPim.Gateway.Push;
 
 /// <summary>One subscriber's VAPID key (RFC 8292) and topics.</summary>
 /// <remarks>
-/// All come of the key of sync tokens, which every gateway has and which outlasts a restore of everybody. Silos do not have that: they find the
-/// subscriber's secret beside the registrations, and it tells nothing of anybody else's.
+/// The secret is derived from the sync token key, which every gateway has and which survives a full restore. Silos do not have that key. They read the
+/// subscriber's secret from the registrations, and it reveals nothing about other subscribers' secrets.
 /// </remarks>
 /// <param name="Secret">As in <see cref="PushRegistration.SenderSecret"/>.</param>
 internal sealed record PushKeys(byte[] Secret)
 {
     private const int TopicLength = 16;
 
-    /// <summary>Half of the most that is allowed, for clocks that differ.</summary>
+    /// <summary>Half of the allowed maximum of 24 hours, to tolerate clock skew.</summary>
     private static readonly TimeSpan TokenLifetime = TimeSpan.FromHours(12);
 
     public static PushKeys Of(string syncTokenKey, SubscriberId subscriber) =>
         new(Derive(Convert.FromBase64String(syncTokenKey), $"push {subscriber.Value}", PushRegistration.SenderSecretLength));
 
-    /// <summary>What names a collection in messages. It belongs to the address, so it is the same after a collection was deleted and brought back.</summary>
+    /// <summary>The topic that identifies a collection in messages. It is derived from the collection's id, so it survives a deletion and restore.</summary>
     public string TopicOf(CollectionId collection) => Base64Url.EncodeToString(Derive(Secret, $"topic {(int)collection.Kind} {collection.Name}", TopicLength));
 
     /// <summary>The public key, as devices hand it to their push services.</summary>
@@ -35,7 +35,7 @@ internal sealed record PushKeys(byte[] Secret)
     /// <summary>The value of the <c>Authorization</c> header of a message.</summary>
     public string Authorize(Uri address, string? contact, DateTimeOffset now)
     {
-        // The origin has the port, unless that is the usual one.
+        // The origin includes the port, unless it is the scheme's default.
         var claims = new JsonObject { ["aud"] = address.GetLeftPart(UriPartial.Authority), ["exp"] = (now + TokenLifetime).ToUnixTimeSeconds() };
         if (!string.IsNullOrEmpty(contact))
             claims["sub"] = contact;
@@ -51,7 +51,7 @@ internal sealed record PushKeys(byte[] Secret)
 
     private ECDsa NewSigningKey()
     {
-        // Without its first bit the number is below the order of the curve.
+        // Clearing the top bit keeps the private key below the order of the curve.
         var number = Derive(Secret, "vapid", 32);
         number[0] &= 0x7f;
         return ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = number });

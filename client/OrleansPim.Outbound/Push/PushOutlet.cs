@@ -10,13 +10,13 @@ namespace OrleansPim.Gateway.Push;
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
 {
-    /// <summary>Changes of a collection within this time are one message.</summary>
+    /// <summary>Changes of a collection within this time are merged into one message.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
     /// <summary>The time between two attempts, unless the push service names another.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>A registration is forgotten when its messages have failed for so long.</summary>
+    /// <summary>A registration is removed once its messages have been failing for this long.</summary>
     public static readonly TimeSpan GiveUpAfter = TimeSpan.FromDays(3);
 
     /// <summary>The released name of the meter, which is not the name of this assembly.</summary>
@@ -24,7 +24,7 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
 
     private const int MaximumFailing = 50_000;
 
-    /// <summary>The same as <see cref="Window"/> on the way to another subscriber's grain, which comes before that.</summary>
+    /// <summary>The merge window for hints to a share recipient's grain. It is short, because <see cref="Window"/> is added to it.</summary>
     private static readonly TimeSpan LinkWindow = TimeSpan.FromMilliseconds(100);
 
     private readonly PushSender _sender;
@@ -53,7 +53,7 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
         meter.CreateObservableGauge("pim.push.waiting", () => Waiting, description: "Push messages that are queued or being sent.");
     }
 
-    /// <summary>How much is in both queues.</summary>
+    /// <summary>The total number of entries in both queues.</summary>
     public int Waiting => _messages.Count + _links.Count;
 
     /// <inheritdoc/>
@@ -73,12 +73,12 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Both end only by being stopped, and what was under way then is given up.
+        // Both queues end only on cancellation, which abandons the deliveries in progress.
         var queues = Task.WhenAll(_messages.RunAsync(stoppingToken), _links.RunAsync(stoppingToken));
         await queues.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // Only who has made all of the changes knows them all.
+    // A device may be omitted from a merged hint only if it made all of the merged changes.
     private static LinkHint Merge(LinkHint older, LinkHint newer) => older.Omission == newer.Omission ? newer : newer with { Omission = null };
 
     private async Task<bool> AdmitAsync(SubscriberId subscriber, PushRegistration registration, CancellationToken cancellationToken)
@@ -118,14 +118,14 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
 
     private bool HasFailedTooLong((SubscriberId, PushId) key)
     {
-        // Those that have run out by themselves stay in here, so it begins anew when it is full.
+        // Expired registrations are never removed from this dictionary, so it is cleared when it is full.
         if (_failingSince.Count >= MaximumFailing)
             _failingSince.Clear();
         var now = _time.GetUtcNow();
         return now - _failingSince.GetOrAdd(key, now) >= GiveUpAfter;
     }
 
-    // Whatever goes wrong with one hint, the next one is delivered.
+    // An exception from one delivery must not stop later deliveries.
     private async Task<TimeSpan?> GuardAsync(Task<TimeSpan?> delivery, CancellationToken cancellationToken)
     {
         try

@@ -9,14 +9,14 @@ using OrleansPim.Gateway.Outbound;
 
 namespace OrleansPim.Gateway.Push;
 
-/// <summary>Hands one message to a push service (RFC 8030 section 5). It names a topic, and nothing of what has changed.</summary>
+/// <summary>Sends one message to a push service (RFC 8030 section 5). The message contains only a topic, and no changed data.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptions> options, TimeProvider time, ILogger<PushSender> logger) : IDisposable
 {
     /// <summary>The XML namespace of WebDAV-Push.</summary>
     public const string Namespace = "https://bitfire.at/webdav-push";
 
-    /// <summary>How long a push service keeps a message for a device that is away, and the longest that it can make us wait.</summary>
+    /// <summary>How long a push service keeps a message for an offline device. It also caps the service's Retry-After.</summary>
     public static readonly TimeSpan TimeToLive = TimeSpan.FromDays(1);
 
     private const int MaximumAtOnce = 1024;
@@ -47,7 +47,7 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
             cancellationToken.ThrowIfCancellationRequested();
             LogNotSent(address.Host, exception.Message);
 
-            // A kept connection that the other side has just closed says nothing against the next one.
+            // The server may just have closed a pooled connection. That is no host error, and needs no retry delay.
             var wasInterrupted = exception is HttpRequestException { InnerException: IOException };
             return new PushAnswer(PushOutcome.Failed, wasInterrupted ? TimeSpan.Zero : null)
             {
@@ -86,7 +86,7 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
         request.Headers.Add("TTL", FormattableString.Invariant($"{TimeToLive.TotalSeconds}"));
         request.Headers.Add("Urgency", "normal");
 
-        // A newer message replaces one that waits. Keyed, so that the service cannot tell which devices have the same collection.
+        // This header makes a newer message replace a waiting one. It is an HMAC, so the service cannot tell which devices have the same collection.
         request.Headers.Add("Topic", Base64Url.EncodeToString(HMACSHA256.HashData(registration.AuthSecret, Encoding.ASCII.GetBytes(topic)).AsSpan(0, 24)));
         request.Headers.TryAddWithoutValidation("Authorization", keys.Authorize(address, options.Value.Contact, time.GetUtcNow()));
         return request;
@@ -117,9 +117,9 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
     private partial void LogNotSent(string host, string reason);
 }
 
-/// <summary>What a push service has said.</summary>
-/// <param name="Outcome">What became of the message.</param>
-/// <param name="RetryAfter">How long the next attempt waits, if not as long as usual.</param>
+/// <summary>The result of one attempt to send a push message.</summary>
+/// <param name="Outcome">The outcome of the attempt.</param>
+/// <param name="RetryAfter">The delay before the next attempt; <see langword="null"/> for the default.</param>
 internal sealed record PushAnswer(PushOutcome Outcome, TimeSpan? RetryAfter = null)
 {
     /// <summary>Whether a failed message must not be retried.</summary>
@@ -135,10 +135,10 @@ internal sealed record PushAnswer(PushOutcome Outcome, TimeSpan? RetryAfter = nu
     public string Reason { get; init; } = string.Empty;
 }
 
-/// <summary>What became of a message; the names are the labels of a metric.</summary>
+/// <summary>The outcome of a push message. The names are the label values of a metric.</summary>
 internal enum PushOutcome
 {
-    /// <summary>The push service has it.</summary>
+    /// <summary>The push service accepted the message.</summary>
     Sent,
 
     /// <summary>The push service does not know the device any more.</summary>
@@ -153,6 +153,6 @@ internal enum PushOutcome
     /// <summary>The settings do not allow its address.</summary>
     Refused,
 
-    /// <summary>The queue or the host's share of it was full, or the grain of somebody with whom the collection is shared did not answer.</summary>
+    /// <summary>The queue or the host's share of it was full, or a share recipient's grain did not respond.</summary>
     Dropped,
 }
