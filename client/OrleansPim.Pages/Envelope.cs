@@ -5,20 +5,20 @@ using System.Text.Json;
 
 namespace OrleansPim.Pages;
 
-/// <summary>Carries a value through a browser, in a cookie or an address, so that nobody reads or changes it on its way.</summary>
-/// <param name="secret">What all processes that may get it back share; at least 32 random bytes.</param>
-/// <remarks>AES-256-GCM under a key of its own for each value (HKDF), so that no number of values wears a key out. Thread-safe.</remarks>
+/// <summary>Encrypts and authenticates a value that passes through a browser, in a cookie or a URL.</summary>
+/// <param name="secret">At least 32 random bytes, shared by all processes that may receive the value.</param>
+/// <remarks>It uses AES-256-GCM with a new derived key (HKDF) for each value, so GCM's usage limit per key is never reached. Thread-safe.</remarks>
 public sealed class Envelope(byte[] secret)
 {
     private const int SaltLength = 16, TagLength = 16, KeyLength = 32;
 
-    // No key is used twice.
+    // A constant nonce is safe because no key is used twice.
     private static readonly byte[] Nonce = new byte[12];
 
-    /// <summary>Makes a text of a value.</summary>
-    /// <param name="purpose">What it is for and whose it is: it is opened for the same purpose alone.</param>
-    /// <param name="value">What JSON can hold.</param>
-    /// <returns>Base64url.</returns>
+    /// <summary>Encrypts a value.</summary>
+    /// <param name="purpose">Identifies the value's use and owner. Decryption succeeds only with the same purpose.</param>
+    /// <param name="value">A JSON-serializable value.</param>
+    /// <returns>The ciphertext, in Base64url.</returns>
     public string Close<T>(string purpose, T value)
     {
         var plain = JsonSerializer.SerializeToUtf8Bytes(value);
@@ -29,7 +29,7 @@ public sealed class Envelope(byte[] secret)
         return Base64Url.EncodeToString(closed);
     }
 
-    /// <summary>The value of such a text; <see langword="null"/> for any other text.</summary>
+    /// <summary>Decrypts a value; <see langword="null"/> if the text is malformed, altered, or for another purpose.</summary>
     public T? Open<T>(string purpose, string? text)
         where T : class
     {

@@ -1,9 +1,9 @@
 namespace OrleansPim.Pages;
 
-/// <summary>For whose account the forms of a page are made. Each of them says so, since somebody else may be signed in when it is sent.</summary>
-/// <param name="Id">Of the account; <see langword="null"/> on a page for anybody.</param>
+/// <summary>The account for which a page's forms were rendered. Each form submits it, because another account may be signed in by then.</summary>
+/// <param name="Id">The account's id; <see langword="null"/> on a page that needs no sign-in.</param>
 public sealed record FormAccount(string? Id)
 {
-    /// <summary>The field that carries it.</summary>
+    /// <summary>The name of the form field that carries the id.</summary>
     public const string Field = "account";
 }

@@ -1,10 +1,10 @@
 namespace OrleansPim.Pages;
 
-/// <summary>Tells our own forms from those of other sites.</summary>
+/// <summary>Detects cross-site request forgery (CSRF).</summary>
 public static class FormOrigin
 {
     /// <summary>Whether a request that changes something comes from the page of another site.</summary>
-    /// <remarks>Browsers say so by <c>Sec-Fetch-Site</c>; old ones, and all of them over plain HTTP, by <c>Origin</c>. Programs that are none say nothing.</remarks>
+    /// <remarks>It checks <c>Sec-Fetch-Site</c>, or <c>Origin</c> for old browsers and plain HTTP. Non-browser clients send neither, and pass.</remarks>
     public static bool IsForeign(HttpRequest request)
     {
         if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))

@@ -1,20 +1,20 @@
 namespace OrleansPim.Pages;
 
 /// <summary>A language in which all pages are written.</summary>
-/// <param name="Code">As in <c>lang</c>, and in the names of its resource files.</param>
-/// <param name="Name">What it calls itself.</param>
+/// <param name="Code">The language code, as in the HTML attribute <c>lang</c> and the names of resource files.</param>
+/// <param name="Name">The language's native name.</param>
 public sealed record Language(string Code, string Name)
 {
-    /// <summary>What is spoken where no other one is asked for.</summary>
+    /// <summary>The default language.</summary>
     public static Language English { get; } = new("en", "English");
 
-    /// <summary>All of them.</summary>
+    /// <summary>All supported languages.</summary>
     public static IReadOnlyList<Language> All { get; } = [English, new("de", "Deutsch"), new("es", "Español")];
 
     /// <summary>The language of a tag such as <c>es-MX</c>; <see langword="null"/> if the pages are not written in it.</summary>
     public static Language? Find(string? tag) => All.FirstOrDefault(language => language.Code.Equals(tag?.Split('-', '_')[0], StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>The language that the browser likes best.</summary>
+    /// <summary>The supported language that the browser prefers, or else English.</summary>
     public static Language Of(HttpRequest request) => AcceptedTags(request).Select(Find).FirstOrDefault(language => language is not null) ?? English;
 
     /// <summary>The browser's language tags, the preferred one first.</summary>

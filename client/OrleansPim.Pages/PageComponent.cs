@@ -1,9 +1,9 @@
 namespace OrleansPim.Pages;
 
-/// <summary>A page or a part of one. It only shows: whatever it needs was read before.</summary>
+/// <summary>The base class of pages and their parts. A component only renders; the endpoint loads its data beforehand.</summary>
 public abstract class PageComponent : ComponentBase
 {
-    /// <summary>The reader's words.</summary>
+    /// <summary>The localized texts and formats for the user.</summary>
     [CascadingParameter]
     protected Words Words { get; set; } = null!;
 }

@@ -7,11 +7,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace OrleansPim.Pages;
 
-/// <summary>A page as an answer: made whole before anything is sent, with the headers that keep it to itself.</summary>
-/// <param name="page">The type of its component.</param>
+/// <summary>An HTTP result that renders a Razor component completely, and then sends it with security headers.</summary>
+/// <param name="page">The type of the page's component.</param>
 /// <param name="values">
-/// The <see cref="Words"/> and whatever it shows. The page and all its parts get each by its type, as a <c>[CascadingParameter]</c>, which unlike a
-/// parameter may be private and of an internal type.
+/// The <see cref="Words"/> and the page's data. The page and its children receive each value by its type, as a <c>[CascadingParameter]</c>, which unlike
+/// an ordinary parameter may be private and of an internal type.
 /// </param>
 public sealed class PageResult(Type page, params object[] values) : IResult
 {
@@ -19,20 +19,20 @@ public sealed class PageResult(Type page, params object[] values) : IResult
         "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src 'self' data:; media-src 'self'; "
         + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-    // Letters of all scripts stay letters; components get no services.
+    // The only service is an encoder that leaves non-ASCII letters unescaped. Components cannot inject the application's services.
     private static readonly IServiceProvider Services = new ServiceCollection().AddSingleton(HtmlEncoder.Create(UnicodeRanges.All)).BuildServiceProvider();
 
     /// <summary>The HTTP status; default 200.</summary>
     public int Status { get; init; } = StatusCodes.Status200OK;
 
-    /// <summary>Says that nothing may keep, frame or guess at an answer, and that no other site learns its address.</summary>
+    /// <summary>Sets the headers that forbid caching, framing, MIME sniffing, and sending the URL to other sites as a referrer.</summary>
     public static void Protect(HttpResponse response)
     {
         response.Headers.ContentSecurityPolicy = Policy;
         response.Headers.XContentTypeOptions = "nosniff";
         response.Headers.CacheControl = "no-store";
 
-        // With "no-referrer" browsers would hide the origin of our own forms from us.
+        // With "no-referrer", browsers would hide the Origin of this site's own forms, which the CSRF check needs.
         response.Headers["Referrer-Policy"] = "same-origin";
     }
 

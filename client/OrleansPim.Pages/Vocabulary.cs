@@ -5,26 +5,26 @@ using NodaTime;
 
 namespace OrleansPim.Pages;
 
-/// <summary>All texts of a program's pages in all languages, from its embedded files <c>Area.de.restext</c>.</summary>
+/// <summary>The localized texts of a program's pages in all languages, loaded from embedded files such as <c>Area.de.restext</c>.</summary>
 /// <remarks>
-/// A line is <c>key=text</c>, or a comment after <c>#</c>. They are read here and not by satellite assemblies, which need the cultures of an ICU that
-/// the service runs without. Thread-safe.
+/// A line is <c>key=text</c>, or a comment that starts with <c>#</c>. Satellite assemblies are not used, because they need ICU's cultures and
+/// the service runs without ICU. Thread-safe.
 /// </remarks>
 public sealed class Vocabulary
 {
     private readonly FrozenDictionary<Language, FrozenDictionary<string, string>> _texts;
 
     /// <summary>Reads the texts of some assemblies, and those that all pages share.</summary>
-    /// <exception cref="ArgumentException">Two texts have one key.</exception>
+    /// <exception cref="ArgumentException">A key is defined twice.</exception>
     public Vocabulary(params Assembly[] assemblies) => _texts = Language.All.ToFrozenDictionary(
         language => language,
         language => assemblies.Append(typeof(Vocabulary).Assembly).Distinct().SelectMany(assembly => Read(assembly, language))
             .ToDictionary(StringComparer.Ordinal).ToFrozenDictionary(StringComparer.Ordinal));
 
-    /// <summary>The words for one reader.</summary>
+    /// <summary>Returns the localized texts and formats for one reader.</summary>
     /// <param name="language">The reader's language.</param>
-    /// <param name="zone">The zone in which times are told.</param>
-    /// <param name="now">The present, from which "today" and "yesterday" follow.</param>
+    /// <param name="zone">The time zone in which times are displayed.</param>
+    /// <param name="now">The current time, which defines "today" and "yesterday".</param>
     public Words For(Language language, DateTimeZone zone, DateTimeOffset now) => For(language, RegionalFormat.Default, zone, now);
 
     /// <summary>The words for one reader, with times and dates in the format of the reader's region.</summary>

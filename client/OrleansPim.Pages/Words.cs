@@ -5,10 +5,10 @@ using NodaTime;
 
 namespace OrleansPim.Pages;
 
-/// <summary>Sentences, numbers and dates for one reader.</summary>
+/// <summary>Localizes texts, numbers and dates for one user (the reader).</summary>
 /// <remarks>
-/// A text has places, <c>{0}</c>, and may stress a part, <c>*so*</c>. What is put into a place stays text, whatever it holds; whole numbers are grouped as the
-/// language does it. Immutable.
+/// A text may contain placeholders, <c>{0}</c>, and emphasis, <c>*like this*</c>. An inserted string is never interpreted as markup. Integers get the
+/// language's group separator. Immutable.
 /// </remarks>
 public sealed partial class Words
 {
@@ -26,27 +26,27 @@ public sealed partial class Words
     /// <summary>How the reader's region writes times and dates.</summary>
     public RegionalFormat Format { get; }
 
-    /// <summary>The zone in which times are told.</summary>
+    /// <summary>The time zone in which times are displayed.</summary>
     public DateTimeZone Zone { get; }
 
-    /// <summary>When the page is made.</summary>
+    /// <summary>The time at which the page is rendered.</summary>
     public DateTimeOffset Now { get; }
 
-    /// <summary>The reader's day.</summary>
+    /// <summary>The current date in the reader's time zone.</summary>
     public LocalDate Today { get; }
 
-    /// <summary>A text, with its places filled and nothing stressed.</summary>
-    /// <exception cref="KeyNotFoundException">There is none.</exception>
+    /// <summary>Returns a text with its placeholders filled, without emphasis.</summary>
+    /// <exception cref="KeyNotFoundException">The key has no text.</exception>
     public string this[string key, params object?[] values] =>
         Place().Replace(_texts[key].Replace("*", string.Empty, StringComparison.Ordinal), place => Text(values[place.ValueSpan[1] - '0']));
 
-    /// <summary>Whether there is a text, for keys that are made of what is stored.</summary>
+    /// <summary>Whether a key has a text. Use it for keys that are built from stored data.</summary>
     public bool Has(string key) => _texts.ContainsKey(key);
 
-    /// <summary>The text <c>key.one</c> or <c>key.other</c>: the count is in its place 0, the values in those from 1 on.</summary>
+    /// <summary>Returns the plural form <c>key.one</c> or <c>key.other</c>. The count fills placeholder 0, and the values the following ones.</summary>
     public string Count(string key, long count, params object?[] values) => this[Form(key, count), [count, .. values]];
 
-    /// <summary>A text with what it stresses. A value may be markup itself, such as a link.</summary>
+    /// <summary>Renders a text with its emphasis. A value may be a render fragment, such as a link.</summary>
     public RenderFragment Rich(string key, params object?[] values) => builder =>
     {
         foreach (var (index, part) in _texts[key].Split('*').Index())
@@ -59,13 +59,13 @@ public sealed partial class Words
         }
     };
 
-    /// <summary>As <see cref="Count"/>, with what it stresses.</summary>
+    /// <summary>Like <see cref="Count"/>, with emphasis.</summary>
     public RenderFragment RichCount(string key, long count, params object?[] values) => Rich(Form(key, count), [count, .. values]);
 
-    /// <summary>10,000.</summary>
+    /// <summary>Formats an integer: "10,000".</summary>
     public string Number(long number) => number.ToString("N0", CultureInfo.InvariantCulture).Replace(",", _texts["number.group"], StringComparison.Ordinal);
 
-    /// <summary>1.5 MB.</summary>
+    /// <summary>Formats a size: "1.5 MB".</summary>
     public string Bytes(long bytes)
     {
         var (unit, size) = bytes switch { >= 1L << 30 => ("GB", 1L << 30), >= 1L << 20 => ("MB", 1L << 20), _ => ("KB", 1L << 10) };
@@ -73,17 +73,17 @@ public sealed partial class Words
         return $"{value.ToString(value < 10 ? "0.#" : "0", CultureInfo.InvariantCulture).Replace(".", _texts["number.decimal"], StringComparison.Ordinal)}\u00a0{unit}";
     }
 
-    /// <summary>Ann, Ben and Cleo; or Ann, Ben, Cleo and 43 more.</summary>
-    /// <param name="names">Those that are named.</param>
-    /// <param name="more">How many there are besides.</param>
+    /// <summary>Formats a list: "Ann, Ben and Cleo", or "Ann, Ben, Cleo and 43 more".</summary>
+    /// <param name="names">The names to show.</param>
+    /// <param name="more">The number of omitted names.</param>
     public string List(IReadOnlyList<string> names, long more = 0) => more > 0 ? this["list.more", string.Join(", ", names), more]
         : names.Count > 1 ? this["list.and", string.Join(", ", names.SkipLast(1)), names[^1]]
         : string.Concat(names);
 
-    /// <summary>What the reader's clock and calendar show at a moment.</summary>
+    /// <summary>Converts an instant to the reader's local date and time.</summary>
     public LocalDateTime Local(DateTimeOffset moment) => Instant.FromDateTimeOffset(moment).InZone(Zone).LocalDateTime;
 
-    /// <summary>07:52, or 7:52 AM.</summary>
+    /// <summary>Formats a time: "07:52" or "7:52 AM".</summary>
     public string Time(LocalTime time) => Format.Has12HourClock
         ? WithHalfOfDay(time, this["date.time", Digits(time.ClockHourOfHalfDay), Digits(time.Minute, "00")])
         : this["date.time", Digits(time.Hour, "00"), Digits(time.Minute, "00")];
@@ -91,35 +91,35 @@ public sealed partial class Words
     /// <summary>A time where space is short: 15:00, or 3 PM.</summary>
     public string ShortTime(LocalTime time) => Format.Has12HourClock && time.Minute == 0 ? WithHalfOfDay(time, Digits(time.ClockHourOfHalfDay)) : Time(time);
 
-    /// <summary>07:52, in the reader's zone.</summary>
+    /// <summary>Formats the time of an instant in the reader's zone.</summary>
     public string Time(DateTimeOffset moment) => Time(Local(moment).TimeOfDay);
 
-    /// <summary>Sunday.</summary>
+    /// <summary>The name of a weekday: "Sunday".</summary>
     public string Weekday(IsoDayOfWeek day) => Name("date.weekdays", (int)day);
 
-    /// <summary>Su.</summary>
+    /// <summary>The abbreviation of a weekday: "Su".</summary>
     public string ShortWeekday(IsoDayOfWeek day) => Name("date.short-weekdays", (int)day);
 
-    /// <summary>December.</summary>
+    /// <summary>The name of a month: "December".</summary>
     public string Month(int month) => Name("date.months", month);
 
-    /// <summary>December 2026, as a heading.</summary>
+    /// <summary>Formats a month as a heading: "December 2026".</summary>
     public string Month(YearMonth month) => Capital(this["date.month-year", Month(month.Month), Digits(month.Year)]);
 
-    /// <summary>20 December, or December 20.</summary>
+    /// <summary>Formats a date without a year: "20 December" or "December 20".</summary>
     public string Date(int month, int day) => this[Format.IsMonthFirst ? "date.month-first" : "date.day-month", Digits(day), Month(month)];
 
-    /// <summary>20 December 2026, or December 20, 2026.</summary>
+    /// <summary>Formats a date: "20 December 2026" or "December 20, 2026".</summary>
     public string Date(LocalDate date) =>
         this[Format.IsMonthFirst ? "date.month-first.with-year" : "date.with-year", Date(date.Month, date.Day), Digits(date.Year)];
 
-    /// <summary>Sunday, 20 December; with the year if it is another one.</summary>
+    /// <summary>Formats a date with its weekday: "Sunday, 20 December". The year is added unless it is the current one.</summary>
     public string LongDate(LocalDate date) => this["date.with-weekday", Weekday(date.DayOfWeek), date.Year == Today.Year ? Date(date.Month, date.Day) : Date(date)];
 
     /// <summary>A day as a heading: Today, Yesterday, Tomorrow, or Sunday, 20 December.</summary>
     public string Day(LocalDate date) => Capital(DayInSentence(date));
 
-    /// <summary>The same within a sentence: today.</summary>
+    /// <summary>Formats a day for use within a sentence: "today".</summary>
     public string DayInSentence(LocalDate date) => Period.DaysBetween(Today, date) switch
     {
         -1 => this["date.yesterday"],
@@ -131,10 +131,10 @@ public sealed partial class Words
     /// <summary>A moment within a sentence: today at 07:52.</summary>
     public string Moment(DateTimeOffset moment) => this["date.at", DayInSentence(Local(moment).Date), Time(moment)];
 
-    /// <summary>A text as it begins a sentence.</summary>
+    /// <summary>Capitalizes the first letter.</summary>
     public static string Capital(string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
 
-    // All three languages tell one from any other number.
+    // All three languages have only these two plural forms.
     private static string Form(string key, long count) => count == 1 ? $"{key}.one" : $"{key}.other";
 
     private static string Digits(int number, string format = "0") => number.ToString(format, CultureInfo.InvariantCulture);
@@ -152,7 +152,7 @@ public sealed partial class Words
 
     private RenderFragment Fill(string text, object?[] values) => builder =>
     {
-        // Split keeps what the pattern captures: every second part is the number of a place.
+        // Split includes the captured groups, so every second part is the number of a placeholder.
         foreach (var (index, part) in Place().Split(text).Index())
         {
             var value = index % 2 == 0 ? part : values[part[0] - '0'];
