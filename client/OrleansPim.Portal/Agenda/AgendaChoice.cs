@@ -9,7 +9,7 @@ namespace OrleansPim.Portal.Agenda;
 /// <remarks>The cookie lists the hidden calendars, so a new one is shown. It has hashes, which are short and apply to one account only.</remarks>
 internal sealed class AgendaChoice
 {
-    /// <summary>Stands for the birthdays among the names of calendars, of which none has a slash.</summary>
+    /// <summary>The name that represents the birthdays. It cannot collide, because no calendar's name has a slash.</summary>
     public const string Birthdays = "/";
 
     private const string Cookie = "pim-agenda";
@@ -31,14 +31,14 @@ internal sealed class AgendaChoice
 
     private string Text => string.Join('.', [AgendaEndpoints.TextOf(Span), .. _hidden]);
 
-    /// <summary>What the browser showed last; at first the week, with all calendars.</summary>
+    /// <summary>Reads the choice from the cookie. The default is the week view with all calendars.</summary>
     public static AgendaChoice Read(Visit visit)
     {
         var parts = (visit.Http.Request.Cookies[Cookie] ?? string.Empty).Split('.');
         return new(visit.Subscriber.Id, FindSpan(parts[0]) ?? AgendaSpan.Week, parts.Skip(1));
     }
 
-    /// <summary>Applies the parameters of the address, and remembers the result.</summary>
+    /// <summary>Applies the query parameters, and saves the result in the cookie.</summary>
     /// <remarks><c>from</c> without <c>view</c> is the list. <c>show</c> and <c>hide</c> name one calendar, and <c>c</c> names all that are shown.</remarks>
     public static AgendaChoice Update(Visit visit)
     {

@@ -10,10 +10,10 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
 
-/// <summary>Turns an event into the fields of its form, and back. Its times are those of its own zone; of the reader's if it has none.</summary>
+/// <summary>Converts between an event and its form fields. Times are in the event's time zone, or in the reader's if it has none.</summary>
 internal static class EventForm
 {
-    /// <summary>As browsers send a day.</summary>
+    /// <summary>The format in which browsers submit a date.</summary>
     public const string DayFormat = "yyyy-MM-dd";
 
     /// <summary>The name of UTC among the zones.</summary>
@@ -21,12 +21,12 @@ internal static class EventForm
 
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm";
 
-    /// <summary>When a whole day begins if it gets a time.</summary>
+    /// <summary>The default start time when an all-day event becomes a timed one.</summary>
     public static readonly TimeSpan Morning = Reminder.Morning;
 
     private static readonly TimeSpan Usual = TimeSpan.FromHours(1);
 
-    /// <summary>The zones that can be chosen, by their towns.</summary>
+    /// <summary>The selectable time zones, sorted by city.</summary>
     public static IReadOnlyList<string> Zones { get; } =
         [.. ZoneDatabase.Current.Source.ZoneLocations!.Select(location => location.ZoneId).Append(Utc).Distinct().OrderBy(EventFacts.TownOf, StringComparer.Ordinal)];
 
@@ -51,7 +51,7 @@ internal static class EventForm
         return Write(fields, series.InFormOf(start, At(start.Local, zone)).Local, series.InFormOf(end, At(start.Local, zone)).Local, zone);
     }
 
-    /// <summary>Reads the posted form. If only its start was changed, its end moves as far; the page's script does that itself, and says so.</summary>
+    /// <summary>Reads the posted form. If only the start was changed, the end moves by the same amount, unless the page's script has done that.</summary>
     public static ItemForm Read(Visit visit)
     {
         var form = ItemForm.Read(visit);
@@ -77,7 +77,7 @@ internal static class EventForm
     /// <summary>The event that a form creates.</summary>
     public static EventFields ReadNew(ItemForm form) => ReminderForm.ForNew(Read(form.Shown), Read(form.Typed), isTask: false);
 
-    /// <summary>The event; without a start or an end where the field holds no time.</summary>
+    /// <summary>Parses the fields. The start or the end is null if its field has no valid time.</summary>
     public static EventFields Read(FormFields fields)
     {
         var (start, end, zone) = (FindTime(fields["from"]), FindTime(fields["to"]), fields.Line("zone"));
@@ -95,7 +95,7 @@ internal static class EventForm
         };
     }
 
-    /// <summary>Says in the form what is wrong with what was edited.</summary>
+    /// <summary>Validates the edited fields, and adds the errors to the form.</summary>
     public static void Check(ItemForm form, Words words)
     {
         var (typed, shown, wanted) = (form.Typed, Read(form.Shown), Read(form.Typed));
@@ -141,7 +141,7 @@ internal static class EventForm
     /// <summary>A whole day.</summary>
     public static ICalendarDate On(DateTime day) => new(day.Date, IsDate: true, IsUtc: false, ZoneId: null);
 
-    /// <summary>Reads a day, or a day with a time, as browsers send them; far enough from the ends of the calendar for every clock and rule.</summary>
+    /// <summary>Parses a submitted date, with or without a time. Years outside 1000 to 9000 are rejected, so that date arithmetic cannot overflow.</summary>
     public static DateTime? FindTime(string text) =>
         DateTime.TryParseExact(text, [TimeFormat, $"{TimeFormat}:ss", "yyyy-MM-dd HH:mm", DayFormat], CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
             && time.Year is >= 1000 and <= 9000 ? time : null;

@@ -5,7 +5,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Contacts;
 
-/// <summary>Turns a contact into the fields of its form, and back. Numbers and addresses are counted from 0, and the last one of each kind is empty, for one more.</summary>
+/// <summary>Converts between a contact and its form fields. Repeated fields are numbered from 0, and end with an empty row for a new value.</summary>
 internal static class ContactForm
 {
     private static readonly string[] AddressParts = ["street", "town", "region", "postcode", "country"];
@@ -55,10 +55,10 @@ internal static class ContactForm
         Note = fields["note"],
     };
 
-    /// <summary>The numbers of the fields of a kind.</summary>
+    /// <summary>The indexes of the rows of a repeated field.</summary>
     public static IEnumerable<int> Rows(FormFields fields, string name) => Enumerable.Range(0, ContactFields.MaximumValues + 1).TakeWhile(index => fields.Has($"{name}{index}"));
 
-    /// <summary>Says in the form what is wrong with what was edited; what a phone has stored is nobody's mistake here.</summary>
+    /// <summary>Validates the edited fields, and adds the errors to the form. Unchanged values, which a phone may have stored, are accepted.</summary>
     public static void Check(ItemForm form, Words words)
     {
         const int FirstYear = 1700;

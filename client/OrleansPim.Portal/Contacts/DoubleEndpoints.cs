@@ -8,11 +8,11 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Contacts;
 
-/// <summary>Two contacts that seem to be one person.</summary>
-/// <param name="Index">Which pair it is, from 0.</param>
-/// <param name="Count">How many there are.</param>
-/// <param name="Contacts">The two, the one that says more first; none if there are no doubles.</param>
-/// <param name="Together">What the first one would be afterwards.</param>
+/// <summary>The view model for a pair of probable duplicate contacts (doubles).</summary>
+/// <param name="Index">The index of the pair, from 0.</param>
+/// <param name="Count">The number of pairs.</param>
+/// <param name="Contacts">The two contacts, the longer one first; empty if there are no duplicates.</param>
+/// <param name="Together">The result of merging the second contact into the first.</param>
 internal sealed record DoubleView(int Index, int Count, IReadOnlyList<WholeItem> Contacts, byte[] Together)
 {
     /// <summary>The limit that the merged contact would exceed, as a sentence; <see langword="null"/> if the two can be merged.</summary>
@@ -25,15 +25,15 @@ internal sealed record DoubleView(int Index, int Count, IReadOnlyList<WholeItem>
     public IReadOnlyList<string[]> LostGroups { get; init; } = [];
 }
 
-/// <summary>Puts doubles together, or notes down that they are two people.</summary>
+/// <summary>Merges duplicate contacts (doubles), or marks them as different persons.</summary>
 internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IOptions<GatewayOptions> options) : IPortalArea
 {
     private const string Address = "/contacts/same";
 
-    /// <summary>Of how many others a contact remembers that they are other people.</summary>
+    /// <summary>The maximum number of "different person" marks on one contact.</summary>
     private const int MaximumOthers = 100;
 
-    /// <summary>How long a group may be that travels with its commit: there may be as many as a commit has changes.</summary>
+    /// <summary>The maximum length of a group card that is stored inline. It is small, because a commit may be full of group updates.</summary>
     private const int InlineGroupLength = 128;
 
     public void Map(PortalRoutes routes)
@@ -43,7 +43,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
         routes.Post("/contacts/different", KeepApartAsync);
     }
 
-    /// <summary>One contact with all that another one says besides. Phones show one note, so both become one, and a birthday gets the year that either knows.</summary>
+    /// <summary>Merges two contacts. The notes are joined, because phones show only one, and a birthday with a year replaces one without.</summary>
     /// <exception cref="ItemTooLargeException">The result is too large.</exception>
     internal static byte[] Merge(byte[] kept, byte[] other, int maximumLength)
     {

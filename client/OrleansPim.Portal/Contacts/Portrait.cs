@@ -3,7 +3,7 @@ using System.Buffers.Text;
 
 namespace OrleansPim.Portal.Contacts;
 
-/// <summary>The picture in a contact. What it is shows in its bytes, whatever its line says; one that lies elsewhere is never loaded.</summary>
+/// <summary>A contact's embedded picture. Its type is detected from its bytes, not its parameters. A picture at an external URL is never loaded.</summary>
 internal sealed record Portrait(string ContentType, byte[] Bytes)
 {
     private const int VersionLength = 16;
@@ -33,7 +33,7 @@ internal sealed record Portrait(string ContentType, byte[] Bytes)
     /// <summary>The URL of the thumbnail of a contact's portrait; <see langword="null"/> without a version.</summary>
     public static string? AddressOf(string contact, string? version) => version is null ? null : $"{contact}/portrait?v={version}";
 
-    // Version 4.0 writes "data:image/jpeg;base64," before it.
+    // In vCard 4.0, a prefix such as "data:image/jpeg;base64," precedes the Base64 text.
     private static ReadOnlySpan<byte> TextOf(ContentLine? line) => line is null ? [] : line.Bytes.Span[(line.Bytes.Span.IndexOf((byte)',') + 1)..];
 
     private static string? TypeOf(ReadOnlySpan<byte> bytes) => bytes switch

@@ -3,45 +3,45 @@ using OrleansPim.Client.Sharing;
 
 namespace OrleansPim.Portal.Frame;
 
-/// <summary>What a form did, as the next page tells it. It travels in that page's address, where nobody can read it.</summary>
+/// <summary>A message that shows the result of a form on the next page. It is passed encrypted in that page's URL.</summary>
 /// <param name="Title">What happened.</param>
-/// <param name="Text">A sentence more.</param>
-/// <param name="Undo">How it is taken back.</param>
+/// <param name="Text">An optional sentence with details.</param>
+/// <param name="Undo">The form that undoes the action, if there is one.</param>
 internal sealed record Notice(string Title, string? Text, Undo? Undo)
 {
-    /// <summary>Its name in an address.</summary>
+    /// <summary>The name of the query parameter.</summary>
     public const string Parameter = "done";
 
     private const int MaximumLength = 300;
 
-    /// <summary><c>done</c>, or <c>wrong</c> for what did not work.</summary>
+    /// <summary><c>done</c> for a success, or <c>wrong</c> for a failure.</summary>
     public string Kind { get; init; } = "done";
 
     /// <summary>A second form, for a step that may follow. It needs a label.</summary>
     public Undo? Offer { get; init; }
 
-    /// <summary>With texts for which an address has room, whatever names are in them.</summary>
+    /// <summary>Returns a copy with the texts truncated to fit in a URL.</summary>
     public Notice Shortened() => this with { Title = Shorten(Title), Text = Text is null ? null : Shorten(Text) };
 
-    /// <summary>The beginning of a text that is longer than some characters.</summary>
+    /// <summary>Truncates a text that exceeds a length, and appends an ellipsis.</summary>
     public static string Shorten(string text, int length = MaximumLength) => text.Length <= length ? text : text[..(char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)] + '…';
 }
 
-/// <summary>The form that takes something back. Besides its fields it sends <c>back</c>, the address of the page on which it stood.</summary>
-/// <param name="Action">Where it goes.</param>
-/// <param name="Fields">What it sends.</param>
+/// <summary>The form behind an Undo button. Besides its fields it submits <c>back</c>, the URL of the page that shows it.</summary>
+/// <param name="Action">The URL to which the form is posted.</param>
+/// <param name="Fields">The form's hidden fields.</param>
 internal sealed record Undo(string Action, IReadOnlyDictionary<string, string> Fields)
 {
-    /// <summary>Where changes of the history are undone.</summary>
+    /// <summary>The route that undoes ledger entries.</summary>
     public const string OfHistory = "/history/undo";
 
     /// <summary>The field that narrows a span to some of its entries: <c>12-14,17-17</c>.</summary>
     public const string RunsField = "runs";
 
-    /// <summary>For how many runs an address has room.</summary>
+    /// <summary>The maximum number of entry ranges (runs), so that they fit in a URL.</summary>
     public const int MaximumRuns = 100;
 
-    /// <summary>What its button says, if not "Undo".</summary>
+    /// <summary>The button's label, if it is not "Undo".</summary>
     public string? Label { get; init; }
 
     /// <summary>Points an undo of entries at the ledger that has them.</summary>
@@ -56,17 +56,17 @@ internal sealed record Undo(string Action, IReadOnlyDictionary<string, string> F
         return shares.Count == 1 ? this with { Fields = fields } : null;
     }
 
-    /// <summary>Of one change.</summary>
+    /// <summary>Creates the undo of one entry.</summary>
     public static Undo Of(Visit visit, long sequence) => Of(visit.Author, sequence, sequence);
 
-    /// <summary>Of what somebody did from one entry to another; what others did in between stays.</summary>
+    /// <summary>Creates the undo of one author's entries in a range. Other authors' entries in the range are kept.</summary>
     public static Undo Of(DeviceId author, long first, long last) => new(OfHistory, new Dictionary<string, string>
     {
         ["changes"] = string.Create(CultureInfo.InvariantCulture, $"{first}-{last}-{author}"),
     });
 
-    /// <summary>Of some runs of entries, in any order; what lies between them stays, also if the same browser did it.</summary>
-    /// <returns><see langword="null"/> if there are none, or more than <see cref="MaximumRuns"/> with something between them.</returns>
+    /// <summary>Creates the undo of several ranges of entries, given in any order. Entries between them are kept, even those of the same author.</summary>
+    /// <returns><see langword="null"/> if there are no ranges, or more than <see cref="MaximumRuns"/> after adjacent ones are merged.</returns>
     public static Undo? Of(DeviceId author, IEnumerable<(long First, long Last)> entries)
     {
         var runs = new List<(long First, long Last)>();

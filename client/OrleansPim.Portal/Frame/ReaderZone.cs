@@ -7,16 +7,16 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Portal.Frame;
 
-/// <summary>In which zone somebody lives. A page without a script is not told by the browser.</summary>
+/// <summary>Infers a subscriber's time zone from stored data, because browsers do not report it without a script.</summary>
 internal static partial class ReaderZone
 {
-    /// <summary>How many events are looked at.</summary>
+    /// <summary>The number of events to sample.</summary>
     private const int Sample = 100;
 
     /// <summary>The zone of a name; <see langword="null"/> if there is none.</summary>
     public static DateTimeZone? Find(string? name) => name is null ? null : DatabaseClock.Find(name.Trim())?.Zone;
 
-    /// <summary>That of the profile; else that of a calendar; else the one that most of some events have; else <see langword="null"/>.</summary>
+    /// <summary>Tries the profile's zone, the calendars' zones, and the commonest zone in a sample of events; <see langword="null"/> if all fail.</summary>
     public static async Task<DateTimeZone?> FindAsync(SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
     {
         var calendars = info.Collections.Where(collection => collection.Id.Kind == CollectionKind.Calendar).OrderByDescending(collection => collection.ItemCount).ToList();
@@ -32,7 +32,7 @@ internal static partial class ReaderZone
         }
         catch (PimException)
         {
-            // A body that cannot be read keeps nobody from signing in: the pages then ask for the zone.
+            // An unreadable body must not prevent a sign-in. The portal then asks the user for the zone.
             return null;
         }
     }

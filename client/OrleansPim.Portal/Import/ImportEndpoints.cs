@@ -15,10 +15,10 @@ namespace OrleansPim.Portal.Import;
 /// <param name="Details">The lists of the import that has just completed.</param>
 internal sealed record ImportView(ImportForm Form, ImportDetails? Details);
 
-/// <summary>What an import would do.</summary>
+/// <summary>The view model of an import's preview.</summary>
 /// <param name="File">The file.</param>
-/// <param name="Choices">How it was read.</param>
-/// <param name="Report">What is in it.</param>
+/// <param name="Choices">The options with which the file was read.</param>
+/// <param name="Report">The report on the file's contents.</param>
 /// <param name="Result">Its products and sizes.</param>
 internal sealed record PreviewView(KeptFile File, ImportChoices Choices, ImportReport Report, ImportResultModel Result);
 
@@ -30,7 +30,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
 
     private const string Preview = "/import/preview";
 
-    /// <summary>Room for the fields around an uploaded file.</summary>
+    /// <summary>The bytes allowed for the form's other fields, in addition to the file.</summary>
     private const int FormBytes = 64 * 1024;
 
     public void Map(PortalRoutes routes)
@@ -63,7 +63,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
             return Refuse(visit, "import.no-file");
         await spool.CopyFromAsync(sent.Body, visit.Cancellation);
 
-        // The choices and the button are below the file.
+        // The choices and the button follow the file in the form, so the rest of the form must be read.
         if (await parts.ReadFileAsync() is not null || spool.File.Length == 0)
             return Refuse(visit, "import.not-understood");
         var (file, form, length) = (new KeptFile(ItemTitle.Shorten(sent.Name), null, spool.Id), ImportForm.Read(parts.Field), spool.File.Length);
@@ -77,7 +77,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         return ToPreview(visit, spool.IsKept ? file : new KeptFile(file.Name, await visit.Subscriber.WriteContentAsync(spool.File, visit.Cancellation)), form);
     }
 
-    /// <summary>Photos hardly compress, so an archive that is longer than the free room gets the preview, which says how much is missing.</summary>
+    /// <summary>Whether an archive exceeds the free quota. Photos hardly compress, so it then gets the preview, which shows the shortfall.</summary>
     private async Task<bool> MayNotFitAsync(Visit visit, FileStream file) => await FileImport.IsArchiveAsync(file, visit.Cancellation)
         && file.Length > await ImportRoom.FindFreeAsync(visit.Subscriber, options.Value.SubscriberQuota, CollectionId.Photos, visit.Cancellation);
 

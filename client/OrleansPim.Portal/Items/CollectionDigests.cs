@@ -4,30 +4,30 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>The digests of one collection, and the sync token up to which they are true.</summary>
-/// <remarks>A failure at any point leaves it able to go on, and never at the collection's sequence. Not thread-safe.</remarks>
+/// <summary>The cached item summaries (digests) of one collection, and the sync position up to which they are current.</summary>
+/// <remarks>After a failure at any point, the next sync resumes, and the digests do not count as current until it ends. Not thread-safe.</remarks>
 /// <param name="id">The collection.</param>
 /// <param name="createdSequence">The entry that created it.</param>
 /// <param name="digest">Makes the digest of an item.</param>
-/// <param name="omit">Makes a small stand-in for an item that has no room, or throws.</param>
+/// <param name="omit">Creates a small placeholder for an item beyond the memory limit, or throws.</param>
 internal sealed class CollectionDigests(
     CollectionId id, long createdSequence, Func<ItemInfo, ReadOnlyMemory<byte>, ItemDigest> digest, Func<ItemInfo, ItemDigest> omit)
 {
-    /// <summary>How often it begins again, or asks again for an item that was not what sync had said.</summary>
+    /// <summary>The maximum number of restarts, and of repeated reads of items that were missing or older than the sync reported.</summary>
     private const int MaximumRetries = 5;
 
-    /// <summary>How many long bodies, such as contacts with portraits, are read at once, and how many bytes of them, unless one alone is longer.</summary>
+    /// <summary>The limits on concurrent reads of long bodies, such as contacts with portraits. A single body may exceed the byte limit.</summary>
     private const int MaximumReads = 8, MaximumReadBytes = 4 * 1024 * 1024;
 
     private readonly Dictionary<ItemName, ItemDigest> _digests = [];
 
-    // What sync has named and is still to be read, by the sequence that it has at least.
+    // The changed items whose bodies are still to be read, each with its minimum expected sequence.
     private readonly Dictionary<ItemName, long> _wanted = [];
     private SyncRequest _next = new() { Collection = id, Since = 0 };
     private bool _isWhole;
     private long _room;
 
-    /// <summary>Tells it from another collection of the same name.</summary>
+    /// <summary>Distinguishes the collection from a recreated one of the same name.</summary>
     public long CreatedSequence => createdSequence;
 
     public IEnumerable<ItemDigest> Digests => _digests.Values;
@@ -37,18 +37,18 @@ internal sealed class CollectionDigests(
     /// <summary>The memory of the digests, in bytes.</summary>
     public long Size { get; private set; }
 
-    /// <summary>Whether an item was omitted for lack of room.</summary>
+    /// <summary>Whether an item was omitted because of the memory limit.</summary>
     public bool HasOmitted { get; private set; }
 
-    /// <summary>Whether nothing has to be asked while the collection is at a sequence.</summary>
+    /// <summary>Whether the digests are complete at this sequence of the collection, and so need no sync.</summary>
     public bool IsAt(long sequence) => _isWhole && _next.Since == sequence;
 
-    /// <param name="visit">Who asks.</param>
-    /// <param name="atLeast">How far the ledger is known to be.</param>
+    /// <param name="visit">The signed-in request.</param>
+    /// <param name="atLeast">A sequence that the ledger is known to have reached.</param>
     /// <param name="room">The size beyond which items are omitted, in bytes.</param>
     /// <param name="memory">Counts the growth.</param>
-    /// <param name="cancellationToken">Stops it. It may outlive the visit's request.</param>
-    /// <exception cref="PimException">The digests are not known to be true.</exception>
+    /// <param name="cancellationToken">Cancels the sync, which may outlive the visit's request.</param>
+    /// <exception cref="PimException">The digests could not be brought up to date.</exception>
     public async Task SyncAsync(Visit visit, long atLeast, long room, ListMemory memory, CancellationToken cancellationToken)
     {
         (_isWhole, _room) = (false, room);
@@ -64,7 +64,7 @@ internal sealed class CollectionDigests(
                 _wanted.Clear();
                 (_next, Size) = (new SyncRequest { Collection = id, Since = 0 }, 0);
 
-                // It was deleted a moment ago.
+                // The collection has just been deleted.
                 if (page is null)
                     return;
                 retries++;
@@ -107,7 +107,7 @@ internal sealed class CollectionDigests(
         memory.Growth += made.Size;
     }
 
-    /// <summary>What is missing, or older than sync has said, stays wanted: only a tombstone says that an item is gone.</summary>
+    /// <summary>Reads the wanted items. A missing or outdated item stays wanted, because only a tombstone proves a deletion.</summary>
     private async Task ReadWantedAsync(Visit visit, ListMemory memory, CancellationToken cancellationToken)
     {
         for (var names = _wanted.Keys.ToArray(); names.Length > 0;)

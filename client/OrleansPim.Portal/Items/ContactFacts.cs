@@ -4,12 +4,12 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>A contact in the reader's words.</summary>
+/// <summary>Formats a contact as localized labels and values (facts).</summary>
 internal static class ContactFacts
 {
     private const int MaximumOtherLength = 200;
 
-    /// <summary>What its page lists below its name.</summary>
+    /// <summary>The facts that a contact's page lists below the name.</summary>
     public static IEnumerable<Fact> Of(Words words, ContactFields contact) => new Fact[] { new(words["fact.line.ORG"], contact.Company), new(words["fact.line.TITLE"], contact.Job) }
         .Concat(contact.Phones.Select(phone => new Fact(LabelOf(words, "phone", phone.Kind, phone.Label), phone.Text, LinkToCall(phone.Text))))
         .Concat(contact.Mails.Select(mail => new Fact(LabelOf(words, "mail", mail.Kind, mail.Label), mail.Text, LinkToWrite(mail.Text))))
@@ -22,12 +22,12 @@ internal static class ContactFacts
         .Concat(Others(words, contact))
         .Where(fact => fact.Text.Length > 0);
 
-    /// <summary>The same with what a page shows above the list.</summary>
+    /// <summary>All facts, including the name and the portrait's size.</summary>
     public static IEnumerable<Fact> WithName(Words words, ContactFields contact) => Of(words, contact).Prepend(new(words["fact.name"], contact.Name))
         .Append(new(words["fact.line.PHOTO"], contact.Portrait is { } portrait ? words["fact.picture", words.Bytes(portrait.Bytes.Length * 3L / 4)] : string.Empty))
         .Where(fact => fact.Text.Length > 0);
 
-    /// <summary>The lines that only some programs know.</summary>
+    /// <summary>The facts for less common and vendor-specific properties.</summary>
     private static IEnumerable<Fact> Others(Words words, ContactFields contact) =>
         contact.Others.Select(other => new Fact(LabelOf(words, other), TextOf(words, other)));
 
@@ -43,7 +43,7 @@ internal static class ContactFacts
         _ => ItemTitle.Shorten(detail.Text, MaximumOtherLength),
     };
 
-    /// <summary>What a line of a name is called; one that nobody here knows, much as its program calls it.</summary>
+    /// <summary>The label of a vCard property. Without a translation, the label is derived from the property's name.</summary>
     public static string LabelOf(Words words, string name) => words.Has($"fact.line.{name}") ? words[$"fact.line.{name}"]
         : Words.Capital(ItemTitle.Shorten(name[(name.StartsWith("X-", StringComparison.Ordinal) ? 2 : 0)..]).Replace('-', ' ').ToLowerInvariant());
 
@@ -59,7 +59,7 @@ internal static class ContactFacts
         ? $"tel:{new string([.. number.Where(character => character == '+' || char.IsAsciiDigit(character))])}"
         : null;
 
-    // Escaped, or an address could name further recipients and a text for them.
+    // Without escaping, an address could add recipients and a body to the mailto link.
     private static string? LinkToWrite(string address) =>
         address.Split('@') is [var user, var host] ? $"mailto:{Uri.EscapeDataString(user)}@{Uri.EscapeDataString(host)}" : null;
 }

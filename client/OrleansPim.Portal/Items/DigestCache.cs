@@ -8,16 +8,16 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>The little that lists show of one item. Immutable, and the same for every reader.</summary>
+/// <summary>The summary of an item that the portal's lists show (not a hash). Immutable, and the same for every reader.</summary>
 internal abstract record ItemDigest(CollectionId Collection, ItemName Name)
 {
-    /// <summary>What objects and references add to the texts of a digest, in bytes.</summary>
+    /// <summary>The estimated memory of a digest without its strings, in bytes.</summary>
     protected const int Overhead = 400;
 
     /// <summary>About how much memory it takes, in bytes.</summary>
     public virtual int Size => Overhead;
 
-    /// <summary>Whether a failure says that a body is malformed, or has dates beyond the calendar.</summary>
+    /// <summary>Whether an exception means that a body is malformed, or has dates out of range.</summary>
     public static bool IsMalformed(Exception exception) => exception is ContentFormatException or ArgumentOutOfRangeException or OverflowException;
 }
 
@@ -28,7 +28,7 @@ internal interface IDigestList<TSelf>
     static abstract CollectionKind Kind { get; }
 
     /// <param name="item">The item.</param>
-    /// <param name="body">Empty for a photo, and for what is damaged everywhere: that is listed as well.</param>
+    /// <param name="body">Empty for a photo, and for a body that is damaged in all regions. Such an item is still listed.</param>
     static abstract ItemDigest Digest(ItemInfo item, ReadOnlyMemory<byte> body);
 
     static abstract TSelf Arrange(IEnumerable<ItemDigest> digests);
@@ -37,18 +37,18 @@ internal interface IDigestList<TSelf>
     static virtual ItemDigest? Omit(ItemInfo item) => null;
 }
 
-/// <summary>Remembers the digests of those who look at their pages, so that no page reads ten thousand items.</summary>
+/// <summary>Caches the item summaries (digests) of active portal users, so that a page need not read ten thousand items.</summary>
 /// <remarks>
-/// It never answers by itself. Each request brings what the subscriber's grain says now, and whatever differs is synchronised first, as a phone does it; if
-/// that fails, so does the request. Thread-safe.
+/// The cache never serves an unvalidated list. Each request brings the current sequences from the grain, and changed collections are synced first,
+/// as on a phone. If the sync fails, so does the request. Thread-safe.
 /// </remarks>
 internal sealed partial class DigestCache(
     IOptions<GatewayOptions> options, GatewayLimits limits, TimeProvider time, IHostApplicationLifetime host, ILogger<DigestCache> logger) : IDisposable
 {
-    /// <summary>The most items of one list that a page reads without noticeable delay: about 0.1 s.</summary>
+    /// <summary>The number of items that a page can read without noticeable delay: about 0.1 s.</summary>
     public const int MaximumQuickItems = 1_000;
 
-    /// <summary>The most lists that load in the background at once. Another list is loaded by the request that waits for it.</summary>
+    /// <summary>The maximum number of concurrent background loads. A further list is loaded by the request that waits for it.</summary>
     private const int MaximumLoads = 12;
 
     /// <summary>What a list without items costs, with its key, its dictionaries and its semaphore.</summary>
@@ -63,14 +63,14 @@ internal sealed partial class DigestCache(
     private readonly Dictionary<object, object> _reading = [];
     private readonly Lock _lock = new();
 
-    /// <summary>The list as it is now.</summary>
-    /// <exception cref="PimException">It cannot be told.</exception>
+    /// <summary>Returns the current list.</summary>
+    /// <exception cref="PimException">The list cannot be brought up to date.</exception>
     public Task<TList> ReadAsync<TList>(Visit visit)
         where TList : class, IDigestList<TList> => ReadAsync(visit, Find<TList>(visit), visit.Cancellation);
 
     /// <summary>The list as it is now, unless that takes more than <see cref="MaximumQuickItems"/> new items. Those are loaded in the background.</summary>
     /// <returns><see langword="null"/> if the list is still loading.</returns>
-    /// <exception cref="PimException">It cannot be told. After a failure in the background, requests read the list themselves and so report it.</exception>
+    /// <exception cref="PimException">The list cannot be read. After a background load fails, requests read it themselves to report the error.</exception>
     public async Task<TList?> ReadOrStartLoadingAsync<TList>(Visit visit)
         where TList : class, IDigestList<TList>
     {
@@ -89,7 +89,7 @@ internal sealed partial class DigestCache(
 
     public void Dispose() => _cache.Dispose();
 
-    // Where an operator has accepted a loss, nothing from before it counts.
+    // The key includes the epoch, so that digests from before an accepted data loss are not used.
     private static (SubscriberId, Guid, CollectionKind) KeyOf(Visit visit, CollectionKind kind) => (visit.Subscriber.Id, visit.Info.Epoch, kind);
 
     private Known<TList> Find<TList>(Visit visit)
@@ -119,7 +119,7 @@ internal sealed partial class DigestCache(
         }
         finally
         {
-            // Also what was read before a browser gave up: it goes on from there.
+            // A partial result is cached too, so that the next request continues where a cancelled one stopped.
             if (known.TakeSize() is { } size)
                 Remember(key, known, size);
             lock (_lock)
@@ -141,7 +141,7 @@ internal sealed partial class DigestCache(
         }
         catch (Exception exception) when (!host.ApplicationStopping.IsCancellationRequested)
         {
-            // The boundary of the host: no request is left to fail.
+            // All exceptions are caught here, because a background load has no request that could report them.
             known.HasFailed = true;
             LogLoadFailed(exception.Message);
         }
@@ -168,7 +168,7 @@ internal sealed partial class DigestCache(
         private volatile int _count;
         private volatile bool _hasFailed;
 
-        /// <summary>One request at a time calls the methods.</summary>
+        /// <summary>The lock that a request must hold while it calls this class's methods.</summary>
         public SemaphoreSlim Turn { get; } = new(1);
 
         /// <summary>The number of items in the last complete list.</summary>
@@ -230,7 +230,10 @@ internal sealed partial class DigestCache(
             throw new HttpRefusal(StatusCodes.Status429TooManyRequests, "The list is too long for this gateway's memory.") { Limit = limits.Lists.Name };
         }
 
-        /// <summary>Mostly a later request has had its turn first. Otherwise the ledger went back in time: what was seen here holds the subscriber, as a phone's token does.</summary>
+        /// <summary>
+        /// Rereads the account when the request's state is older than the cache. Usually a later request got the lock first. Otherwise the ledger was
+        /// rolled back, and a sync from the cached sequence puts the subscriber on hold, as a phone's sync token would.
+        /// </summary>
         private async Task<SubscriberInfo> AskAgainAsync(Visit visit, CancellationToken cancellationToken)
         {
             var info = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);

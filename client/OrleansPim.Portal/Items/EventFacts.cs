@@ -5,13 +5,13 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>When something is: a moment, or what every clock shows, as a whole day and a time without a zone do.</summary>
-/// <param name="Value">In UTC if it is a moment.</param>
-/// <param name="IsMoment">Whether it is one.</param>
+/// <summary>The time of an event: either an instant (moment), or a floating time or date, which is the same in every time zone.</summary>
+/// <param name="Value">The time; in UTC for an instant.</param>
+/// <param name="IsMoment">Whether the time is an instant.</param>
 /// <param name="IsDay">Whether it is a whole day.</param>
 internal readonly record struct EventTime(DateTime Value, bool IsMoment, bool IsDay)
 {
-    // So that every clock can show it.
+    // Values are clamped to this range, so that no time zone conversion overflows.
     private static readonly DateTime First = new(2, 1, 1), Last = new(9998, 1, 1);
 
     public static EventTime Of(EventSeries series, ICalendarDate date)
@@ -22,18 +22,18 @@ internal readonly record struct EventTime(DateTime Value, bool IsMoment, bool Is
 
     public static EventTime Of(DateTime value, bool isMoment, bool isDay) => new(value < First ? First : value > Last ? Last : value, isMoment, isDay);
 
-    /// <summary>What the clocks of a zone show then.</summary>
+    /// <summary>The local date and time in a zone.</summary>
     public LocalDateTime In(DateTimeZone zone) =>
         IsMoment ? Instant.FromDateTimeUtc(DateTime.SpecifyKind(Value, DateTimeKind.Utc)).InZone(zone).LocalDateTime : LocalDateTime.FromDateTime(Value);
 }
 
-/// <summary>An event or a task in the reader's words and zone.</summary>
+/// <summary>Formats an event or a task as labels and values (facts), in the reader's language and time zone.</summary>
 internal static class EventFacts
 {
-    /// <summary>The most exceptions of a series that are told; the newest are last in a body.</summary>
+    /// <summary>The maximum number of deleted, and of changed, instances to show. The last ones in a body are taken, because they are the newest.</summary>
     private const int MaximumExceptions = 30;
 
-    /// <summary>What the page of one instance lists below its title.</summary>
+    /// <summary>The facts that the page of one instance lists below the title.</summary>
     public static IEnumerable<Fact> Of(Words words, EventSeries series, EventFields fields) => new Fact[]
     {
         new(words["fact.state"], fields.IsCancelled ? words["fact.cancelled"] : !fields.IsTask ? string.Empty : fields.IsDone ? words["fact.done"] : words["fact.open"]),
@@ -49,7 +49,7 @@ internal static class EventFacts
         NoteOf(words, series, fields.Note),
     }.Where(fact => fact.Text.Length > 0);
 
-    /// <summary>All that an event says: with its title, and of a series what is otherwise on single days.</summary>
+    /// <summary>All facts of an event, including its title and the deleted and changed instances of a series.</summary>
     public static IEnumerable<Fact> OfAll(Words words, EventSeries series)
     {
         var main = series.FieldsOf(series.Main);
@@ -70,14 +70,14 @@ internal static class EventFacts
         string DayOf(ICalendarDate date) => words["fact.on", words.Date(EventTime.Of(series, date).In(words.Zone).Date)];
     }
 
-    /// <summary>The town after which a zone is called: Stockholm.</summary>
+    /// <summary>The city in a time zone id: "Stockholm".</summary>
     public static string TownOf(string zone) => ItemTitle.Shorten(zone[(zone.LastIndexOf('/') + 1)..]).Replace('_', ' ');
 
-    /// <summary>What the clock of its own zone shows: 08:00 in Lisbon. Empty where the reader's shows the same.</summary>
+    /// <summary>Formats the time in the event's own zone: "08:00 in Lisbon". Empty if the reader's local time is the same.</summary>
     public static string ElsewhereOf(Words words, string? zone, DateTime written, LocalDateTime here) =>
         zone is null || here.ToDateTimeUnspecified() == written ? string.Empty : words["fact.elsewhere", words.Time(LocalDateTime.FromDateTime(written).TimeOfDay), TownOf(zone)];
 
-    /// <summary>15 minutes before; for a day without a time, 1 day before at 09:00.</summary>
+    /// <summary>Describes a reminder: "15 minutes before", or for an all-day item "1 day before at 09:00".</summary>
     public static string ReminderOf(Words words, Reminder reminder, bool isTask, bool isWholeDay)
     {
         const int Hour = 60, Day = 24 * Hour;
@@ -105,7 +105,7 @@ internal static class EventFacts
             : isUsual ? words["fact.before", length] : words[$"fact.before-{anchor}", length];
     }
 
-    /// <summary>Every week, until 15 June; empty if it is not repeated.</summary>
+    /// <summary>Describes the recurrence: "Every week, until 15 June". Empty if the event does not recur.</summary>
     public static string RepetitionOf(Words words, EventFields fields)
     {
         if (!RecurrenceRule.TryParse(fields.Rule, out var rule))
@@ -125,7 +125,7 @@ internal static class EventFacts
         return string.Join(", ", parts.Where(part => part.Length > 0));
     }
 
-    /// <summary>Every week, Tuesday. First event: Tuesday, 2 March, 19:00. <see langword="null"/> if the event is not repeated.</summary>
+    /// <summary>Describes a series: "Every week, Tuesday. First event: Tuesday, 2 March, 19:00". <see langword="null"/> for a single event.</summary>
     public static string? RuleOf(Words words, EventSeries series)
     {
         var fields = series.FieldsOf(series.Main);
@@ -150,7 +150,7 @@ internal static class EventFacts
         person.Name.Length == 0 || person.Name.Equals(person.Address, StringComparison.OrdinalIgnoreCase) ? person.Address
         : person.Address.Contains('@', StringComparison.Ordinal) ? $"{person.Name} ({person.Address})" : person.Name;
 
-    /// <summary>Wednesday, or with an ordinal: on the second Wednesday.</summary>
+    /// <summary>Describes a day of a recurrence rule: "Wednesday", or "on the second Wednesday".</summary>
     public static string WeekdayOf(Words words, RecurrenceDay day)
     {
         var name = words.Weekday(day.Day == DayOfWeek.Sunday ? IsoDayOfWeek.Sunday : (IsoDayOfWeek)day.Day);
@@ -162,7 +162,7 @@ internal static class EventFacts
         };
     }
 
-    /// <summary>Whole days end on the last of them; what takes no time, or one day, has no end worth telling.</summary>
+    /// <summary>The end to display, which for an all-day event is its last day; <see langword="null"/> if that equals the start.</summary>
     private static ICalendarDate? LastOf(EventFields fields)
     {
         var last = fields.End is { IsDate: true } end && end.Local > fields.Start?.Local ? end with { Local = end.Local.AddDays(-1) } : fields.End;

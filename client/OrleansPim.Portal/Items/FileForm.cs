@@ -6,12 +6,12 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>One file of a form, to be read before the next one is asked for.</summary>
-/// <param name="Name">Without its folders.</param>
-/// <param name="Body">Of any length.</param>
+/// <summary>An uploaded file. Its body must be read before the next file is requested.</summary>
+/// <param name="Name">The file name, without a path.</param>
+/// <param name="Body">The content. The caller must limit its length.</param>
 internal sealed record SentFile(string Name, Stream Body);
 
-/// <summary>Reads a form with files as it comes. Browsers send the fields in the order of the page, so those above a file are known with it.</summary>
+/// <summary>Reads a multipart form as a stream. Browsers send fields in page order, so the fields above a file are available when it arrives.</summary>
 /// <remarks>For one request; not thread-safe.</remarks>
 internal sealed class FileForm
 {
@@ -26,7 +26,7 @@ internal sealed class FileForm
     private readonly Dictionary<string, string> _fields = [];
     private int _parts;
 
-    /// <exception cref="BadHttpRequestException">It is no such form.</exception>
+    /// <exception cref="BadHttpRequestException">The request is not a valid multipart form.</exception>
     /// <exception cref="HttpRefusal">429 or 503: there is no memory for an upload.</exception>
     public FileForm(Visit visit)
     {
@@ -41,13 +41,13 @@ internal sealed class FileForm
 
     public static bool IsSent(HttpRequest request) => BoundaryOf(request) is not null;
 
-    /// <summary>A field that has come so far; empty if there is none.</summary>
+    /// <summary>The value of a field; empty if it has not been read yet or does not exist.</summary>
     public string Field(string name) => _fields.GetValueOrDefault(name, string.Empty);
 
     /// <returns><see langword="null"/> at the end of the form.</returns>
     /// <exception cref="InvalidDataException">The form is malformed.</exception>
     /// <exception cref="HttpRefusal">It has too many parts.</exception>
-    /// <exception cref="OtherAccountException">It was made for somebody else.</exception>
+    /// <exception cref="OtherAccountException">The form was rendered for another account.</exception>
     public async Task<SentFile?> ReadFileAsync()
     {
         while (await _reader.ReadNextSectionAsync(_visit.Cancellation) is { } section)

@@ -2,13 +2,13 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>What a form does to the item that its address names.</summary>
-/// <param name="Kind">Of its collection.</param>
-/// <param name="Apply">Makes the new body of the present one; <see langword="null"/> if that cannot be done.</param>
-/// <param name="Done">The answer when it is stored: with the item as it is then, and no undo if it was so already.</param>
+/// <summary>Describes how a posted form edits the item in its URL, and the response for each outcome.</summary>
+/// <param name="Kind">The kind of the item's collection.</param>
+/// <param name="Apply">Computes the new body from the current one; returns <see langword="null"/> if the edit is impossible.</param>
+/// <param name="Done">Creates the success response from the stored item and the undo, which is null if nothing changed.</param>
 internal sealed record ItemEdit(CollectionKind Kind, Func<byte[], byte[]?> Apply, Func<WholeItem, Undo?, IResult> Done)
 {
-    /// <summary>The collection in which it is to be afterwards, if that is another one.</summary>
+    /// <summary>The collection to which the item moves, if it moves.</summary>
     public CollectionId? Destination { get; init; }
 
     /// <summary>Other items of its collection that move to the <see cref="Destination"/> with it.</summary>
@@ -17,18 +17,18 @@ internal sealed record ItemEdit(CollectionKind Kind, Func<byte[], byte[]?> Apply
     /// <summary>Splits the item: makes the body that it keeps. The result of <see cref="Apply"/> becomes a new item.</summary>
     public Func<byte[], byte[]>? Remainder { get; init; }
 
-    /// <summary>The answer if there is no such item any more.</summary>
+    /// <summary>Creates the response if the item no longer exists.</summary>
     public Func<IResult>? Gone { get; init; }
 
-    /// <summary>The answer if <see cref="Apply"/> cannot be done.</summary>
+    /// <summary>Creates the response if <see cref="Apply"/> returns null.</summary>
     public Func<IResult>? Impossible { get; init; }
 
-    /// <summary>The answer if the item has changed since it was shown, in place of the page that offers both versions.</summary>
+    /// <summary>Creates the response if the item has changed since it was shown. The default is a page that offers both versions.</summary>
     public Func<IResult>? Changed { get; init; }
 
     /// <summary>Whether it is a person's edit of an event, which notifies the guests or the organizer.</summary>
     public bool IsScheduled { get; init; }
 }
 
-/// <summary>Two versions of an item: what saving would make of it, and what it is since a device changed it.</summary>
+/// <summary>An edit conflict: the stored item, which a device has changed, and the body that the form would save.</summary>
 internal sealed record ItemConflict(WholeItem Theirs, byte[] Mine);

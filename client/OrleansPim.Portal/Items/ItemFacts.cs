@@ -4,30 +4,30 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>One field of an item in the reader's words.</summary>
-/// <param name="Label">What it is.</param>
-/// <param name="Text">What it says.</param>
-/// <param name="Link">Where it may safely lead; <see langword="null"/> if nowhere.</param>
+/// <summary>One field of an item, localized for display.</summary>
+/// <param name="Label">The field's label.</param>
+/// <param name="Text">The field's value.</param>
+/// <param name="Link">A safe URL to which the value links; <see langword="null"/> if there is none.</param>
 internal sealed record Fact(string Label, string Text, string? Link = null)
 {
     /// <summary>The text with the links that it had as HTML; <see langword="null"/> for plain text.</summary>
     public IReadOnlyList<(string Text, string? Link)>? Parts { get; init; }
 }
 
-/// <summary>Tells what a contact, an event or a task says, and in what two versions of one differ.</summary>
+/// <summary>Lists the fields of a contact, an event or a task for display, and compares two versions of an item.</summary>
 internal static class ItemFacts
 {
-    /// <summary>The most characters of a field where many are shown.</summary>
+    /// <summary>The maximum displayed length of a field, in characters.</summary>
     private const int MaximumLength = 600;
 
-    /// <summary>All fields that say something; none if the body is malformed.</summary>
+    /// <summary>All non-empty fields; none if the body is malformed.</summary>
     public static IReadOnlyList<(string Label, string Text)> Of(Words words, byte[] body) => [.. Read(words, body).Select(fact => (fact.Key, Shorten(fact.Value, 0)))];
 
-    /// <summary>The fields that differ; an empty text stands for nothing.</summary>
-    /// <param name="words">The reader's.</param>
-    /// <param name="before">One version; <see langword="null"/> if there was none.</param>
-    /// <param name="after">The other one.</param>
-    /// <param name="withAll">Whether the fields that are the same follow them.</param>
+    /// <summary>The fields that differ. A field that one version lacks has an empty text there.</summary>
+    /// <param name="words">The reader's localization.</param>
+    /// <param name="before">The old body; <see langword="null"/> if the item did not exist.</param>
+    /// <param name="after">The new body; <see langword="null"/> if there is none.</param>
+    /// <param name="withAll">Whether to append the unchanged fields.</param>
     public static IReadOnlyList<(string Label, string Before, string After)> Compare(Words words, byte[]? before, byte[]? after, bool withAll = false)
     {
         var (old, @new) = (Read(words, before), Read(words, after));
@@ -59,7 +59,7 @@ internal static class ItemFacts
         }
     }
 
-    /// <summary>Of long texts what is shown begins shortly before they differ.</summary>
+    /// <summary>Truncates a long text to an excerpt that starts shortly before the first difference.</summary>
     private static string Shorten(string text, int same)
     {
         const int Context = 60;

@@ -4,7 +4,7 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>What stands in the fields of a form, read so that nothing which a browser does to a text by itself looks like an edit.</summary>
+/// <summary>The values of a form's fields, normalized so that a browser's own changes, such as to line endings, do not look like edits.</summary>
 internal sealed class FormFields
 {
     /// <summary>The longest note that is offered for editing, and the longest text that may be typed, in characters: a form carries it twice.</summary>
@@ -35,13 +35,13 @@ internal sealed class FormFields
 
     public bool Has(string name) => _values.ContainsKey(name);
 
-    /// <summary>The text of a field of one line, from which browsers take all line ends.</summary>
+    /// <summary>The value of a single-line field. Line breaks are removed, as browsers do.</summary>
     public string Line(string name) => this[name].Replace("\n", string.Empty, StringComparison.Ordinal);
 
-    /// <returns><see langword="null"/> if it holds none.</returns>
+    /// <returns><see langword="null"/> if the field is not an integer.</returns>
     public int? Number(string name) => int.TryParse(this[name], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    /// <returns>The first of the choices if it holds none of them.</returns>
+    /// <returns>The enum's default if the field is not one of its values.</returns>
     public T Choice<T>(string name)
         where T : struct, Enum => Enum.TryParse<T>(this[name], out var choice) && Enum.IsDefined(choice) ? choice : default;
 
@@ -54,20 +54,20 @@ internal sealed class FormFields
 
     public override string ToString() => string.Join('&', _values.Select(pair => $"{pair.Key}={Uri.EscapeDataString(pair.Value)}"));
 
-    // No item may hold the others, and nobody sees them.
+    // Other control characters, U+FFFE and U+FFFF are dropped: they are invisible, and items must not contain them.
     private static bool IsCarried(char character) => character is '\n' or '\t' || !(char.IsControl(character) || character >= '\uFFFE');
 }
 
-/// <summary>A form for a contact, an event or a task. It carries what it showed, so that any gateway can tell what was edited.</summary>
+/// <summary>A form for a contact, an event or a task. It also submits its original values, so that any gateway can tell what was edited.</summary>
 /// <param name="Shown">Its fields when it was opened.</param>
 /// <param name="Typed">Its fields now.</param>
-/// <param name="Version">The tag of the item when it was opened; empty for a new one.</param>
+/// <param name="Version">The item's ETag when the form was opened; empty for a new item.</param>
 internal sealed record ItemForm(FormFields Shown, FormFields Typed, string Version)
 {
-    /// <summary>What is wrong, by the names of the fields.</summary>
+    /// <summary>The validation errors, by field name.</summary>
     public Dictionary<string, string> Errors { get; } = [];
 
-    /// <summary>Whether its item was deleted while somebody was writing: it is offered as a new one.</summary>
+    /// <summary>Whether the item was deleted while the user was editing. The form then offers to save it as a new item.</summary>
     public bool IsOrphan { get; private init; }
 
     public bool IsNew => Version.Length == 0;
@@ -87,6 +87,6 @@ internal sealed record ItemForm(FormFields Shown, FormFields Typed, string Versi
 
     public ItemForm AsOrphan() => this with { Version = string.Empty, IsOrphan = true };
 
-    /// <returns><see langword="null"/> if all is well with the field.</returns>
+    /// <returns><see langword="null"/> if the field has no error.</returns>
     public string? ErrorOf(string name) => Errors.GetValueOrDefault(name);
 }

@@ -6,15 +6,15 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>What the pages of all kinds of items ask of a request.</summary>
+/// <summary>Extension methods on a portal request that the pages of all item kinds share.</summary>
 internal static class ItemPages
 {
     private const string Colour = "{http://apple.com/ns/ical/}calendar-color";
 
-    /// <summary>The subscriber's own collections of a kind, the one that everybody has first.</summary>
-    /// <param name="visit">Whose.</param>
-    /// <param name="kind">Of what.</param>
-    /// <param name="component">What a calendar has to accept. The default calendar is offered only for a task that is already in it.</param>
+    /// <summary>The subscriber's own collections of a kind, with the default collection first.</summary>
+    /// <param name="visit">The signed-in request.</param>
+    /// <param name="kind">The kind of collection.</param>
+    /// <param name="component">The component that a calendar must accept. For a task, the default calendar is offered only if the task is in it.</param>
     public static List<CollectionInfo> Collections(this Visit visit, CollectionKind kind, string? component = null) =>
     [
         .. visit.Info.Collections.Where(collection => collection.Id.Kind == kind && (component is null || collection.Components.Count == 0 || collection.Components.Contains(component)))
@@ -23,14 +23,14 @@ internal static class ItemPages
             .ThenBy(collection => kind == CollectionKind.Photos ? collection.Id.Name : visit.NameOf(collection.Id, collection.Properties), StringComparer.OrdinalIgnoreCase),
     ];
 
-    /// <summary>The same, and after them what others share and outside calendars.</summary>
+    /// <summary>The subscriber's own collections, followed by received shares and external calendars.</summary>
     public static List<CollectionInfo> ShownCollections(this Visit visit, CollectionKind kind, string? component = null) =>
     [
         .. visit.Collections(kind, component),
         .. visit.OtherCollections.Where(other => other.Id.Kind == kind && (component is null || other.Components.Contains(component))),
     ];
 
-    /// <summary>Where the item of a form may be: a new one wherever it can be stored, a stored one in the ledger that has it.</summary>
+    /// <summary>The collections that a form offers: all writable ones for a new item, and only those in the same ledger for a stored item.</summary>
     public static List<CollectionInfo> Choices(this Visit visit, CollectionKind kind, string? component = null) => visit.ShownCollections(kind, component).FindAll(
         collection => visit.Route("collection") is not { Length: > 0 } present ? visit.MayChange(collection.Id)
             : collection.Id.Name == present || (collection.Origin is null && ShareId.Of(new CollectionId(kind, present)) is null));
@@ -42,7 +42,7 @@ internal static class ItemPages
         return defaults with { Calendar = defaults.FindCalendar(visit.AllCollections) };
     }
 
-    /// <summary>The collection that the form's field <c>collection</c> names; it says there if there is none.</summary>
+    /// <summary>The collection chosen in the field <c>collection</c>. An invalid choice adds an error to the form.</summary>
     public static CollectionId? Chosen(this Visit visit, ItemForm form, CollectionKind kind, string? component = null)
     {
         var all = visit.Choices(kind, component);
@@ -66,7 +66,7 @@ internal static class ItemPages
     /// <summary>The colour that a phone has given a calendar; <see langword="null"/> if none.</summary>
     public static string? ColourOf(CollectionInfo calendar) => calendar.Properties.GetValueOrDefault(Colour) is { } colour ? DeadPropertyCodec.TextOf(colour).Trim() : null;
 
-    /// <summary>What an item is called in a heading or a sentence.</summary>
+    /// <summary>An item's title for a heading or a sentence: shortened, or a placeholder if it is empty.</summary>
     public static string TitleOf(this Visit visit, string title) => title.Length > 0 ? ItemTitle.Shorten(title) : visit.Words["item.untitled"];
 
     /// <summary>The same for an event or a task. A confidential one in a share may have an English placeholder, which is translated.</summary>
@@ -75,11 +75,11 @@ internal static class ItemPages
             ? visit.Words["agenda.busy"]
             : visit.TitleOf(title);
 
-    /// <summary>How many entries of a list come before its page: never all of them, if it has become shorter.</summary>
+    /// <summary>The paging offset from the query. An offset beyond the end of a list that has shrunk becomes that of the last page.</summary>
     public static int Skip(this Visit visit, int count, int page) =>
         !int.TryParse(visit.Query("skip"), NumberStyles.None, CultureInfo.InvariantCulture, out var skip) ? 0 : skip < count ? skip : Math.Max(0, count - page);
 
-    /// <summary>This page's address with another value of one parameter.</summary>
+    /// <summary>The current URL with one query parameter replaced, and without the old notice and paging offset.</summary>
     public static string With(this Visit visit, string name, object value) => visit.Http.Request.Path.ToUriComponent() + QueryString.Create(
         visit.Http.Request.Query.Where(parameter => parameter.Key is not (Notice.Parameter or "skip") && parameter.Key != name)
             .Append(new(name, Convert.ToString(value, CultureInfo.InvariantCulture))));
@@ -88,10 +88,10 @@ internal static class ItemPages
     public static IResult Saved(this Visit visit, string address, string title, Undo? undo, string? text = null) =>
         visit.Done(address, undo is null ? visit.Words["item.unchanged", visit.TitleOf(title)] : visit.Words["item.saved", visit.TitleOf(title)], undo, text);
 
-    /// <summary>The sentences of a notice that are present; <see langword="null"/> if none is.</summary>
+    /// <summary>Joins the non-null sentences of a notice; <see langword="null"/> if there are none.</summary>
     public static string? Join(params string?[] sentences) => string.Join(' ', sentences.OfType<string>()) is { Length: > 0 } text ? text : null;
 
-    /// <summary>Answers with what needs an item's body to be well formed; an older release took some that are not.</summary>
+    /// <summary>Wraps a handler so that a malformed item yields a 422 page. Older versions accepted some malformed items.</summary>
     public static Func<Visit, Task<IResult>> Readable(Func<Visit, Task<IResult>> answer) => async visit =>
     {
         try

@@ -4,9 +4,9 @@ using OrleansPim.Portal.Devices;
 namespace OrleansPim.Portal.Messages;
 
 /// <summary>The message about a mass deletion. Only the calendar entry names the device, if that has a name. Pure.</summary>
-/// <param name="words">The person's.</param>
-/// <param name="info">What the subscriber has now.</param>
-/// <param name="deletions">Of one device, oldest first.</param>
+/// <param name="words">The subscriber's language and time zone.</param>
+/// <param name="info">The current state of the account.</param>
+/// <param name="deletions">One device's mass deletions, oldest first.</param>
 /// <param name="pages">The gateway's URL, if it is known.</param>
 internal sealed class DeletionMessage(Words words, SubscriberInfo info, IReadOnlyList<MassDeletion> deletions, Uri? pages) : OwnerMessage(words)
 {

@@ -9,13 +9,13 @@ using OrleansPim.Portal.Frame;
 namespace OrleansPim.Portal.Messages;
 
 /// <summary>Sends the messages about a mass deletion, once the device has paused, and about a rollback: by mail, or else in the calendar.</summary>
-/// <remarks>A claim in the ledger makes it one message, however many gateways know of the event.</remarks>
+/// <remarks>A gateway first claims the message in the ledger, so only one sends it even if several know of the event.</remarks>
 internal sealed partial class DeletionMessenger(
     RecentDeletions recent, PendingMessages pending, PimClient client, RequestIdSource requestIds, AccountMail mail, IOptions<MailOptions> options,
     PageSupplies supplies, ILogger<DeletionMessenger> logger)
     : BackgroundService
 {
-    /// <summary>How often it is tried for a subscriber who cannot be served.</summary>
+    /// <summary>The maximum number of attempts for a subscriber who is unavailable.</summary>
     public const int MaximumAttempts = 30;
 
     private const int AtOnce = 8;
@@ -64,7 +64,7 @@ internal sealed partial class DeletionMessenger(
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The edge of the host: no message is worth the end of a gateway.
+            // All exceptions are caught here, because a failed message must not stop the gateway.
             var isPermanent = exception is InvalidException { Reason: not InvalidReason.HistoryReadLimit } or not (PimException or OutOfMemoryException);
             errand.IsOver = isPermanent || ++errand.Attempts == MaximumAttempts;
             errand.Due = supplies.Time.GetUtcNow() + RetryInterval;
@@ -125,7 +125,8 @@ internal sealed partial class DeletionMessenger(
         return missing;
     }
 
-    // Once only: a server that did not answer may have taken it. A queued mail can still be lost, so it does not replace the calendar entry.
+    // Mail is tried only once, because a server that did not respond may have accepted it.
+    // A queued mail can still be lost, so it does not replace the calendar entry.
     private async Task<bool> MailAsync(Errand errand, string? address, OwnerMessage message, CancellationToken cancellationToken)
     {
         if (address is null || !mail.IsConfigured || errand.HasTriedMail)
@@ -148,7 +149,7 @@ internal sealed partial class DeletionMessenger(
     [LoggerMessage(4042, LogLevel.Warning, "A mass deletion or rollback is shown only in the portal: {Reason}")]
     private partial void LogGivenUp(string reason);
 
-    /// <summary>One check of a topic. Only that of deletions has a device. Every attempt has the same claim.</summary>
+    /// <summary>A job that checks whether a message is due, and sends it. Only deletions have a device. All attempts use the same claim id.</summary>
     private sealed record Errand(SubscriberId Subscriber, MessageTopic Topic, DeviceId? Device, RequestId Claim)
     {
         public DateTimeOffset Due { get; set; }

@@ -4,7 +4,7 @@ namespace OrleansPim.Portal.Messages;
 
 /// <summary>The message about a rollback of the account. It counts shares and links, and names none. Pure.</summary>
 /// <param name="words">The subscriber's language and time zone.</param>
-/// <param name="info">What the subscriber has now.</param>
+/// <param name="info">The current state of the account.</param>
 /// <param name="rollback">The rollback.</param>
 /// <param name="pages">The gateway's URL, if it is known.</param>
 internal sealed class RollbackMessage(Words words, SubscriberInfo info, AccountRollback rollback, Uri? pages) : OwnerMessage(words)
@@ -30,6 +30,6 @@ internal sealed class RollbackMessage(Words words, SubscriberInfo info, AccountR
     /// <summary>How many secret links do not work.</summary>
     public static int EndedLinks(SubscriberInfo info) => info.Feeds?.Links.Count(link => !link.IsOpen) ?? 0;
 
-    // All items of an empty one may be among the lost changes.
+    // An empty collection may have lost all its items in the rollback.
     protected override bool MayBeWiped(CollectionId collection) => !info.Collections.Any(one => one.Id == collection && one.ItemCount > 0);
 }

@@ -14,7 +14,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Photos;
 
-/// <summary>Sends photos, their thumbnails, and archives of them. A thumbnail is a picture that the gateway drew; a stored file is always a download.</summary>
+/// <summary>Sends photos, thumbnails and ZIP archives. Only images that the gateway generated are sent inline; a stored file is always a download.</summary>
 internal sealed class PhotoFiles(ItemAnswer files, DigestCache digests)
 {
     /// <summary>The parameter that asks for a tile with the name, instead of an error, if a photo has no thumbnail.</summary>
@@ -52,8 +52,8 @@ internal sealed class PhotoFiles(ItemAnswer files, DigestCache digests)
         }
     }
 
-    /// <summary>If a photo cannot be read the connection is cut, so that nobody keeps a part of the archive for all of it.</summary>
-    /// <returns>Whether it was sent; it is not if one of the photos is gone.</returns>
+    /// <summary>Streams a ZIP archive. An unreadable photo aborts the connection, so that a partial archive cannot pass for a complete one.</summary>
+    /// <returns>Whether the archive was sent. It is not sent if a chosen photo no longer exists.</returns>
     public static async Task<bool> TrySendArchiveAsync(Visit visit, CollectionId folder, IReadOnlyList<ChosenPhoto> chosen)
     {
         var photos = new List<Item>();
@@ -72,7 +72,7 @@ internal sealed class PhotoFiles(ItemAnswer files, DigestCache digests)
             foreach (var photo in photos)
                 await AddAsync(visit, archive, new PhotoPath(photo.Info.Collection, photo.Info.Name).From(folder), photo);
 
-            // Closing it completes it, so that is not done after a failure.
+            // Disposing writes the central directory, which makes the archive valid. So it is not disposed after a failure.
             await archive.DisposeAsync();
             await output.FlushAsync(visit.Cancellation);
         }
@@ -94,7 +94,7 @@ internal sealed class PhotoFiles(ItemAnswer files, DigestCache digests)
         }
     }
 
-    /// <summary>A picture of a name. Only decoding shows that a photo is damaged, so a page cannot know it, and without a script it cannot react.</summary>
+    /// <summary>Draws a placeholder with the file name. A page cannot foresee a failed decode, and cannot replace the image without a script.</summary>
     private static IResult DrawTile(Visit visit, ItemName name)
     {
         const int LineLength = 14, MaximumLines = 4, LineHeight = 17;

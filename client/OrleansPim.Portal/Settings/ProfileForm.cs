@@ -4,8 +4,8 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Settings;
 
-/// <summary>The parts of a profile that people set themselves, as their form has them; empty for none.</summary>
-/// <remarks>The form says what each field had, and only what was typed over is changed: what was changed elsewhere meanwhile stays.</remarks>
+/// <summary>The profile fields that subscribers edit themselves. An empty string means that a field is not set.</summary>
+/// <remarks>The form also submits its original values. Only edited fields are changed, so concurrent changes to the others are kept.</remarks>
 internal sealed record ProfileForm(string Name, string Mail, string Language, string Zone)
 {
     private const string Was = "was-";
@@ -15,7 +15,7 @@ internal sealed record ProfileForm(string Name, string Mail, string Language, st
     public static ProfileForm Of(SubscriberProfile? profile) =>
         new(profile?.Name ?? string.Empty, profile?.Email ?? string.Empty, profile?.Language ?? string.Empty, profile?.TimeZone ?? string.Empty);
 
-    /// <summary>The present profile with what was typed over. A form of an older release does not say what it had, and sets every field.</summary>
+    /// <summary>Applies the edited fields to the current profile. A form from an older version has no original values, and sets every field.</summary>
     public static ProfileForm Read(Guest guest, SubscriberProfile present)
     {
         return new(Field("name", present.Name), Field("mail", present.Email), Field("language", present.Language), Field("zone", present.TimeZone));
@@ -25,13 +25,13 @@ internal sealed record ProfileForm(string Name, string Mail, string Language, st
 
     public Dictionary<string, string> ToFields() => new() { ["name"] = Name, ["mail"] = Mail, ["language"] = Language, ["zone"] = Zone };
 
-    /// <summary>The hidden fields of a form that was made when the profile had these parts.</summary>
+    /// <summary>The hidden fields that carry these values as the form's original ones.</summary>
     public Dictionary<string, string> ToFormerFields() => ToFields().ToDictionary(field => Was + field.Key, field => field.Value);
 
-    /// <summary>A profile with these parts; what the form does not have stays.</summary>
+    /// <summary>Copies these fields into a profile, and keeps its other fields.</summary>
     public SubscriberProfile Apply(SubscriberProfile profile) => (profile with { Name = Name, Email = Mail, Language = Language, TimeZone = Zone }).Trimmed();
 
-    /// <summary>What is wrong, by the names of the fields. A zone that the profile had is never wrong.</summary>
+    /// <summary>Returns the validation errors, by field name. An unchanged time zone is always accepted.</summary>
     public Dictionary<string, string> FindErrors(SubscriberProfile before, Words words)
     {
         var errors = new Dictionary<string, string>();
@@ -46,7 +46,7 @@ internal sealed record ProfileForm(string Name, string Mail, string Language, st
         return errors;
     }
 
-    /// <summary>The languages of the pages; a tag that the profile has stands for its language, or beside them, so that saving keeps it.</summary>
+    /// <summary>The language options. The profile's own tag replaces its language's code, or is appended, so that saving preserves it.</summary>
     public IEnumerable<(string Tag, string Name)> Languages()
     {
         var own = Pages.Language.Find(Language);
@@ -54,7 +54,7 @@ internal sealed record ProfileForm(string Name, string Mail, string Language, st
         return own is null && Language.Length > 0 ? known.Append((Language, Language)) : known;
     }
 
-    /// <summary>All zones and the one of the profile, by their towns: people type the first letters of these.</summary>
+    /// <summary>The time zone options, including the profile's own. They are sorted by city, because users type a city's first letters.</summary>
     public IEnumerable<(string Id, string Town)> Zones() => Places.Append(Zone).Where(id => id.Length > 0).Distinct()
         .Select(id => (Id: id, Town: TownOf(id))).OrderBy(zone => zone.Town, StringComparer.OrdinalIgnoreCase);
 

@@ -5,7 +5,7 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.SignIn;
 
-/// <summary>Signing in, by a password or a recovery code, and out.</summary>
+/// <summary>The routes for signing in, with a password or a recovery code, and for signing out.</summary>
 internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, Sessions sessions, DenialThrottle throttle, SignInNames names) : IPortalArea
 {
     /// <summary>The page after a session of the identity provider has ended.</summary>
@@ -35,7 +35,7 @@ internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, 
         ? visit.Tell("/", new Notice(visit.Words["sign-in.not-remembered"], visit.Words["sign-in.not-remembered.text"], null) { Kind = "wrong" })
         : new SeeOther($"/signed-in{visit.Http.Request.QueryString}");
 
-    // One step on the way, which finds out whether the browser kept the cookie: otherwise the form would come again without a word.
+    // This intermediate redirect checks that the browser kept the cookie. Otherwise the sign-in form would reappear without an explanation.
     private IResult Arrive(Guest guest) => sessions.Read(guest) is null
         ? guest.Trouble(StatusCodes.Status403Forbidden, "sign-in.no-cookies")
         : new SeeOther(SeeOther.Local(guest.Query("next"), "/"));
