@@ -3,16 +3,16 @@ using System.Text;
 
 namespace OrleansPim.Clustering.Documents;
 
-/// <summary>Makes one part of a blob key out of any text, different for different texts.</summary>
+/// <summary>Encodes any text as one segment of a blob key. Different texts get different segments.</summary>
 internal static class KeyText
 {
-    /// <summary>The longest part, in characters; a longer text is named by its hash.</summary>
+    /// <summary>The maximum length of a segment, in characters. A longer one is replaced by the text's hash.</summary>
     public const int MaximumLength = 120;
 
     private const char Escape = '=';
     private const char HashMark = '~';
 
-    /// <summary>Escapes what a key cannot hold.</summary>
+    /// <summary>Escapes the characters that a key cannot contain.</summary>
     public static string Of(string text)
     {
         var part = new StringBuilder(text.Length);
@@ -24,13 +24,13 @@ internal static class KeyText
                 part.Append(Escape).Append(octet.ToString("x2", System.Globalization.CultureInfo.InvariantCulture));
         }
 
-        // Neither mark is left unescaped above, so no text can pass for another one's hash.
+        // Both '=' and '~' are escaped above, so no escaped text can equal the hashed form of another.
         if (part.Length is > 0 and <= MaximumLength)
             return part.ToString();
         return HashMark + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
     }
 
-    /// <summary>The text of a part; <see langword="null"/> if it is so long that only its hash is left.</summary>
+    /// <summary>Decodes a segment; <see langword="null"/> if it is a hash.</summary>
     public static string? TryRead(string part)
     {
         if (part.StartsWith(HashMark))

@@ -4,30 +4,30 @@ using OrleansPim.Replication.Register;
 
 namespace OrleansPim.Clustering.Documents;
 
-/// <summary>A register that is replaced as a whole, if its version is still the one that the writer has read.</summary>
-/// <remarks>Thread-safe; calls follow one another.</remarks>
+/// <summary>Provides compare-and-swap on a register: a write replaces the whole value if the version is still the one that the writer read.</summary>
+/// <remarks>Thread-safe; calls run one at a time.</remarks>
 internal sealed class RegisterDocument(QuorumRegister register, IIdSource ids) : IAsyncDisposable
 {
-    /// <summary>How often a write that was overtaken before it went out begins again.</summary>
+    /// <summary>The maximum number of attempts of a write that loses to concurrent proposers.</summary>
     public const int MaximumRaces = 10;
 
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    // What the register is at while this proposer leads it; worthless otherwise.
+    // The register's version. It is valid only while this proposer is the leader.
     private long _version;
 
-    /// <summary>Whether this proposer leads the register and knows it at a version, as far as can be told without asking the regions.</summary>
+    /// <summary>Whether this proposer believes that it leads the register at this version. The regions are not contacted.</summary>
     public bool LeadsAt(long version) => register.IsLeader && _version == version;
 
     /// <summary>Reads, linearizably.</summary>
     /// <returns>The value; <see langword="null"/> if none was ever written.</returns>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <exception cref="ReplicationException">The value cannot be determined now.</exception>
     public async Task<RegisterValue?> ReadAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            // A read may have to settle the value, and then this proposer leads from there.
+            // A read may have to settle the value, which makes this proposer the leader at that version.
             var value = await register.ReadAsync(cancellationToken);
             _version = value?.Version ?? 0;
             return value;
@@ -40,16 +40,16 @@ internal sealed class RegisterDocument(QuorumRegister register, IIdSource ids) :
 
     /// <summary>Writes, if the version is still the expected one.</summary>
     /// <param name="expected">The version last read; 0 if there was none.</param>
-    /// <param name="payload">Not to be changed afterwards, since laggards receive it later.</param>
-    /// <param name="cancellationToken">Stops it before anything is sent; what was sent is judged by its answers.</param>
-    /// <returns>The new version, or the one that is there instead.</returns>
-    /// <exception cref="QuorumUnavailableException">Nothing was done.</exception>
-    /// <exception cref="OutcomeUnknownException">May or may not be done.</exception>
-    /// <exception cref="CorruptReplicasException">Too few replicas can be trusted, or the register went back in time.</exception>
+    /// <param name="payload">The new value. The caller must not modify it afterwards, because lagging replicas receive it later.</param>
+    /// <param name="cancellationToken">Cancels the write before it is sent. After that, the regions' responses decide the outcome.</param>
+    /// <returns>The new version, or the current one if it is not the expected one.</returns>
+    /// <exception cref="QuorumUnavailableException">The write did not commit.</exception>
+    /// <exception cref="OutcomeUnknownException">The write may or may not have committed.</exception>
+    /// <exception cref="CorruptReplicasException">Too few replicas can be trusted, or the register was rolled back.</exception>
     public Task<WriteResult> TryWriteAsync(long expected, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
         TryWriteAboveAsync(expected, payload, atLeast: 0, cancellationToken);
 
-    /// <summary>The same with a version that is not below a given one.</summary>
+    /// <summary>Writes conditionally, and gives the new value at least the specified version.</summary>
     /// <inheritdoc cref="TryWriteAsync"/>
     public async Task<WriteResult> TryWriteAboveAsync(long expected, ReadOnlyMemory<byte> payload, long atLeast, CancellationToken cancellationToken)
     {
@@ -99,7 +99,7 @@ internal sealed class RegisterDocument(QuorumRegister register, IIdSource ids) :
         }
         catch (FencedException)
         {
-            // Surely not done: what is there now decides.
+            // This attempt certainly did not commit. The caller reads the register again.
             return null;
         }
     }
@@ -109,7 +109,7 @@ internal sealed class RegisterDocument(QuorumRegister register, IIdSource ids) :
         if (_version < expected)
             throw new CorruptReplicasException($"Register {register.Name} was rolled back: it was read at version {expected}, but is now at {_version}.");
 
-        // Directly after the expected version somebody else's value was chosen, so ours never was. Later than that, ours may lie between.
+        // If another value directly follows the expected version, this write was never chosen. At a later version, it may have been overwritten.
         if (write.MayBeDone && _version > Math.Max(expected + 1, write.AtLeast))
             throw new OutcomeUnknownException(
                 $"A write to register {register.Name} may have committed: "
@@ -118,7 +118,7 @@ internal sealed class RegisterDocument(QuorumRegister register, IIdSource ids) :
     }
 }
 
-/// <summary>What became of one conditional write.</summary>
-/// <param name="IsDone">Whether it is on a quorum now; otherwise nothing was done, because another version than the expected one was there.</param>
+/// <summary>The result of one conditional write.</summary>
+/// <param name="IsDone">Whether the write committed on a quorum. Otherwise the version was not the expected one, and nothing changed.</param>
 /// <param name="Version">The register's version now.</param>
 internal readonly record struct WriteResult(bool IsDone, long Version);

@@ -7,7 +7,7 @@ using Orleans.Configuration;
 namespace OrleansPim.Clustering.Hosting;
 
 /// <summary>Keeps a silo from starting on a port on which another process listens.</summary>
-/// <remarks>Orleans listens all the same where the system allows it. Then each of the two silos gets some of the other one's calls.</remarks>
+/// <remarks>Orleans would share the port if the operating system allows it. Each of the two silos would then get some of the other's calls.</remarks>
 internal sealed class OwnPorts(IOptions<EndpointOptions> options) : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <inheritdoc/>
@@ -35,8 +35,8 @@ internal sealed class OwnPorts(IOptions<EndpointOptions> options) : ILifecyclePa
     }
 }
 
-/// <summary>Gives ports that nobody uses to whoever cannot be told to listen on any free one.</summary>
-/// <remarks>A port is kept for its taker until this process ends: otherwise an outgoing connection could have it before the taker listens.</remarks>
+/// <summary>Reserves free ports for components that cannot listen on port 0.</summary>
+/// <remarks>On Linux a port stays bound until the process exits, so that no outgoing connection takes it before the component listens.</remarks>
 internal static class FreePort
 {
     private static readonly ConcurrentBag<Socket> Kept = [];
@@ -56,7 +56,7 @@ internal static class FreePort
         }
         finally
         {
-            // Linux lets another socket listen on a port that is bound and not listened on. Where that is not known, the port is only free now.
+            // Linux lets another socket listen on a port that is bound but not listening. On other systems the port is released, and is not reserved.
             if (OperatingSystem.IsLinux() && socket.IsBound)
                 Kept.Add(socket);
             else

@@ -10,10 +10,10 @@ using OrleansPim.Clustering.Storage;
 
 namespace OrleansPim.Clustering.Hosting;
 
-/// <summary>Adds a storage that the configuration names, as <c>Orleans:GrainStorage:orders:ProviderType=Quorum</c>.</summary>
+/// <summary>Adds a quorum grain storage provider from configuration, such as <c>Orleans:GrainStorage:orders:ProviderType=Quorum</c>.</summary>
 internal sealed class QuorumGrainStorageProviderBuilder : IProviderBuilder<ISiloBuilder>
 {
-    /// <summary>What the configuration calls this storage.</summary>
+    /// <summary>The value of <c>ProviderType</c> that selects this provider.</summary>
     public const string ProviderType = "Quorum";
 
     /// <inheritdoc/>

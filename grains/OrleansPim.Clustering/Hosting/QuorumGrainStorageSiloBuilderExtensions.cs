@@ -45,7 +45,7 @@ public static class QuorumGrainStorageSiloBuilderExtensions
             IPostConfigureOptions<QuorumGrainStorageOptions>, DefaultStorageProviderSerializerOptionsConfigurator<QuorumGrainStorageOptions>>());
         silo.Services.AddDocuments();
 
-        // What a state cannot be read or written for reaches the caller of the grain, on another silo too.
+        // Replication exceptions must be serializable, so that they reach a grain's caller on another silo.
         silo.Services.Configure<ExceptionSerializationOptions>(options =>
             options.SupportedNamespacePrefixes.Add(typeof(ReplicationException).Namespace!));
         silo.Services.AddGrainStorage(name, Create);

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Clustering.Hosting;
 
-/// <summary>Waits at start until a quorum of regions votes, and watches them from then on.</summary>
+/// <summary>Delays startup until a quorum of regions can vote. Then runs the region supervisor and, if repair is allowed, the scrubber.</summary>
 internal sealed partial class QuorumRegionsWatch(
     QuorumRegionsOptions options,
     RegionSupervisor supervisor,
@@ -15,7 +15,7 @@ internal sealed partial class QuorumRegionsWatch(
     TimeProvider time,
     ILogger<QuorumRegionsWatch> logger) : BackgroundService
 {
-    /// <summary>The wait between two looks while too few regions vote.</summary>
+    /// <summary>The delay between inspections while there is no quorum.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>The stores to probe at startup.</summary>
@@ -58,7 +58,7 @@ internal sealed partial class QuorumRegionsWatch(
         }
         catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
         {
-            // Formed long ago, with one region away: the inspections that follow tell.
+            // The regions may already be initialized, with one of them unreachable. The following inspections show whether there is a quorum.
             LogNotFormed(exception.Message);
         }
     }

@@ -2,17 +2,17 @@ using OrleansPim.Clustering.Membership.Wire;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>How many silos of a cluster serve, how many should, and who is missing.</summary>
+/// <summary>The numbers of active and expected silos in a cluster, and the silos that are missing.</summary>
 /// <remarks>
-/// As many should serve as did at once, less those that left by themselves: whoever stops a silo in peace wants fewer of them, or starts another.
-/// One that died is expected until another silo is there in its place, be it at its address or at a new one. Pure.
+/// The expected number is the peak number of active silos, less those that shut down gracefully: the operator then wants fewer, or starts another.
+/// A crashed silo stays expected until another silo replaces it, at the same address or a new one.
 /// </remarks>
-/// <param name="Serving">How many take calls.</param>
-/// <param name="Expected">How many should.</param>
-/// <param name="Missing">Those that died, or that start anew after it, with the last that was heard of them; not all are known by name.</param>
+/// <param name="Serving">The number of active silos.</param>
+/// <param name="Expected">The number of silos that should be active.</param>
+/// <param name="Missing">The last membership entries of the crashed or restarting silos. Some missing silos may have no entry.</param>
 internal sealed record Attendance(int Serving, int Expected, IReadOnlyList<MembershipEntry> Missing)
 {
-    /// <summary>Reads it from a table.</summary>
+    /// <summary>Computes the attendance from a membership table.</summary>
     public static Attendance Of(TableMessage table)
     {
         var (serving, expected) = (Count(table), ExpectedIn(table));
@@ -23,13 +23,13 @@ internal sealed record Attendance(int Serving, int Expected, IReadOnlyList<Membe
     }
 
     /// <summary>How many silos should serve.</summary>
-    /// <remarks>An older release changes the table and not this number, which then counts for nothing.</remarks>
+    /// <remarks>An older version changes the table without updating the stored number. The number of active silos is then used instead.</remarks>
     public static int ExpectedIn(TableMessage table) => table.ExpectedAt == table.Change ? table.Expected : Count(table);
 
-    /// <summary>Notes down in a table what a change of one row means.</summary>
+    /// <summary>Updates the expected number and the row's flags after a silo's status has changed.</summary>
     /// <param name="table">The table after the change.</param>
     /// <param name="row">The row, as it is now.</param>
-    /// <param name="before">What the silo was before.</param>
+    /// <param name="before">The silo's previous status.</param>
     public static void Follow(TableMessage table, RowMessage row, SiloStatus before)
     {
         var now = (SiloStatus)row.Status;
@@ -44,7 +44,7 @@ internal sealed record Attendance(int Serving, int Expected, IReadOnlyList<Membe
         }
     }
 
-    // Where all died, the first that starts is there before the dead are found out: it takes the place of one of them, and of no more.
+    // After all silos crash, a new one becomes active before they are declared dead. It then counts as the replacement of exactly one of them.
     private static bool FindSuccessor(TableMessage table, RowMessage dead)
     {
         var successor = table.Rows.FirstOrDefault(row => IsServing(row) && row.IsAdded && row.StartedAt > dead.AliveAt);

@@ -3,14 +3,14 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Lets a silo that joins its cluster wait for regions that went away meanwhile, instead of ending half-started.</summary>
+/// <summary>Retries membership operations while a silo joins its cluster, so that a temporary loss of quorum does not abort the start.</summary>
 /// <remarks>
-/// Orleans tries again what fails once a silo is a member, but gives a start up at the first failure. Whoever has joined hears of
-/// every failure at once. Thread-safe.
+/// Orleans retries failed operations once a silo is a member, but aborts a start at the first failure. After the silo has joined, this class
+/// passes every failure on immediately. Thread-safe.
 /// </remarks>
 /// <param name="time">Measures the waits.</param>
-/// <param name="logger">Is told what is waited for.</param>
-/// <param name="stopping">Ends the wait: whoever stops the process does not wait for regions.</param>
+/// <param name="logger">Logs the reason for the wait.</param>
+/// <param name="stopping">Cancels the wait, so that a shutdown does not wait for regions.</param>
 internal sealed partial class JoinPatience(TimeProvider time, ILogger<JoinPatience> logger, CancellationToken stopping)
 {
     /// <summary>The wait before the next try.</summary>
@@ -21,13 +21,13 @@ internal sealed partial class JoinPatience(TimeProvider time, ILogger<JoinPatien
     /// <summary>Whether the silo is a member of its cluster.</summary>
     public bool HasJoined => _hasJoined;
 
-    /// <summary>From now on nothing is waited for.</summary>
+    /// <summary>Records that the silo has joined, which ends the retries.</summary>
     public void End() => _hasJoined = true;
 
-    /// <summary>Does it, again and again as long as too few regions answer and the silo has not joined.</summary>
-    /// <param name="work">May be done several times: reads, and changes under the tags that were read before.</param>
+    /// <summary>Runs an operation, and retries it while too few regions respond and the silo has not joined.</summary>
+    /// <param name="work">An operation that is safe to repeat: a read, or a write that is conditional on ETags read earlier.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">The silo has joined, or these regions are damaged, which does not pass.</exception>
+    /// <exception cref="ReplicationException">The operation failed after the silo joined, or the regions are damaged, which is not transient.</exception>
     /// <exception cref="OperationCanceledException">The process stops.</exception>
     public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {

@@ -5,34 +5,34 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>The rows of one cluster and the version of the whole, as one value: what Orleans asks of its table, without any I/O.</summary>
-/// <remarks>Immutable: every change returns a new table, or nothing when it does not apply.</remarks>
+/// <summary>A cluster's membership rows and table version as one value. It implements the table operations of Orleans without any I/O.</summary>
+/// <remarks>Immutable: every change returns a new table, or <see langword="null"/> if it does not apply.</remarks>
 internal sealed class MembershipTable
 {
     private const uint Reader = 1;
 
-    /// <summary>Whoever has been joining for so long has given up.</summary>
+    /// <summary>A silo that has been joining for this long is assumed to have given up.</summary>
     private static readonly TimeSpan LongestStart = TimeSpan.FromHours(1);
 
-    // Kept as it was read, so that what a newer release added survives a change by this one.
+    // The parsed message is kept, so that unknown fields from a newer version survive a change by this version.
     private readonly TableMessage _message;
 
     private MembershipTable(TableMessage message) => _message = message;
 
-    /// <summary>Before any silo ever joined.</summary>
+    /// <summary>The table before any silo has joined.</summary>
     public static MembershipTable Empty { get; } = new(new TableMessage { MinimumReader = Reader });
 
-    /// <summary>Orleans' version, with the tag that the next change has to name.</summary>
+    /// <summary>The table's version, with the ETag that the next change must present.</summary>
     public TableVersion Version => new(_message.Version, TagOf(_message.Change));
 
-    /// <summary>All rows, each with its tag.</summary>
+    /// <summary>All rows, each with its ETag and the number of its heartbeat slot (place).</summary>
     public IEnumerable<(MembershipEntry Entry, string Tag, int Place)> Rows => _message.Rows.Select(row => (RowCodec.Read(row), TagOf(row.Change), row.Place));
 
-    /// <summary>How many silos serve, and who is missing.</summary>
+    /// <summary>The numbers of active and expected silos, and the missing ones.</summary>
     public Attendance Attendance => Attendance.Of(_message);
 
     /// <summary>Reads a table.</summary>
-    /// <exception cref="CorruptReplicasException">These bytes are no table that this release may read.</exception>
+    /// <exception cref="CorruptReplicasException">The bytes are malformed, or need a newer reader version.</exception>
     public static MembershipTable Read(ReadOnlyMemory<byte> bytes)
     {
         try
@@ -49,10 +49,10 @@ internal sealed class MembershipTable
         }
     }
 
-    /// <summary>Its bytes.</summary>
+    /// <summary>Serializes the table.</summary>
     public byte[] ToBytes() => _message.ToByteArray();
 
-    /// <summary>One row; <see langword="null"/> if there is none of that silo.</summary>
+    /// <summary>A silo's row; <see langword="null"/> if it has none.</summary>
     public (MembershipEntry Entry, string Tag, int Place)? Find(SiloAddress silo)
     {
         var row = RowOf(_message, silo);
@@ -64,7 +64,7 @@ internal sealed class MembershipTable
         RowOf(_message, silo) is { Status: (int)SiloStatus.Active, ActiveAt: > 0 } row ? RowCodec.TimeOf(row.ActiveAt) : null;
 
     /// <summary>Adds a row.</summary>
-    /// <returns>The table then; <see langword="null"/> if the silo has a row, or somebody changed the table since it was read.</returns>
+    /// <returns>The new table; <see langword="null"/> if the silo already has a row, or the table has changed since it was read.</returns>
     public MembershipTable? Insert(MembershipEntry entry, TableVersion version)
     {
         if (version.VersionEtag != TagOf(_message.Change) || RowOf(_message, entry.SiloAddress) is not null)
@@ -78,7 +78,7 @@ internal sealed class MembershipTable
     }
 
     /// <summary>Replaces a row.</summary>
-    /// <returns>The table then; <see langword="null"/> if there is no such row, or somebody changed the table since it was read.</returns>
+    /// <returns>The new table; <see langword="null"/> if there is no such row, or the table has changed since it was read.</returns>
     public MembershipTable? Update(MembershipEntry entry, string tag, TableVersion version)
     {
         if (version.VersionEtag != TagOf(_message.Change) || RowOf(_message, entry.SiloAddress) is not { } before || TagOf(before.Change) != tag)
@@ -93,19 +93,19 @@ internal sealed class MembershipTable
         return new MembershipTable(next);
     }
 
-    /// <summary>Removes whoever had the address of a silo that starts, and calls itself the later one.</summary>
-    /// <returns>The table then; <see langword="null"/> if there is nobody.</returns>
+    /// <summary>Removes earlier silos at a starting silo's address whose generation is higher, for example because their clock was ahead.</summary>
+    /// <returns>The new table; <see langword="null"/> if there is nothing to remove.</returns>
     public MembershipTable? RemovePredecessors(SiloAddress silo)
     {
-        // Under a new version, so that nobody who knew one of them takes it for a silo that he has not heard of yet.
+        // The version is raised, so that silos which knew a removed row notice the removal.
         var next = Next(Version.Next());
         foreach (var row in _message.Rows.Where(row => RowCodec.AddressOf(row.Silo).IsSuccessorOf(silo)))
             next.Rows.Remove(row);
         return next.Rows.Count == _message.Rows.Count ? null : new MembershipTable(next);
     }
 
-    /// <summary>Removes all rows but those of some silos, under a new version, so that whoever knew one that is gone learns of it.</summary>
-    /// <returns>The table then; <see langword="null"/> if there is nothing to remove.</returns>
+    /// <summary>Removes all rows except those of the given silos. It raises the version, so that other silos notice the removal.</summary>
+    /// <returns>The new table; <see langword="null"/> if there is nothing to remove.</returns>
     public MembershipTable? RemoveAllBut(IReadOnlySet<SiloAddress> living)
     {
         var next = Next(Version.Next());
@@ -114,12 +114,12 @@ internal sealed class MembershipTable
         return next.Rows.Count == _message.Rows.Count ? null : new MembershipTable(next);
     }
 
-    /// <summary>Removes the rows of silos that are dead and were last heard of before a moment, and those of starts that broke off long before it.</summary>
+    /// <summary>Removes the rows of dead silos that were last seen before a cutoff, and of starts that were abandoned well before it.</summary>
     /// <remarks>
-    /// Whoever serves keeps its row, however old its heartbeat is. A silo gives up joining after five minutes; the moment is days ago, so
-    /// that no clock that is wrong by less makes a start of today one of those. Should it be wrong by more, that start fails.
+    /// An active silo keeps its row, however old its heartbeat is. A silo gives up joining after five minutes, and the cutoff is days ago. So the row
+    /// of a start in progress is removed only if a clock is wrong by days, and that start then fails.
     /// </remarks>
-    /// <returns>The table then; <see langword="null"/> if there is nothing to remove.</returns>
+    /// <returns>The new table; <see langword="null"/> if there is nothing to remove.</returns>
     public MembershipTable? RemoveDefunct(DateTimeOffset before) => Without(row => (SiloStatus)row.Status switch
     {
         SiloStatus.Dead => LastSeen(RowCodec.Read(row)) < before.UtcDateTime,

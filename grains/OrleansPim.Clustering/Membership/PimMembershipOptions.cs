@@ -48,7 +48,7 @@ public sealed class PimMembershipOptions
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan GatewayListRefresh { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>What Orleans makes of it.</summary>
+    /// <summary>Copies these settings to the membership options of Orleans.</summary>
     internal void Apply(ClusterMembershipOptions options)
     {
         options.ProbeTimeout = ProbeTimeout;
@@ -59,8 +59,8 @@ public sealed class PimMembershipOptions
         options.TableRefreshTimeout = TableRefresh;
         options.IAmAliveTablePublishTimeout = IAmAlive;
 
-        // A silo whose clock is ahead would take each start of another for one that was given up long ago, and declare it dead. The rows
-        // of starts that broke off go with those of the dead, after days.
+        // A silo whose clock is ahead would treat every joining silo as long abandoned, and declare it dead. Instead, the rows of abandoned
+        // starts are removed after some days, together with those of dead silos.
         options.EvictWhenMaxJoinAttemptTimeExceeded = false;
     }
 }

@@ -4,8 +4,8 @@ using Orleans.Messaging;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Reads from the regions which silos take calls of clients.</summary>
-/// <remarks>When too few regions answer it throws, and Orleans goes on with the list that it had. Thread-safe.</remarks>
+/// <summary>Gives Orleans clients the list of silos that accept client calls, from the membership table in the regions.</summary>
+/// <remarks>Without a quorum it throws, and Orleans keeps its previous list. Thread-safe.</remarks>
 internal sealed class QuorumGatewayList(MembershipRegister register, IOptions<GatewayOptions> options) : IGatewayListProvider
 {
     /// <inheritdoc/>

@@ -3,17 +3,17 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Orleans' membership table on the quorum register: a cluster needs nothing but its regions.</summary>
+/// <summary>Stores the membership table of Orleans in a quorum register, so that a cluster needs no storage other than its regions.</summary>
 /// <remarks>
-/// Thread-safe. Once this silo is active, every method throws what the register throws when too few regions answer, and Orleans tries
-/// again; until then what a start needs waits for the regions.
+/// Thread-safe. Until this silo is active, the operations that its start needs wait for a quorum. After that, every method throws the register's
+/// exception when too few regions respond, and Orleans retries.
 /// </remarks>
 /// <param name="self">This silo.</param>
 /// <param name="register">Holds the table.</param>
-/// <param name="patience">Knows whether this silo has joined.</param>
+/// <param name="patience">Retries operations until this silo has joined.</param>
 /// <param name="grace">Protects other silos while they warm up.</param>
-/// <param name="time">Tells which heartbeats are of the future.</param>
-/// <param name="logger">Is told of what Orleans would not tell.</param>
+/// <param name="time">The clock against which heartbeats are compared.</param>
+/// <param name="logger">Logs problems that Orleans does not report.</param>
 /// <param name="regions">Has the keys that the heartbeats report.</param>
 internal sealed partial class QuorumMembershipTable(
     SiloAddress self, MembershipRegister register, JoinPatience patience, WarmUpGrace grace, TimeProvider time, ILogger<QuorumMembershipTable> logger,
@@ -24,8 +24,8 @@ internal sealed partial class QuorumMembershipTable(
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Nothing has to be made. But whoever had this address before is gone, since this silo listens there now. Orleans tells the two apart by
-    /// the time of their starts: if the clock was ahead then, it takes this one for the older, and ends it until that time has come.
+    /// The table needs no creation. But any earlier silo at this address is gone, because this silo listens there now. Orleans orders the two by start
+    /// time: if the earlier silo's clock was ahead, Orleans would stop this silo as the older one until that time. So such rows are removed.
     /// </remarks>
     public Task InitializeMembershipTableAsync(bool tryInitTableVersion, CancellationToken cancellationToken) =>
         patience.RunAsync(token => register.TryChangeAsync(table => table.RemovePredecessors(self), token), cancellationToken);
@@ -34,7 +34,7 @@ internal sealed partial class QuorumMembershipTable(
     public Task DeleteMembershipTableEntries(string clusterId) => DeleteMembershipTableEntriesAsync(clusterId, CancellationToken.None);
 
     /// <inheritdoc/>
-    /// <remarks>Whoever was heard of lately is never removed: such a silo would be missing from every view.</remarks>
+    /// <remarks>A silo with a recent heartbeat keeps its row. Otherwise a running silo would be missing from every membership view.</remarks>
     public async Task DeleteMembershipTableEntriesAsync(string clusterId, CancellationToken cancellationToken)
     {
         var deleted = register.Of(clusterId);
@@ -63,9 +63,9 @@ internal sealed partial class QuorumMembershipTable(
 
     /// <inheritdoc/>
     /// <remarks>
-    /// A silo that joins waits for an answer of everybody who is active, and finds out itself only whether those are dead whose heartbeat is old.
-    /// So it is told that a clock which is ahead says as little as one that is behind: otherwise a silo that died with all others, and whose
-    /// clock was an hour ahead, would keep everybody out for an hour.
+    /// A joining silo waits for a response from every active silo, and checks for itself only whether those with stale heartbeats are dead. So until it
+    /// has joined, future timestamps are mirrored into the past. Otherwise, after all silos have crashed, one whose clock was an hour ahead would block
+    /// every join for an hour.
     /// </remarks>
     public async Task<MembershipTableData> ReadAllAsync(CancellationToken cancellationToken)
     {
@@ -104,8 +104,8 @@ internal sealed partial class QuorumMembershipTable(
             LogNoRow(entry.SiloAddress);
     }
 
-    // A silo that joins writes nothing but its own row, and a change that may have been done already is refused by its tag. One that
-    // leaves, or gives its vote against another, must not be held up.
+    // Retries are safe while joining: the silo writes only its own row, and the ETag rejects a change that has already committed.
+    // A silo that leaves, or votes against another, must not be delayed by retries.
     private async Task<bool> JoinAsync(MembershipEntry entry, Func<MembershipTable, MembershipTable?> change, CancellationToken cancellationToken)
     {
         if (entry.Status is not (SiloStatus.Created or SiloStatus.Joining or SiloStatus.Active))

@@ -3,10 +3,10 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Turns Orleans' entry into a row, and back.</summary>
+/// <summary>Converts between a membership entry of Orleans and its stored row.</summary>
 internal static class RowCodec
 {
-    /// <summary>Overwrites in a row what Orleans knows.</summary>
+    /// <summary>Copies an entry's fields into a row, and keeps the row's other fields.</summary>
     public static void Write(MembershipEntry entry, RowMessage row)
     {
         row.Silo = entry.SiloAddress.ToParsableString();
@@ -24,8 +24,8 @@ internal static class RowCodec
             row.Suspicions.Add(new SuspicionMessage { Silo = silo.ToParsableString(), At = at.Ticks });
     }
 
-    /// <summary>The entry.</summary>
-    /// <exception cref="CorruptReplicasException">The row holds what no silo has written.</exception>
+    /// <summary>Converts a row to an entry.</summary>
+    /// <exception cref="CorruptReplicasException">The row has an invalid status, address or timestamp.</exception>
     public static MembershipEntry Read(RowMessage row) => new()
     {
         SiloAddress = AddressOf(row.Silo),
@@ -43,8 +43,8 @@ internal static class RowCodec
         SuspectTimes = [.. row.Suspicions.Select(suspicion => Tuple.Create(AddressOf(suspicion.Silo), TimeOf(suspicion.At)))],
     };
 
-    /// <summary>A silo's address.</summary>
-    /// <exception cref="CorruptReplicasException">The text is none.</exception>
+    /// <summary>Parses a silo address.</summary>
+    /// <exception cref="CorruptReplicasException">The text is not a valid address.</exception>
     public static SiloAddress AddressOf(string text)
     {
         try
@@ -57,8 +57,8 @@ internal static class RowCodec
         }
     }
 
-    /// <summary>A moment in UTC.</summary>
-    /// <exception cref="CorruptReplicasException">No calendar has it.</exception>
+    /// <summary>Converts ticks to a UTC time.</summary>
+    /// <exception cref="CorruptReplicasException">The value is out of range.</exception>
     public static DateTime TimeOf(long ticks) => ticks >= DateTime.MinValue.Ticks && ticks <= DateTime.MaxValue.Ticks
         ? new DateTime(ticks, DateTimeKind.Utc)
         : throw new CorruptReplicasException($"The membership table contains the invalid timestamp {ticks}.");

@@ -1,15 +1,15 @@
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>A clock for Orleans' own loops, which never goes back when somebody sets the machine's clock back.</summary>
+/// <summary>A monotonic clock for the internal loops of Orleans. It does not jump back with the system clock.</summary>
 /// <remarks>
-/// Orleans' timers wait until a time of day that they computed before. On a clock that is set back by an hour, a silo neither probes the
-/// others, nor looks at the membership, nor says that it lives, for an hour, and whoever dies meanwhile is not replaced. This clock goes
-/// with the other one, also far ahead. When that one was set back, it goes on a little slower until it is caught up with. Thread-safe.
+/// Orleans' timers wait until a precomputed wall-clock time. If the clock is set back by an hour, a silo stops probing, reading the membership table and
+/// sending heartbeats for an hour, so crashed silos go undetected. This clock follows the wall clock forwards, even in large jumps. After a jump back,
+/// it runs slightly slower until the wall clock has caught up. Thread-safe.
 /// </remarks>
-/// <param name="wall">The clock that may be set.</param>
+/// <param name="wall">The wall clock.</param>
 internal sealed class SteadyClock(TimeProvider wall) : TimeProvider
 {
-    /// <summary>While it is ahead, it loses one part in so many: one hour in eight.</summary>
+    /// <summary>While this clock is ahead of the wall clock, it loses one hour in this many.</summary>
     public const int Slowness = 8;
 
     private readonly Lock _gate = new();

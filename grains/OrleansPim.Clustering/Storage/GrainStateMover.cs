@@ -48,7 +48,7 @@ public sealed partial class GrainStateMover(IServiceProvider services, ILogger<G
         long moved = 0;
         for (var rounds = 1; ; rounds++)
         {
-            // Until a round finds nothing to move: a state that was written meanwhile may have been listed before.
+            // Rounds repeat until one moves nothing, because a state may be written after the listing has passed it.
             var round = new MoveRound(storage, moving.NewSender(mayDropMembers: acceptUnclear), unneeded);
             await round.RunAsync(List(storage, moving.Home, known, cancellationToken), cancellationToken);
             var result = round.Result;
@@ -74,7 +74,7 @@ public sealed partial class GrainStateMover(IServiceProvider services, ILogger<G
                 return result with { Moved = moved };
             if (moving.Home == GrainStateHome.Quorum)
             {
-                // What began in the former storage and was deleted there is listed by the regions only.
+                // A state that was created and then deleted in the former provider appears only in the regions' listing.
                 var rest = new MoveRound(storage, moving.NewSender(mayDropMembers: acceptUnclear, isLast: true), unneeded);
                 await rest.RunAsync(ListHere(storage, known, cancellationToken).Where(state => state.State is not null), cancellationToken);
                 if (rest.Result is { Failed: > 0 } failed)

@@ -17,17 +17,17 @@ public abstract class PersistedState
     /// <summary>Gets the name of the state.</summary>
     public string StateName { get; }
 
-    /// <summary>The name of the grain storage that one of them keeps it in.</summary>
+    /// <summary>The name of the provider that stores one grain's state.</summary>
     internal virtual string StorageOf(GrainId grainId) => Storage;
 
-    /// <summary>Tells from the state itself whose it is, where its name in the former storage does not.</summary>
-    /// <param name="sender">Reads it there.</param>
-    /// <param name="likely">A grain whose state has the same name there.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <returns><see langword="null"/> if it does not tell either.</returns>
+    /// <summary>Identifies the grain from the state's content, if the state's name in the former provider is ambiguous.</summary>
+    /// <param name="sender">Reads the state from the former provider.</param>
+    /// <param name="likely">A grain id that maps to the same stored name.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    /// <returns><see langword="null"/> if the content does not identify the grain.</returns>
     internal virtual Task<GrainId?> IdentifyAsync(StateSender sender, GrainId likely, CancellationToken cancellationToken) => Task.FromResult<GrainId?>(null);
 
-    /// <summary>Moves that of one grain to where it belongs.</summary>
+    /// <summary>Moves one grain's state to the target provider.</summary>
     /// <inheritdoc cref="StateSender.SendHomeAsync"/>
     internal abstract Task<bool> SendHomeAsync(StateSender sender, GrainId grainId, CancellationToken cancellationToken);
 }

@@ -9,27 +9,27 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Clustering.Storage;
 
-/// <summary>Keeps each grain's state in a register: on a quorum of regions before a write returns, and fenced by its version.</summary>
+/// <summary>Stores each grain state in a register. A write is conditional on the version, and returns once a quorum of regions has it.</summary>
 /// <remarks>
-/// A state that cannot be read is never a new one: too few regions throw <see cref="QuorumUnavailableException"/>, damage throws
-/// <see cref="CorruptReplicasException"/>. Two activations of one grain cannot overwrite each other, however long one of them slept.
+/// An unreadable state is never treated as new: a missing quorum throws <see cref="QuorumUnavailableException"/>, and damage throws
+/// <see cref="CorruptReplicasException"/>. Two activations of one grain cannot overwrite each other, however long one of them was paused.
 /// Thread-safe.
 /// </remarks>
 /// <param name="name">The storage's name.</param>
 /// <param name="service">The application's service id: two applications may share the regions.</param>
-/// <param name="serializer">What turns states into bytes.</param>
-/// <param name="activators">What makes the state of a grain that has none.</param>
+/// <param name="serializer">Serializes the states.</param>
+/// <param name="activators">Creates the initial state of a grain that has no stored one.</param>
 /// <param name="documents">The registers.</param>
 internal sealed class QuorumGrainStorage(
     string name, string service, IGrainStorageSerializer serializer, IActivatorProvider activators, DocumentPool documents) : IGrainStorage
 {
-    /// <summary>Whether states may still lie in a former storage.</summary>
+    /// <summary>Records whether states may still be in a former provider.</summary>
     internal MoveRecord Moves { get; } = new(name, new RegisterName(new BlobKey($"moves/{KeyText.Of(service)}/{KeyText.Of(name)}")), documents);
 
     /// <summary>The longest state, in bytes after serialization.</summary>
     public const int MaximumLength = RegisterRecord.MaximumPayloadLength - StateFrame.HeaderLength;
 
-    /// <summary>Every state's key begins with it.</summary>
+    /// <summary>The prefix of every state's blob key.</summary>
     public const string KeyPrefix = "states/";
 
     private string Serializer => serializer.GetType().Name;
@@ -39,7 +39,7 @@ internal sealed class QuorumGrainStorage(
         ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
     /// <inheritdoc/>
-    /// <exception cref="ReplicationException">It cannot be told now what the state is; nothing was changed.</exception>
+    /// <exception cref="ReplicationException">The state cannot be determined now; nothing was changed.</exception>
     /// <exception cref="OrleansException">The serializer cannot read it as a <typeparamref name="T"/>; nothing was changed.</exception>
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
@@ -54,11 +54,11 @@ internal sealed class QuorumGrainStorage(
         WriteStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
     /// <inheritdoc/>
-    /// <exception cref="InconsistentStateException">Somebody else wrote since the state was read; nothing was done.</exception>
+    /// <exception cref="InconsistentStateException">Another writer has changed the state since it was read; nothing was written.</exception>
     /// <exception cref="QuorumUnavailableException">Nothing was done; the same write may be tried again.</exception>
-    /// <exception cref="OutcomeUnknownException">May or may not be done; read the state again.</exception>
+    /// <exception cref="OutcomeUnknownException">The write may or may not have committed; read the state again.</exception>
     /// <exception cref="ArgumentException">The state is longer than <see cref="MaximumLength"/>; nothing was done.</exception>
-    /// <exception cref="OrleansException">The serializer cannot write it, or not read it again; nothing was done.</exception>
+    /// <exception cref="OrleansException">The state cannot be serialized and deserialized again; nothing was written.</exception>
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
         var frame = NewFrame(stateName, grainId, grainState.State);
@@ -73,13 +73,13 @@ internal sealed class QuorumGrainStorage(
         ClearStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
     /// <inheritdoc/>
-    /// <remarks>Leaves a tombstone with a version of its own, so that a writer who does not know of it is refused.</remarks>
-    /// <exception cref="InconsistentStateException">Somebody else wrote since the state was read; nothing was done.</exception>
-    /// <exception cref="QuorumUnavailableException">Nothing was done; the same may be tried again.</exception>
-    /// <exception cref="OutcomeUnknownException">May or may not be done; read the state again.</exception>
+    /// <remarks>Writes a tombstone with a new version, so that a writer with an older ETag is refused.</remarks>
+    /// <exception cref="InconsistentStateException">Another writer has changed the state since it was read; nothing was cleared.</exception>
+    /// <exception cref="QuorumUnavailableException">Nothing was cleared; the call may be retried.</exception>
+    /// <exception cref="OutcomeUnknownException">The tombstone may or may not have committed; read the state again.</exception>
     public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        // Where nothing ever was, there is nothing to leave a trace of.
+        // A state that was never written needs no tombstone.
         if (grainState.ETag is null && (await RegisterOf(stateName, grainId).ReadAsync(cancellationToken)).Version == 0)
         {
             Reset(grainState, etag: null);
@@ -92,14 +92,14 @@ internal sealed class QuorumGrainStorage(
 
     /// <summary>The register of one state.</summary>
     internal StateRegister RegisterOf(string stateName, GrainId grainId) => new(
-        // Kind first, owner second, as everywhere: what comes second is not shown in logs.
+        // As in all blob keys, the owner (here the grain id) is the second segment, which logs do not show.
         new RegisterName(new BlobKey($"{KeyPrefix}{KeyText.Of(grainId.ToString())}/{KeyText.Of(service)}/{KeyText.Of(name)}/{KeyText.Of(stateName)}")),
         documents);
 
     /// <summary>Turns a state into bytes.</summary>
     internal ReadOnlyMemory<byte> Serialize<T>(T? state) => serializer.Serialize(state).ToMemory();
 
-    /// <summary>Turns a state into what its register shall hold.</summary>
+    /// <summary>Serializes a state into the frame that its register stores.</summary>
     /// <exception cref="OrleansException">The serializer cannot write it.</exception>
     internal StateFrame NewFrame<T>(string stateName, GrainId grainId, T? state)
     {
@@ -109,15 +109,15 @@ internal sealed class QuorumGrainStorage(
         }
         catch (Exception exception)
         {
-            // Whatever a serializer throws.
+            // A serializer may throw any type of exception.
             throw new OrleansException(
                 $"State {stateName} of {grainId.Type} was not stored: {Serializer} cannot serialize a {typeof(T)}: "
                 + $"{exception.GetBaseException().Message}", exception);
         }
     }
 
-    /// <summary>Makes sure that a state can be read again, before it is stored: its grain would learn only after its next start that it cannot.</summary>
-    /// <exception cref="OrleansException">It cannot.</exception>
+    /// <summary>Verifies before a write that the state can be deserialized. Otherwise the grain would fail only at its next activation.</summary>
+    /// <exception cref="OrleansException">The state cannot be deserialized.</exception>
     internal void DemandReadable<T>(string stateName, GrainId grainId, StateFrame frame)
     {
         if (frame.Kind != StateKind.State)
@@ -128,7 +128,7 @@ internal sealed class QuorumGrainStorage(
         }
         catch (Exception exception)
         {
-            // Whatever a serializer throws.
+            // A serializer may throw any type of exception.
             throw new OrleansException(
                 $"State {stateName} of {grainId.Type} was not stored: {Serializer} can serialize a {typeof(T)}, but cannot deserialize it: "
                 + $"{exception.GetBaseException().Message}", exception);
@@ -136,7 +136,7 @@ internal sealed class QuorumGrainStorage(
     }
 
     /// <summary>Turns bytes into a state.</summary>
-    /// <exception cref="OrleansException">They are none of that type.</exception>
+    /// <exception cref="OrleansException">The bytes cannot be deserialized as that type.</exception>
     internal T? Deserialize<T>(string stateName, GrainId grainId, ReadOnlyMemory<byte> body)
     {
         try
@@ -145,21 +145,21 @@ internal sealed class QuorumGrainStorage(
         }
         catch (Exception exception)
         {
-            // Whatever a serializer throws.
+            // A serializer may throw any type of exception.
             throw Unreadable(stateName, grainId, "regions", exception,
                 $" The current serializer is {Serializer}. If the state was written with another one, configure that one again.");
         }
     }
 
-    /// <summary>Says which state cannot be read, and that it is not lost.</summary>
+    /// <summary>Creates an exception that names the unreadable state, and explains that it is left unchanged.</summary>
     internal static OrleansException Unreadable(string stateName, GrainId grainId, string place, Exception exception, string advice = "") => new(
         $"State {stateName} of {grainId.Type} cannot be read from the {place}, and is left unchanged: "
         + $"{exception.GetBaseException().Message}{advice}", exception);
 
-    /// <summary>Whether a register can hold it.</summary>
+    /// <summary>Whether a frame fits in a register.</summary>
     internal static bool HasRoom(StateFrame frame) => frame.Length <= RegisterRecord.MaximumPayloadLength;
 
-    /// <summary>Makes sure that a register can hold it.</summary>
+    /// <summary>Throws unless a frame fits in a register.</summary>
     /// <exception cref="ArgumentException">It is too long.</exception>
     internal static void DemandRoom(string stateName, GrainId grainId, StateFrame frame)
     {
@@ -167,7 +167,7 @@ internal sealed class QuorumGrainStorage(
             throw new ArgumentException($"State {stateName} of {grainId.Type} has {frame.Body.Length} bytes; the limit is {MaximumLength}.", nameof(frame));
     }
 
-    /// <summary>Makes a state of what a register holds that <see cref="StateFrame.IsHere"/>, or of none.</summary>
+    /// <summary>Fills a grain's state from a register whose frame <see cref="StateFrame.IsHere"/>, or that was never written.</summary>
     internal void Show<T>(string stateName, GrainId grainId, StoredState stored, IGrainState<T> grainState)
     {
         var tag = stored.Version == 0 ? null : TagOf(stored.Version);
@@ -182,7 +182,7 @@ internal sealed class QuorumGrainStorage(
         grainState.RecordExists = true;
     }
 
-    /// <summary>Leaves a grain without a state.</summary>
+    /// <summary>Resets a grain's state to its initial value, and marks it as not stored.</summary>
     internal void Reset<T>(IGrainState<T> grainState, string? etag)
     {
         grainState.State = activators.GetActivator<T>().Create();
@@ -190,7 +190,7 @@ internal sealed class QuorumGrainStorage(
         grainState.RecordExists = false;
     }
 
-    /// <summary>Says that a writer has not seen the newest version.</summary>
+    /// <summary>Creates the exception for a write with a stale ETag.</summary>
     internal static InconsistentStateException Inconsistent(RegisterName register, string? stored, string? current) =>
         new($"The state in register {register} is at version {stored ?? "none"}, but the writer has read {current ?? "none"}.", stored, current);
 
@@ -207,7 +207,7 @@ internal sealed class QuorumGrainStorage(
         grainState.ETag = TagOf(result.Version);
     }
 
-    /// <summary>Writes for a grain that has the tag of another storage, if the state came from there and is unchanged since.</summary>
+    /// <summary>Writes with an ETag of the former provider, if the state was migrated with that ETag and has not changed since.</summary>
     private static async Task<WriteResult> TryWriteMovedAsync(StateRegister register, string? tag, StateFrame frame, CancellationToken cancellationToken)
     {
         var stored = await register.ReadAsync(cancellationToken);

@@ -4,32 +4,32 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Storage;
 
-/// <summary>What a grain's register holds.</summary>
+/// <summary>The value of a grain state's register: the serialized state, a tombstone, or a migration marker.</summary>
 /// <remarks>
-/// Bytes: magic <c>PIMS</c>, format (1), kind (1), and what the serializer made. Before that, <see cref="StateKind.Away"/> and <see cref="StateKind.Came"/>
-/// have the tag's length (2) and the tag. The record around it carries the checksum.
+/// Layout in bytes: magic <c>PIMS</c>, format (1), kind (1), and the serialized state. <see cref="StateKind.Away"/> and <see cref="StateKind.Came"/>
+/// have the former ETag's length (2) and that ETag before the state. The enclosing register record carries the checksum.
 /// </remarks>
 /// <param name="Kind">Whether there is a state, and where.</param>
-/// <param name="Body">What the serializer made; empty if the state is not here.</param>
+/// <param name="Body">The serialized state; empty if the register does not hold it.</param>
 /// <param name="FormerTag">The ETag that the same state has or had in the former storage; <see langword="null"/> if there is none.</param>
 internal readonly record struct StateFrame(StateKind Kind, ReadOnlyMemory<byte> Body = default, string? FormerTag = null)
 {
-    /// <summary>What precedes the body, in bytes, where there is no tag.</summary>
+    /// <summary>The length of the header without a former ETag, in bytes.</summary>
     public const int HeaderLength = 6;
 
     private const byte Format = 1;
 
     private static ReadOnlySpan<byte> Magic => "PIMS"u8;
 
-    /// <summary>Whether this register decides about the state, and not the former storage.</summary>
+    /// <summary>Whether the register, rather than the former provider, is authoritative for the state.</summary>
     public bool IsHere => Kind is StateKind.State or StateKind.Cleared or StateKind.Came;
 
-    /// <summary>How long it is, in bytes.</summary>
+    /// <summary>The serialized length, in bytes.</summary>
     public int Length => HeaderLength + (HasTag ? sizeof(ushort) + Encoding.UTF8.GetByteCount(FormerTag ?? string.Empty) : 0) + Body.Length;
 
     private bool HasTag => Kind is StateKind.Away or StateKind.Came;
 
-    /// <summary>Its bytes.</summary>
+    /// <summary>Serializes the frame.</summary>
     public byte[] ToBytes()
     {
         var bytes = new byte[Length];
@@ -46,8 +46,8 @@ internal readonly record struct StateFrame(StateKind Kind, ReadOnlyMemory<byte> 
         return bytes;
     }
 
-    /// <summary>Reads one.</summary>
-    /// <exception cref="CorruptReplicasException">These bytes are no state that this release may read: that is never an empty one.</exception>
+    /// <summary>Parses a frame.</summary>
+    /// <exception cref="CorruptReplicasException">The bytes are malformed or from a newer version. They never count as an empty state.</exception>
     public static StateFrame Read(ReadOnlyMemory<byte> bytes)
     {
         var span = bytes.Span;
@@ -77,24 +77,24 @@ internal readonly record struct StateFrame(StateKind Kind, ReadOnlyMemory<byte> 
     }
 }
 
-/// <summary>What a grain's register says of its state; stored as it is numbered.</summary>
+/// <summary>Whether a grain state exists, and where. The numeric values are part of the stored format.</summary>
 internal enum StateKind : byte
 {
-    /// <summary>Nothing: no such register was ever written.</summary>
+    /// <summary>The register was never written.</summary>
     None = 0,
 
-    /// <summary>Here it is.</summary>
+    /// <summary>The register holds the state.</summary>
     State = 1,
 
-    /// <summary>It was cleared. The version goes on from here.</summary>
+    /// <summary>The state was cleared. This tombstone preserves the version.</summary>
     Cleared = 2,
 
-    /// <summary>It is in the former storage, and somebody is about to bring it here.</summary>
+    /// <summary>The state is in the former provider, and a move into the register is in progress.</summary>
     Coming = 3,
 
-    /// <summary>It is in the former storage.</summary>
+    /// <summary>The state is in the former provider.</summary>
     Away = 4,
 
-    /// <summary>Here it is, unchanged since it came from the former storage.</summary>
+    /// <summary>The register holds the state, unchanged since its move from the former provider.</summary>
     Came = 5,
 }

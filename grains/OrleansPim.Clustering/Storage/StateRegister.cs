@@ -8,8 +8,8 @@ namespace OrleansPim.Clustering.Storage;
 internal readonly struct StateRegister(RegisterName name, DocumentPool documents)
 {
     /// <summary>
-    /// The version from which a register counts whose state is in another storage first. No storage that counts a state's writes comes so far, so none of its tags
-    /// ever is a version of the register too. Orleans' own storages read a tag as a number of 32 bits, in which a version has room, and refuse it.
+    /// The first version of a register whose state starts in another provider. Providers that count writes never get this high, so their ETags cannot
+    /// collide with these versions. It still fits in 32 bits, so Orleans' own providers can parse such a version as an ETag, and reject it.
     /// </summary>
     public const long FirstOfMoved = 2_000_000_000;
 
@@ -20,7 +20,7 @@ internal readonly struct StateRegister(RegisterName name, DocumentPool documents
     public TimeProvider Time => documents.Time;
 
     /// <summary>Reads, linearizably.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <exception cref="ReplicationException">The value cannot be determined now.</exception>
     public async Task<StoredState> ReadAsync(CancellationToken cancellationToken) =>
         await documents.ReadAsync(name, cancellationToken) is { } value ? new StoredState(value.Version, StateFrame.Read(value.Payload)) : default;
 
@@ -29,7 +29,7 @@ internal readonly struct StateRegister(RegisterName name, DocumentPool documents
     public Task<WriteResult> TryWriteAsync(long expected, StateFrame frame, CancellationToken cancellationToken) =>
         documents.TryWriteAboveAsync(name, expected, frame.ToBytes(), atLeast: expected == 0 && !frame.IsHere ? FirstOfMoved : 0, cancellationToken);
 
-    /// <summary>Whether this silo wrote or read that version last, and nobody else wrote since as far as it knows.</summary>
+    /// <summary>Whether this silo leads the register at this version, and knows of no later write.</summary>
     public bool LeadsAt(long version) => documents.LeadsAt(name, version);
 }
 

@@ -3,17 +3,17 @@ using Newtonsoft.Json.Linq;
 
 namespace OrleansPim.Clustering.Storage.Moving;
 
-/// <summary>Finds what is stored of a state and its class does not have any more: whoever writes the state again drops that.</summary>
+/// <summary>Finds stored members that a state's class no longer has. Rewriting the state would lose them.</summary>
 internal static class DroppedMembers
 {
-    /// <summary>Compares what is stored with what its class makes of it.</summary>
-    /// <returns>Where the first member is that would be dropped; <see langword="null"/> if there is none.</returns>
+    /// <summary>Compares a stored state with the result of deserializing and serializing it again.</summary>
+    /// <returns>The path of the first member that would be lost; <see langword="null"/> if there is none.</returns>
     public static string? Find(ReadOnlyMemory<byte> stored, ReadOnlyMemory<byte> written)
     {
         if (stored.Span.SequenceEqual(written.Span))
             return null;
 
-        // Other formats do not tell whether the class lost a member or has a new one.
+        // In a format other than JSON, a removed member cannot be distinguished from an added one, so any difference counts.
         return TryParse(stored) is { } before && TryParse(written) is { } after ? Find(before, after) : "(of an older class)";
     }
 
@@ -28,7 +28,7 @@ internal static class DroppedMembers
     };
 
     /// <summary>Reads JSON.</summary>
-    /// <returns><see langword="null"/> if it is none.</returns>
+    /// <returns><see langword="null"/> if the bytes are not JSON.</returns>
     public static JToken? TryParse(ReadOnlyMemory<byte> body)
     {
         try
@@ -42,7 +42,7 @@ internal static class DroppedMembers
         }
     }
 
-    // Serializers leave such values out, or do not, as their settings say.
+    // Serializers may omit default values, depending on their settings, so their absence is no loss.
     private static bool IsEmpty(JToken value) => value switch
     {
         JContainer container => !container.HasValues,

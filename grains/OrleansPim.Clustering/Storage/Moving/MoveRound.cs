@@ -2,11 +2,11 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Storage.Moving;
 
-/// <summary>Goes once over all states that were listed, and moves those that are not where they belong.</summary>
-/// <remarks>One call; what it counts may be read meanwhile.</remarks>
-/// <param name="storage">The name of the storage; a listing may hold states of others.</param>
+/// <summary>One pass of a migration: moves every listed grain state that is not yet in its target provider.</summary>
+/// <remarks>An instance runs once. Its counts may be read while it runs.</remarks>
+/// <param name="storage">The provider's name. The listing may also contain states of other providers.</param>
 /// <param name="sender">Moves one state.</param>
-/// <param name="unneeded">How the names of states begin that nobody needs any more.</param>
+/// <param name="unneeded">The name prefixes of undeclared states to ignore.</param>
 internal sealed class MoveRound(string storage, StateSender sender, IReadOnlyCollection<string> unneeded)
 {
     private const int AtOnce = 16;
@@ -20,7 +20,7 @@ internal sealed class MoveRound(string storage, StateSender sender, IReadOnlyCol
     private long _unknown;
     private long _failed;
 
-    /// <summary>How far it is, or what became of it.</summary>
+    /// <summary>The counts so far, which are final once the round has ended.</summary>
     public GrainStateMove Result
     {
         get
@@ -30,10 +30,10 @@ internal sealed class MoveRound(string storage, StateSender sender, IReadOnlyCol
         }
     }
 
-    /// <summary>How many of the unclear ones nobody knows how to move.</summary>
+    /// <summary>How many of the unclear states match no declared state, and so cannot be moved.</summary>
     public long Unknown => Interlocked.Read(ref _unknown);
 
-    /// <summary>Moves them.</summary>
+    /// <summary>Moves the listed states, several at a time.</summary>
     /// <exception cref="QuorumUnavailableException">Too few regions answer.</exception>
     public Task RunAsync(IAsyncEnumerable<FormerState> states, CancellationToken cancellationToken) => Parallel.ForEachAsync(
         states, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken }, SendAsync);
@@ -53,7 +53,7 @@ internal sealed class MoveRound(string storage, StateSender sender, IReadOnlyCol
         {
             var sure = state.Doubt is null ? state.GrainId : await known.IdentifyAsync(sender, state.GrainId, cancellationToken);
 
-            // Storages share a container or a table by default.
+            // By default, several providers share one container or table.
             if (known.StorageOf(sure ?? state.GrainId) != storage)
                 return;
             if (sure is null)
@@ -65,7 +65,7 @@ internal sealed class MoveRound(string storage, StateSender sender, IReadOnlyCol
         }
         catch (Exception exception) when (exception is not QuorumUnavailableException && !cancellationToken.IsCancellationRequested)
         {
-            // Whatever a serializer or a storage throws, timeouts that look like a stop too: the state stays where it is, and the others go on.
+            // Any failure of a serializer or provider, including a timeout thrown as a cancellation, leaves this state in place. The round continues.
             Count(ref _failed, $"{state.Name}: {exception.Message}");
         }
     }

@@ -4,36 +4,36 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Storage.Moving;
 
-/// <summary>Keeps each state in one of two storages, a quorum of regions or a former storage, and moves it between them while grains use it.</summary>
-/// <remarks><see cref="StateMove"/> says why nothing is lost between them. Thread-safe.</remarks>
+/// <summary>The grain storage during a live migration. Each state is in the regions ("here") or in the former provider ("away", "there").</summary>
+/// <remarks><see cref="StateMove"/> explains why a move loses no write. Thread-safe.</remarks>
 internal sealed partial class MovingGrainStorage : IGrainStorage
 {
     private readonly IGrainStorage _former;
     private readonly QuorumGrainStorage _quorum;
     private readonly ILogger<MovingGrainStorage> _logger;
 
-    /// <summary>Makes one of the two.</summary>
-    /// <param name="former">Where states come from.</param>
-    /// <param name="quorum">Where they go.</param>
-    /// <param name="home">Where they belong.</param>
-    /// <param name="logger">Is told what keeps a state from going back.</param>
+    /// <summary>Combines the two providers.</summary>
+    /// <param name="former">The former provider.</param>
+    /// <param name="quorum">The quorum provider.</param>
+    /// <param name="home">The target of the migration.</param>
+    /// <param name="logger">Logs why a state cannot move back to the former provider.</param>
     public MovingGrainStorage(IGrainStorage former, QuorumGrainStorage quorum, GrainStateHome home, ILogger<MovingGrainStorage> logger)
     {
         (_former, _quorum, Home, _logger) = (former, quorum, home, logger);
         Sender = NewSender(mayDropMembers: false);
     }
 
-    /// <summary>Where states belong.</summary>
+    /// <summary>The target of the migration: the regions, or the former provider in a rollback.</summary>
     public GrainStateHome Home { get; }
 
-    /// <summary>Moves states that nobody writes.</summary>
+    /// <summary>Moves states without changing them.</summary>
     public StateSender Sender { get; }
 
-    /// <summary>Makes what moves states that nobody writes.</summary>
+    /// <summary>Creates a sender, which moves states without changing them.</summary>
     /// <inheritdoc cref="StateSender(IGrainStorage, QuorumGrainStorage, MovingGrainStorage, bool, bool)"/>
     public StateSender NewSender(bool mayDropMembers, bool isLast = false) => new(_former, _quorum, this, mayDropMembers, isLast);
 
-    /// <summary>Keeps a later start without the former storage from taking states for missing.</summary>
+    /// <summary>Records the migration, so that a silo that starts without the former provider does not treat unmigrated states as missing.</summary>
     public MoveRecord Moves => _quorum.Moves;
 
     /// <inheritdoc/>
@@ -41,12 +41,12 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
     /// <inheritdoc/>
-    /// <exception cref="ReplicationException">It cannot be told now what the state is; nothing was changed.</exception>
-    /// <exception cref="OrleansException">The state cannot be read where it is; nothing was changed.</exception>
+    /// <exception cref="ReplicationException">The state cannot be determined now; nothing was changed.</exception>
+    /// <exception cref="OrleansException">The state cannot be read from its provider; nothing was changed.</exception>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken) =>
         ReadAsync(stateName, grainId, grainState, cancellationToken);
 
-    /// <summary>Reads a state, and tells where it is.</summary>
+    /// <summary>Reads a state, and returns its location and version.</summary>
     /// <inheritdoc cref="ReadStateAsync{T}(string, GrainId, IGrainState{T}, CancellationToken)"/>
     internal async Task<StateTag> ReadAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
@@ -82,8 +82,8 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         WriteStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
     /// <inheritdoc/>
-    /// <exception cref="InconsistentStateException">Somebody else wrote since the state was read; nothing was done.</exception>
-    /// <exception cref="ReplicationException">May or may not be done; read the state again.</exception>
+    /// <exception cref="InconsistentStateException">Another writer has changed the state since it was read; nothing was written.</exception>
+    /// <exception cref="ReplicationException">The outcome is unknown; read the state again.</exception>
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
         var change = new StateChange<T>(
@@ -103,13 +103,13 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         ClearStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
     /// <inheritdoc/>
-    /// <exception cref="InconsistentStateException">Somebody else wrote since the state was read; nothing was done.</exception>
-    /// <exception cref="ReplicationException">May or may not be done; read the state again.</exception>
+    /// <exception cref="InconsistentStateException">Another writer has changed the state since it was read; nothing was cleared.</exception>
+    /// <exception cref="ReplicationException">The outcome is unknown; read the state again.</exception>
     public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
         if (StateTag.Parse(grainState.ETag) is { IsHere: false, Former: null })
         {
-            // Nothing was there when it was read. If that still holds, there is nothing to clear.
+            // The state did not exist when the grain read it. If that is still true, there is nothing to clear.
             var now = new GrainState<T>();
             if (await ReadAsync(stateName, grainId, now, cancellationToken) is not { IsHere: false, Former: null })
                 throw QuorumGrainStorage.Inconsistent(_quorum.RegisterOf(stateName, grainId).Name, now.ETag, grainState.ETag);
@@ -126,7 +126,7 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         _quorum.Reset(grainState, tag.ToETag());
     }
 
-    /// <summary>Reads what the former storage has.</summary>
+    /// <summary>Reads a state from the former provider.</summary>
     /// <exception cref="OrleansException">It cannot be read.</exception>
     internal async Task<GrainState<T>> ReadFormerAsync<T>(string stateName, GrainId grainId, CancellationToken cancellationToken)
     {
@@ -138,22 +138,22 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // Whatever that storage or its serializer throws: few of them say which state it was.
+            // Every exception is wrapped, because few providers and serializers name the affected state.
             throw QuorumGrainStorage.Unreadable(stateName, grainId, "former provider", exception);
         }
     }
 
-    /// <summary>Clears what the former storage has, if it has the given tag there.</summary>
-    /// <exception cref="InconsistentStateException">It has another one; nothing was done.</exception>
+    /// <summary>Clears a state in the former provider, if it has the given ETag.</summary>
+    /// <exception cref="InconsistentStateException">The ETag differs; nothing was cleared.</exception>
     internal Task ClearFormerAsync<T>(string stateName, GrainId grainId, IGrainState<T> away, CancellationToken cancellationToken)
     {
-        // For whoever knows of no record, Orleans' storage in relational databases clears what is there now, whatever its tag is.
+        // If RecordExists is false, Orleans' ADO.NET provider clears the current state without checking its ETag.
         away.RecordExists |= away.ETag is not null;
         return _former.ClearStateAsync(stateName, grainId, away, cancellationToken);
     }
 
-    /// <summary>Sends a state home that its grain has just written: a grain that writes all the time leaves nobody else the time to.</summary>
-    /// <returns>Where it is.</returns>
+    /// <summary>Moves a state back right after its grain wrote it, because a background move would always lose the race against a busy grain.</summary>
+    /// <returns>The state's location and version.</returns>
     private async Task<StateTag> SendHomeAsync<T>(string stateName, GrainId grainId, StateTag written, CancellationToken cancellationToken)
     {
         try
@@ -163,7 +163,7 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         }
         catch (Exception exception)
         {
-            // Whatever the former storage has against it: the state is written, stays here, and the next write tries again.
+            // The write has succeeded, so a failed move is only logged. The state stays in the regions, and the next write tries again.
             LogStays(stateName, grainId.Type, exception.Message);
             return written;
         }
@@ -200,19 +200,19 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         throw QuorumGrainStorage.Inconsistent(register.Name, stored: null, etag);
     }
 
-    /// <summary>Tells where a state is that was read under an ETag.</summary>
-    /// <returns><see langword="null"/> if it has changed since.</returns>
+    /// <summary>Resolves a grain's ETag to the state's current location and version.</summary>
+    /// <returns><see langword="null"/> if the state is known to have changed since that ETag.</returns>
     private async Task<StateTag?> TellAsync<T>(string stateName, GrainId grainId, StateRegister register, string? etag, CancellationToken cancellationToken)
     {
         var tag = StateTag.Parse(etag);
         if (tag.Former is not { } text)
             return tag;
 
-        // Whoever has written it last need not ask: that number is a version.
+        // If this silo leads the register at that number, the ETag is a register version, and no read is needed.
         if (StateTag.NumberIn(text) is >= StateRegister.FirstOfMoved and var version && register.LeadsAt(version))
             return StateTag.Here(version);
 
-        // The former storage may have tags of that form itself.
+        // The former provider's own ETags may also have the form "7:TAG".
         if (StateTag.CutVersion(text) is { } cut && (await ReadFormerAsync<T>(stateName, grainId, cancellationToken)).ETag != text)
             tag = StateTag.Away(0, cut);
         return await StateMove.FollowAsync(register, tag, isRefused: false, cancellationToken);
@@ -226,11 +226,11 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
             return here.IsDone ? StateTag.Here(here.Version) : null;
         }
 
-        // The former storage may allow longer states: they stay there.
+        // A state that is too large for a register stays in the former provider, which may allow larger ones.
         if (Home == GrainStateHome.Quorum && QuorumGrainStorage.HasRoom(change.Frame))
             return await StateMove.BringAsync(register, tag, change, cancellationToken);
 
-        // What begins there is marked here, or a silo that does not know of the former storage would take it for missing.
+        // A new state in the former provider is marked in its register, so that a silo without that provider does not treat it as missing.
         var version = tag.Version!.Value;
         if (version == 0 && tag.Former is null)
         {

@@ -7,8 +7,8 @@ using Orleans.Storage;
 
 namespace OrleansPim.Clustering.Storage.Moving;
 
-/// <summary>Tells which states Orleans' own packages keep for grains: those for streams, transactions and event sourcing call a grain storage themselves.</summary>
-/// <remarks>Their types are found by name: an application that uses none of them need not have the packages.</remarks>
+/// <summary>Discovers the states of Orleans' streams, transactions and event sourcing, which call a storage provider directly.</summary>
+/// <remarks>Their types are looked up by name, so an application that does not use these features needs none of their packages.</remarks>
 internal static class OrleansStates
 {
     private const string StreamGrain = "Orleans.Streams.PubSubRendezvousGrain";
@@ -19,13 +19,13 @@ internal static class OrleansStates
     private const string EventProvider = "Orleans.EventSourcing.ILogViewAdaptorFactory";
     private const string EventProviderAttribute = "LogConsistencyProviderAttribute";
 
-    /// <summary>What the package for streams keeps, if that is its grain.</summary>
+    /// <summary>The pub-sub state of streams, if the class is Orleans' rendezvous grain.</summary>
     public static PersistedState? OfStreams(GrainType grainType, Type grainClass, IServiceProvider services) =>
         grainClass.FullName == StreamGrain && grainClass.Assembly.GetType(StreamState) is { } state
             ? (PersistedState)Activator.CreateInstance(typeof(StreamState<>).MakeGenericType(state), services, grainType, grainClass.Name)!
             : null;
 
-    /// <summary>The type, storage and name of a state that changes in transactions, if a parameter of a grain's constructor is one.</summary>
+    /// <summary>The type, provider and name of a transactional state, if the constructor parameter declares one.</summary>
     public static (Type Type, string? Storage, string Name)? OfTransactions(ParameterInfo parameter)
     {
         var kept = parameter.GetCustomAttributes().FirstOrDefault(attribute => attribute.GetType().FullName == Transactional);
@@ -35,7 +35,7 @@ internal static class OrleansStates
             Read(kept, "StateName")!);
     }
 
-    /// <summary>The type of what a grain keeps of its events; <see langword="null"/> if it has none, or keeps them elsewhere.</summary>
+    /// <summary>The stored type of a journaled grain; <see langword="null"/> if the grain is not journaled or does not use grain storage.</summary>
     public static Type? OfEvents(Type grainClass, IServiceProvider services)
     {
         var parent = grainClass.BaseType;
@@ -61,8 +61,8 @@ internal static class OrleansStates
     private static string? Read(object attribute, string property) => (string?)attribute.GetType().GetProperty(property)!.GetValue(attribute);
 }
 
-/// <summary>What Orleans keeps of a stream: who has subscribed to it, and who publishes.</summary>
-/// <remarks>Its grain's key is <c>PROVIDER/NAMESPACE/KEY</c>. It asks for a storage that is named as the provider, and takes <c>PubSubStore</c> if there is none.</remarks>
+/// <summary>The pub-sub state of an Orleans stream: its consumers and producers.</summary>
+/// <remarks>The grain's key is <c>PROVIDER/NAMESPACE/KEY</c>. It uses the storage with the stream provider's name, or else <c>PubSubStore</c>.</remarks>
 internal sealed class StreamState<T>(IServiceProvider services, GrainType grainType, string stateName)
     : PersistedState(ProviderConstants.DEFAULT_PUBSUB_PROVIDER_NAME, grainType, stateName)
 {

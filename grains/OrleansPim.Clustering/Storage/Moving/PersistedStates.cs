@@ -5,15 +5,15 @@ using Orleans.Providers;
 
 namespace OrleansPim.Clustering.Storage.Moving;
 
-/// <summary>Tells from the grain classes of this silo which states they keep.</summary>
+/// <summary>Discovers by reflection which states the grain classes of this silo persist.</summary>
 internal static class PersistedStates
 {
     /// <summary>The name under which <see cref="Grain{TGrainState}"/> keeps its state.</summary>
     private const string StateOfGrain = "state";
 
     /// <summary>
-    /// All that the classes tell: parameters with <see cref="PersistentStateAttribute"/>, what derives from <see cref="Grain{TGrainState}"/>, and what
-    /// <see cref="OrleansStates"/> finds. A class that calls a storage itself tells nothing: its states have to be declared.
+    /// Returns the declared states and the discovered ones: parameters with <see cref="PersistentStateAttribute"/>, subclasses of
+    /// <see cref="Grain{TGrainState}"/>, and the results of <see cref="OrleansStates"/>. A class that calls a provider directly must declare its states.
     /// </summary>
     public static IReadOnlyList<PersistedState> Of(IServiceProvider services)
     {
@@ -59,7 +59,7 @@ internal static class PersistedStates
         stateName)!;
 }
 
-/// <summary>A state of a known type: only so can a storage read and write it.</summary>
+/// <summary>A persisted state with its static type, which a provider's generic read and write methods need.</summary>
 internal sealed class TypedState<T>(string storage, GrainType grainType, string stateName) : PersistedState(storage, grainType, stateName)
 {
     internal override Task<bool> SendHomeAsync(StateSender sender, GrainId grainId, CancellationToken cancellationToken) =>

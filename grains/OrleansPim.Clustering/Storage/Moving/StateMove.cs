@@ -3,25 +3,26 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Storage.Moving;
 
-/// <summary>How a state goes from a former storage into its register while its grain, or two activations of it, write it.</summary>
+/// <summary>The protocol that moves a grain state from the former provider into its register, while one or two activations write it.</summary>
 /// <remarks>
-/// The register decides where the state is. In the former storage a state is written under the tag that it has there, without a look at the register. So whoever
-/// brings a state here says so in the register (<see cref="StateKind.Coming"/>), then writes it in the former storage, which makes every older tag
-/// worthless, and only then writes it here. A tag of the former storage is used only if the register was seen at rest after that tag was read;
-/// whoever finds it at <see cref="StateKind.Coming"/> waits, and ends that move if it does not end by itself.
+/// The register decides where the state is: "here" in the register, or "away" in the former provider. A write to the former provider checks only that
+/// provider's ETag, not the register. So a move has three steps: it marks the register as <see cref="StateKind.Coming"/>, rewrites the state in the
+/// former provider to invalidate all older ETags, and only then writes the state to the register.
+/// An ETag of the former provider is used only if the register was seen at rest (with no move in progress) after that ETag was read.
+/// A reader that finds <see cref="StateKind.Coming"/> waits, and aborts the move if it does not finish.
 /// </remarks>
 internal static class StateMove
 {
-    /// <summary>How often a state is followed from one storage to the other before the caller has to try again.</summary>
+    /// <summary>How many concurrent moves of a state an operation follows before it fails.</summary>
     public const int MaximumMoves = 10;
 
-    /// <summary>How often a move that is under way is looked at, each time after twice the wait, before it counts as broken off: after 1.3 s.</summary>
+    /// <summary>The number of polls, with doubling delays, after which a move in progress counts as abandoned: 1.3 s in total.</summary>
     private const int MaximumLooks = 6;
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Changes a state that is in the former storage, and brings it here.</summary>
-    /// <returns>Where it is; <see langword="null"/> if nothing was done, because the register had changed.</returns>
+    /// <summary>Changes a state in the former provider, and moves it into its register.</summary>
+    /// <returns>The state's new location; <see langword="null"/> if nothing was written, because the register had changed.</returns>
     /// <exception cref="InconsistentStateException">Nothing was done, because the state had changed.</exception>
     public static async Task<StateTag?> BringAsync<T>(StateRegister register, StateTag tag, StateChange<T> change, CancellationToken cancellationToken)
     {
@@ -31,7 +32,7 @@ internal static class StateMove
         var former = await change.DoThereAsync(tag.Former);
         try
         {
-            // If somebody has ended this move meanwhile, the state stays in the former storage, where it is changed.
+            // If a reader has aborted this move meanwhile, the state stays in the former provider, which already has the change.
             var here = await register.TryWriteAsync(coming.Version, change.Frame, CancellationToken.None);
             if (here.IsDone)
                 return StateTag.Here(here.Version);
@@ -45,7 +46,7 @@ internal static class StateMove
     }
 
     /// <summary>Changes a state that is in the former storage, and leaves it there.</summary>
-    /// <returns>The tag that it has there now.</returns>
+    /// <returns>The state's new ETag in the former provider.</returns>
     /// <exception cref="InconsistentStateException">Nothing was done, because the state had changed.</exception>
     public static async Task<string?> ChangeThereAsync<T>(StateRegister register, StateTag tag, StateChange<T> change)
     {
@@ -54,8 +55,8 @@ internal static class StateMove
         return former;
     }
 
-    /// <summary>Finds a state again that moved since it was read, or was read on a silo that knows of one storage only.</summary>
-    /// <returns><see langword="null"/> if it changed.</returns>
+    /// <summary>Locates a state that has moved since it was read, or that was read on a silo with only one of the two providers.</summary>
+    /// <returns><see langword="null"/> if the state has changed.</returns>
     public static async Task<StateTag?> FollowAsync(StateRegister register, StateTag tag, bool isRefused, CancellationToken cancellationToken)
     {
         var stored = await RestAsync(register, cancellationToken);
@@ -70,10 +71,10 @@ internal static class StateMove
         return isRefused ? null : StateTag.Away(stored.Version, tag.Former);
     }
 
-    /// <summary>Makes sure that a first write in the former storage can be seen.</summary>
+    /// <summary>Verifies that a state which was just created in the former provider is visible to readers.</summary>
     /// <remarks>
-    /// Every other write there has a tag, which is worthless once somebody has moved or deleted the state. A first one has none: it also succeeds after
-    /// others have created the state, cleared it and brought it here, and then nobody ever reads it.
+    /// Every other write has an ETag, which a move or a deletion invalidates. A creation has none. It also succeeds after other writers have created
+    /// the state, cleared it and moved it into the register, and then no reader would ever see it.
     /// </remarks>
     private static async Task DemandAwayAsync(StateRegister register, StateTag tag, string? former)
     {
@@ -94,7 +95,7 @@ internal static class StateMove
         }
     }
 
-    /// <summary>Reads a register once no move is under way; ends one that broke off, so that the state stays where it is.</summary>
+    /// <summary>Reads a register once no move is in progress. An abandoned move is aborted, and the state stays in the former provider.</summary>
     public static async Task<StoredState> RestAsync(StateRegister register, CancellationToken cancellationToken)
     {
         long coming = 0;
@@ -121,19 +122,19 @@ internal static class StateMove
     }
 }
 
-/// <summary>One change of a state, as either storage would do it.</summary>
-/// <param name="State">The state from now on.</param>
-/// <param name="RecordExists">Whether there was one before.</param>
-/// <param name="Frame">What its register would hold.</param>
-/// <param name="ChangeThere">Does it in the former storage, if the state has the given tag there.</param>
+/// <summary>One write or clear of a state, in the forms that the two providers need.</summary>
+/// <param name="State">The new state.</param>
+/// <param name="RecordExists">Whether the state existed before.</param>
+/// <param name="Frame">The value for the register.</param>
+/// <param name="ChangeThere">Applies the change in the former provider, if the state has the given ETag there.</param>
 internal sealed record StateChange<T>(T? State, bool RecordExists, StateFrame Frame, Func<IGrainState<T>, Task> ChangeThere)
 {
-    /// <summary>Does it in the former storage.</summary>
-    /// <returns>The tag that the state has there now.</returns>
-    /// <exception cref="InconsistentStateException">It had another tag; nothing was done.</exception>
+    /// <summary>Applies the change in the former provider.</summary>
+    /// <returns>The state's new ETag in that provider.</returns>
+    /// <exception cref="InconsistentStateException">The ETag differs; nothing was written.</exception>
     public async Task<string?> DoThereAsync(string? tag)
     {
-        // The grain's own state keeps its tag until all is done.
+        // The provider gets a copy, so that the grain's own ETag stays unchanged until the whole operation has succeeded.
         var there = new GrainState<T>(State!, tag) { RecordExists = RecordExists };
         await ChangeThere(there);
         return there.ETag;

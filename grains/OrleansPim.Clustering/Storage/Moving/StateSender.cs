@@ -6,20 +6,20 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Clustering.Storage.Moving;
 
-/// <summary>Moves states to where they belong that nobody writes.</summary>
-/// <param name="former">The former storage.</param>
-/// <param name="quorum">The quorum of regions.</param>
-/// <param name="storage">Both of them.</param>
-/// <param name="mayDropMembers">Whether it may move states of which their classes do not have all members any more.</param>
-/// <param name="isLast">Whether nobody knows the former storage afterwards, so that not even the trace of a cleared state may stay there.</param>
+/// <summary>Moves a grain state to the target provider (its home) without waiting for its grain to write it.</summary>
+/// <param name="former">The former provider.</param>
+/// <param name="quorum">The quorum provider.</param>
+/// <param name="storage">The storage that combines both.</param>
+/// <param name="mayDropMembers">Whether a move may drop stored members that the state's class no longer has.</param>
+/// <param name="isLast">Whether this is the last pass before the former provider is removed. It also moves cleared states.</param>
 internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quorum, MovingGrainStorage storage, bool mayDropMembers, bool isLast)
 {
     private const int MaximumTries = 3;
 
-    /// <summary>Moves a state to where states belong, unchanged; who has read it before can still write it.</summary>
+    /// <summary>Moves a state to its home, unchanged. A grain that read it before the move can still write it.</summary>
     /// <returns>Whether it had to be moved.</returns>
-    /// <exception cref="InconsistentStateException">Somebody writes it all the time; it stays where it is.</exception>
-    /// <exception cref="InvalidOperationException">What was read back is not what was written; it stays where it is.</exception>
+    /// <exception cref="InconsistentStateException">Every attempt conflicted with a write; the state was not moved.</exception>
+    /// <exception cref="InvalidOperationException">The state does not survive a round trip intact, and was not moved.</exception>
     /// <exception cref="ReplicationException">It cannot be moved now.</exception>
     public async Task<bool> SendHomeAsync<T>(string stateName, GrainId grainId, CancellationToken cancellationToken)
     {
@@ -43,14 +43,14 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
         throw QuorumGrainStorage.Inconsistent(quorum.RegisterOf(stateName, grainId).Name, stored: null, current: null);
     }
 
-    /// <summary>Reads a state where it was before; a new one if there is none.</summary>
+    /// <summary>Reads a state from the former provider; a default state if there is none.</summary>
     /// <exception cref="OrleansException">It cannot be read.</exception>
     public async Task<T?> ReadFormerAsync<T>(string stateName, GrainId grainId, CancellationToken cancellationToken) =>
         (await storage.ReadFormerAsync<T>(stateName, grainId, cancellationToken)).State;
 
     private async Task<bool?> TryBringAsync<T>(string stateName, GrainId grainId, CancellationToken cancellationToken)
     {
-        // In the end nearly all are here, and need not be read again.
+        // In the last pass nearly all states are in their registers, and need not be deserialized again.
         var register = quorum.RegisterOf(stateName, grainId);
         if (isLast && (await register.ReadAsync(cancellationToken)).Frame.IsHere)
             return false;
@@ -61,7 +61,7 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
         if (!state.RecordExists)
             return isLast && tag.Version > 0 ? await TryBringClearedAsync(stateName, grainId, register, tag, state, cancellationToken) : false;
 
-        // What cannot be read again must not leave the place where it can be.
+        // A state that does not survive a round trip through the serializer must stay in the former provider.
         var body = quorum.Serialize(state.State);
         if (!body.Span.SequenceEqual(quorum.Serialize(quorum.Deserialize<T>(stateName, grainId, body)).Span))
             throw new InvalidOperationException($"State {stateName} of {grainId.Type} differs after a round trip through the serializer.");
@@ -73,7 +73,7 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
         return await StateMove.BringAsync(register, tag, change, cancellationToken) is { IsHere: true } ? true : null;
     }
 
-    // Its register says that it is in the former storage. Whoever does not know of that one would never learn that there is nothing.
+    // The register points to the former provider, where the state is cleared. A silo without that provider needs a tombstone to know that.
     private async Task<bool?> TryBringClearedAsync<T>(
         string stateName, GrainId grainId, StateRegister register, StateTag tag, GrainState<T> state, CancellationToken cancellationToken)
     {
@@ -86,7 +86,7 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
 
     private async Task<bool?> TryReturnAsync<T>(string stateName, GrainId grainId, CancellationToken cancellationToken)
     {
-        // First its tag there, then the register: a state that went there and changed since has another tag.
+        // The former provider's ETag is read before the register, so that it is stale if the state moves back and changes in between.
         var away = await storage.ReadFormerAsync<T>(stateName, grainId, cancellationToken);
         var register = quorum.RegisterOf(stateName, grainId);
         var stored = await register.ReadAsync(cancellationToken);
@@ -94,7 +94,7 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
             return false;
         if (stored.Frame.Kind != StateKind.Cleared)
         {
-            // Once it is there nobody writes it again: that would make the tag worthless under which its grain finds it.
+            // An equal copy in the former provider is not rewritten, because that would invalidate the ETag that its grain uses.
             var state = quorum.Deserialize<T>(stateName, grainId, stored.Frame.Body);
             Demand(stateName, grainId, mayDropMembers ? null : DroppedMembers.Find(stored.Frame.Body, quorum.Serialize(state)));
             if (!IsThere(away, state) && !await TryStoreThereAsync(stateName, grainId, away, state, cancellationToken))
@@ -138,14 +138,14 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
         if (DroppedMembers.TryParse(body) is not { } written)
             return null;
 
-        // The two libraries for JSON do not know each other's types.
+        // The provider may use Newtonsoft.Json or System.Text.Json, and each reads only its own document type.
         var stored = await TryReadAsAsync<T, JToken>(stateName, grainId, tag, cancellationToken)
             ?? (await TryReadAsAsync<T, JsonElement?>(stateName, grainId, tag, cancellationToken) is { } element ? DroppedMembers.TryParse(Encoding.UTF8.GetBytes(element.GetRawText())) : null);
         return stored is null ? null : DroppedMembers.Find(stored, written);
     }
 
-    /// <summary>Reads a state as another type than its own.</summary>
-    /// <returns><see langword="null"/> if the former storage has a format that cannot be read so, or the state has changed.</returns>
+    /// <summary>Reads a state from the former provider as a different type.</summary>
+    /// <returns><see langword="null"/> if the stored format cannot be read as that type, or the state has changed.</returns>
     private async Task<TOther?> TryReadAsAsync<T, TOther>(string stateName, GrainId grainId, string? tag, CancellationToken cancellationToken)
     {
         for (var tries = 1; tries <= MaximumTries; tries++)
@@ -157,7 +157,7 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
             }
             catch (OrleansException)
             {
-                // Serializers refuse in many ways, and a storage may fail in passing: it is the format if the state itself can be read before and after each time.
+                // The failure may be transient. It is attributed to the format only if the state is readable as its own type after every attempt.
                 await storage.ReadFormerAsync<T>(stateName, grainId, cancellationToken);
             }
         }

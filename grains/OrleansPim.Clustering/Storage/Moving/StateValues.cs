@@ -6,13 +6,14 @@ namespace OrleansPim.Clustering.Storage.Moving;
 
 /// <summary>Compares states by their values.</summary>
 /// <remarks>
-/// Orleans' serializer writes an object, or a text, once that a state names twice. JSON writes it twice, and so the same state has other bytes once it was there.
+/// Comparing bytes is not enough. Orleans' serializer writes a shared object or string once, and JSON duplicates it. So an equal state can have
+/// different bytes after a round trip through JSON.
 /// </remarks>
 internal static class StateValues
 {
     private const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>Whether all fields and elements are the same, however deep.</summary>
+    /// <summary>Whether all fields and elements are equal, recursively.</summary>
     public static bool AreEqual(object? one, object? other) => AreEqual(one, other, []);
 
     private static bool AreEqual(object? one, object? other, HashSet<Pair> seen)
@@ -25,7 +26,7 @@ internal static class StateValues
         if (type.IsPrimitive || one is string)
             return one.Equals(other);
 
-        // Whoever is met again is being compared.
+        // A pair that was seen before is not compared again, which ends cycles.
         if (!type.IsValueType && !seen.Add(new Pair(one, other)))
             return true;
         if (isFromSystem && one is IEnumerable elements)
@@ -47,7 +48,7 @@ internal static class StateValues
         }
     }
 
-    /// <summary>Two objects, told apart by where they are and not by what they say of themselves.</summary>
+    /// <summary>A pair of objects with reference equality.</summary>
     private readonly struct Pair(object one, object other) : IEquatable<Pair>
     {
         private readonly (object One, object Other) _both = (one, other);
