@@ -57,7 +57,7 @@ public sealed record ChangeRequest
     /// <summary>Returns the number of bytes of inline bodies that fit into one request, in addition to the names of its puts and deletions.</summary>
     public static int InlineBytesFor(IEnumerable<Change> changes) => Math.Min(MaximumBytes, MaximumStoredBytes - changes.Sum(LengthBesideBody));
 
-    /// <summary>What a change takes of its entry without an inline body, at most: its names, and the hashes of a body that is stored apart.</summary>
+    /// <summary>An upper bound of a change's stored size without an inline body: its names, its properties and the hashes of its content.</summary>
     private static int LengthBesideBody(Change change)
     {
         const int HashesAndOthers = 160;

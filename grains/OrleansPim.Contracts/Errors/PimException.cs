@@ -4,9 +4,9 @@ namespace OrleansPim.Contracts.Errors;
 [GenerateSerializer, Alias("pim.PimException")]
 public abstract class PimException : Exception
 {
-    /// <summary>Makes one.</summary>
-    /// <param name="message">A sentence for an operator, without contents and secrets.</param>
-    /// <param name="innerException">What caused it.</param>
+    /// <summary>Initializes the exception.</summary>
+    /// <param name="message">A sentence for an operator. It must not contain item contents or secrets.</param>
+    /// <param name="innerException">The cause.</param>
     private protected PimException(string message, Exception? innerException = null)
         : base(message, innerException)
     {
