@@ -3,8 +3,8 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>The entry that changes links, recovery codes, signed-out devices or failed sign-ins. Pure.</summary>
-/// <remarks>All of it lies in the subscriber's own record, which an older release keeps without understanding it, and which no restore touches.</remarks>
+/// <summary>Builds the ledger entries that change one-time links, recovery codes, signed-out devices or failed sign-ins. Pure.</summary>
+/// <remarks>This data is part of the account record. Older versions preserve it as unknown fields, and restores do not change it.</remarks>
 internal static class AccessEntry
 {
     /// <summary>The mutation that stores a change.</summary>
@@ -20,7 +20,7 @@ internal static class AccessEntry
         return AccountRecord.Replace(subscriber);
     }
 
-    /// <summary>Commits a change, and what goes with it.</summary>
+    /// <summary>Commits a change of the access data, with further mutations in the same entry.</summary>
     public static Decision<TResult> Commit<TResult>(SubscriberState state, TResult result, Action<StoredAccess> change, params Mutation[] others) =>
         Commit(result, [Change(state, change), .. others]);
 

@@ -4,7 +4,7 @@ using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>The ways into an account beside its passwords, and who may close them: checks each request, and carries its decision into the ledger.</summary>
+/// <summary>Validates, decides and commits the grain's calls about account access, such as one-time links, recovery codes and sign-outs.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChanges changes, DeviceLogins logins)
 {
@@ -52,14 +52,14 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
         return RunAsync(NewRequest(), DeviceId.Administration, (state, time) => LinkDecider.DecideReissue(state, link, time), cancellationToken);
     }
 
-    /// <summary>A link that nothing knows yet.</summary>
+    /// <summary>Generates a one-time link, without storing it.</summary>
     public static OneTimeLink NewLink(SubscriberLedger subscriber, TimeSpan lifetime) =>
         new(subscriber.Id, AppPassword.Generate(subscriber.Settings.Ids).Text, subscriber.Settings.Time.GetUtcNow() + lifetime);
 
     /// <inheritdoc cref="ISubscriberGrain.FindLinkAsync"/>
     public async Task<LinkInfo?> FindLinkAsync(string secret, CancellationToken cancellationToken)
     {
-        // The secret is the proof here.
+        // The link's secret authorizes this call, not the caller's credential.
         CallContext.DropCredential();
         if (await subscriber.TryOpenAsync(cancellationToken) is null)
             return null;

@@ -6,16 +6,16 @@ using OrleansPim.Replication;
 namespace OrleansPim.Grains.Access;
 
 /// <summary>A random password for one device.</summary>
-/// <remarks>With 160 random bits a fast salted hash is enough: there is nothing to guess that a slow one would protect.</remarks>
+/// <remarks>A fast salted hash is enough, because 160 random bits cannot be brute-forced.</remarks>
 internal sealed class AppPassword
 {
     /// <summary>The length of a password, in characters of five bits each.</summary>
     public const int Length = 32;
 
-    /// <summary>Longer texts are no password and are not hashed.</summary>
+    /// <summary>Longer input is rejected without being hashed.</summary>
     private const int MaximumLength = 256;
 
-    // Crockford's base 32: no letter that is read as another one or as a digit.
+    // Crockford's Base32, which omits easily confused letters.
     private const string Alphabet = "0123456789abcdefghjkmnpqrstvwxyz";
 
     private readonly byte[] _salt;
@@ -35,17 +35,17 @@ internal sealed class AppPassword
         ids.NextId().TryWriteBytes(random);
         ids.NextId().TryWriteBytes(random[16..]);
 
-        // Ids may have fixed bits; hashing spreads what is random over every character.
+        // GUIDs may have fixed bits, so hashing spreads the random bits over all characters.
         Span<byte> spread = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(random, spread);
         return new AppPassword(Spell(spread), ids.NextId().ToByteArray());
     }
 
-    /// <summary>The password for a link or a recovery code: the same for the same attempt, and not to be had from either alone.</summary>
+    /// <summary>Derives the password for a redeemed link or recovery code. It needs both secret and attempt id, and is the same on a retry.</summary>
     public static AppPassword Derive(string secret, RequestId attempt, IIdSource ids) =>
         new(Spell(HMACSHA256.HashData(attempt.Value.ToByteArray(), Encoding.UTF8.GetBytes(secret))), ids.NextId().ToByteArray());
 
-    /// <summary>One character for each random byte.</summary>
+    /// <summary>Maps each random byte to one character of the alphabet.</summary>
     public static string Spell(ReadOnlySpan<byte> random)
     {
         var text = new StringBuilder(random.Length);
@@ -62,7 +62,7 @@ internal sealed class AppPassword
         StoredDevice? found = null;
         var bytes = Encoding.UTF8.GetBytes(password);
 
-        // No early exit: how long it takes does not tell which device matched, or whether one did.
+        // The loop has no early exit, so its duration does not reveal which device matched, or whether one did.
         foreach (var device in devices)
         {
             var isMatch = CryptographicOperations.FixedTimeEquals(HMACSHA256.HashData(device.Salt.Span, bytes), device.Hash.Span);
@@ -72,9 +72,9 @@ internal sealed class AppPassword
         return found;
     }
 
-    /// <summary>What is stored instead of the password.</summary>
+    /// <summary>Returns the salt and hash that are stored instead of the password.</summary>
     public (byte[] Salt, byte[] Hash) Protect() => (_salt, HMACSHA256.HashData(_salt, Encoding.UTF8.GetBytes(Text)));
 
-    /// <summary>Without the password, so that no log shows it.</summary>
+    /// <summary>Omits the password, so that it cannot appear in a log.</summary>
     public override string ToString() => "AppPassword";
 }

@@ -4,13 +4,13 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>Decides which of several gateways tells the subscriber of a mass deletion: the first that asks. Pure.</summary>
+/// <summary>Decides which gateway notifies the subscriber of a mass deletion: the first one that claims it. Pure.</summary>
 internal static class ClaimDecider
 {
-    /// <summary>Older mass deletions are no news: nobody gets them, and who had them is forgotten.</summary>
+    /// <summary>Older mass deletions cannot be claimed, and their claims are dropped.</summary>
     public static readonly TimeSpan MaximumAge = TimeSpan.FromDays(1);
 
-    /// <returns>Those that this request has, now or from an earlier attempt.</returns>
+    /// <returns>The deletions that this request has claimed, now or in an earlier attempt.</returns>
     public static Decision<IReadOnlyList<long>> Decide(SubscriberState state, RequestId requestId, IReadOnlyList<long> deletions, DateTimeOffset time)
     {
         var id = ByteString.CopyFrom(requestId.Value.ToByteArray(bigEndian: true));

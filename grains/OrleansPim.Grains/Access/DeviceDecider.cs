@@ -7,14 +7,14 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>Decides who may act for a subscriber. Pure: the app password is made before.</summary>
+/// <summary>Decides the creation of an account, and the addition and reinstatement of devices. Pure: the caller generates the password.</summary>
 /// <remarks>
-/// A password is not stored, so the retry of a request that made one cannot be answered with the same: it gets the fresh one, which
-/// takes the place of the one that was never seen.
+/// Only a password's hash is stored, so a retry cannot return the original password. It returns a new one, which replaces the password
+/// that the caller never received.
 /// </remarks>
 internal static class DeviceDecider
 {
-    /// <summary>Makes a subscriber; <see cref="ProvisionResult.Created"/> is false if there is one already.</summary>
+    /// <summary>Creates an account; <see cref="ProvisionResult.Created"/> is false if it already exists.</summary>
     public static Decision<ProvisionResult> Decide(
         SubscriberState state, ProvisionRequest request, AppPassword password, Guid epoch, ClusterRecovery? recovery = null, bool isOnHold = false)
     {
@@ -34,18 +34,18 @@ internal static class DeviceDecider
         return Decision<ProvisionResult>.Commit(content, _ => result with { IsOnHold = state.Sequence == 0 ? isOnHold : TotalLossHold.IsSet(state) });
     }
 
-    /// <summary>Whether a request of a list comes too late to replace the secret that it made before: a later run has done so, or the account is in use.</summary>
+    /// <summary>Whether a retry in bulk provisioning must not replace its earlier secret, because a later run has done so or the account is in use.</summary>
     public static bool IsOvertaken(SubscriberState state, ProvisionRequest request) =>
         request.Run is { } run && state.Requests.Find(request.RequestId) is { } done && (done.Result.Run > run || IsInUse(state, request, done.Sequence));
 
-    // Wrong passwords and invitations make entries too, and anybody can send those.
+    // Entries for wrong passwords and share invitations do not count as use, because strangers can cause them.
     private static bool IsInUse(SubscriberState state, ProvisionRequest request, long made) =>
         state.Requests.Since(made).Any(result => result.Kind is not (RequestKind.Access or RequestKind.Share))
         || state.Access() is { HasOwnPassword: true } or { SignedOut.Count: > 0 }
         || (state.Devices.Count, state.Access().Links.Count) != (request.LinkLifetime is null ? (1, 0) : (0, 1))
         || state.Devices.Values.Any(device => device.LastChangedUnixMs > device.CreatedUnixMs);
 
-    /// <summary>What the first entry makes of a subscriber, without a device.</summary>
+    /// <summary>The mutations that found an account: its record and default collections, without a device.</summary>
     public static IEnumerable<Mutation> Found(Guid epoch, ClusterRecovery? recovery, SubscriberProfile? profile = null, bool isOnHold = false)
     {
         var subscriber = new StoredSubscriber { Epoch = ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true)), Profile = profile.ToStored() };
@@ -73,12 +73,12 @@ internal static class DeviceDecider
         return Decision<AddDeviceResult>.Commit(content, _ => result);
     }
 
-    /// <summary>Lets a device that was revoked in again, with the password that it has.</summary>
+    /// <summary>Reinstates a revoked device with its former password.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="requestId">The caller's name for it.</param>
+    /// <param name="requestId">The idempotency key.</param>
     /// <param name="device">The device.</param>
-    /// <param name="revoked">It as it was; <see langword="null"/> if none of that label was revoked.</param>
-    /// <returns>Why nothing is done; <see langword="null"/> if it is let in.</returns>
+    /// <param name="revoked">The device's record before its revocation; <see langword="null"/> if no device with that label was revoked.</param>
+    /// <returns>The reason for a refusal; <see langword="null"/> if the device is reinstated.</returns>
     public static Decision<RefusalReason?> DecideReturn(SubscriberState state, RequestId requestId, DeviceId device, StoredDevice? revoked)
     {
         if (state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.AddDevice) is not null)
@@ -98,13 +98,13 @@ internal static class DeviceDecider
         return Decision<RefusalReason?>.Commit(content, _ => null);
     }
 
-    /// <summary>Whether a revoked device is an own password that may have had a successor, which removes it from the signed-out devices.</summary>
+    /// <summary>Whether a revoked device is an account password that may have been replaced. A replacement removes it from the signed-out list.</summary>
     /// <remarks>Only a new sign-in adds the device of the identity provider again.</remarks>
     public static bool IsReplaced(SubscriberState state, StoredDevice revoked) => revoked.Kind == (int)DeviceKind.Provider
         || (revoked.Kind == (int)DeviceKind.Account
             && (state.Devices.Values.Any(device => device.Kind == revoked.Kind) || state.Access().SignedOut.All(one => one.Device.Salt != revoked.Salt)));
 
-    /// <summary>A device as it was.</summary>
+    /// <summary>The mutation that reinstates a revoked device.</summary>
     public static Mutation Return(StoredDevice revoked) => new()
     {
         DeviceAdded = new DeviceAdded
@@ -119,7 +119,7 @@ internal static class DeviceDecider
         },
     };
 
-    /// <summary>A device with a new password, in place of any of its label.</summary>
+    /// <summary>The mutation that adds a device with a new password, replacing any device with the same label.</summary>
     public static Mutation Add(DeviceId device, AppPassword password, bool isByStaff = false, DeviceKind kind = DeviceKind.First)
     {
         var (salt, hash) = password.Protect();

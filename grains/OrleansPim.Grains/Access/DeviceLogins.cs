@@ -1,15 +1,15 @@
 namespace OrleansPim.Grains.Access;
 
-/// <summary>When each device logged in last, for as long as the activation lives: only one login in a day is an entry in the ledger (<see cref="LastUse"/>).</summary>
-/// <remarks>Not thread-safe: all calls on the grain's scheduler. Holds no more devices than a subscriber may have, and their successors.</remarks>
+/// <summary>Keeps each device's last login time in the activation's memory. The ledger records it only about once a day (<see cref="LastUse"/>).</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler. It holds only devices that existed during this activation.</remarks>
 internal sealed class DeviceLogins(TimeProvider time)
 {
     private readonly Dictionary<DeviceId, DateTimeOffset> _logins = [];
 
-    /// <summary>A device has shown its password.</summary>
+    /// <summary>Records a successful login.</summary>
     public void Note(DeviceId device) => _logins[device] = time.GetUtcNow();
 
-    /// <summary>The devices, each with the later of what the ledger and this memory know.</summary>
+    /// <summary>Returns the devices, each with the later of its stored and its in-memory time of last use.</summary>
     public IReadOnlyList<DeviceInfo> Complete(IReadOnlyList<DeviceInfo> devices) => [.. devices.Select(Complete)];
 
     private DeviceInfo Complete(DeviceInfo device) =>

@@ -9,8 +9,8 @@ namespace OrleansPim.Grains.Access;
 /// <summary>Records the use of a device that only reads: in the subscriber's next commit, or else in a commit of its own once a day.</summary>
 /// <remarks>
 /// <para>
-/// The record is an entry without mutations in the device's name: every release marks the device whose entry it is (<see cref="EntryTransition"/>). A login
-/// has three cases, by how far the stored use is behind it:
+/// The use is recorded as an empty entry with the device as its author, because every version updates an author's time of last use
+/// (<see cref="EntryTransition"/>). A login has three cases, depending on the age of the stored time:
 /// </para>
 /// <para>1. Less than <see cref="JoinInterval"/>: nothing happens.</para>
 /// <para>2. At least that: the silo notes the login, and the next commit includes an entry with the login's time.</para>
@@ -22,13 +22,13 @@ namespace OrleansPim.Grains.Access;
 /// </remarks>
 internal sealed class LastUse
 {
-    /// <summary>How far behind the last login what is stored may be.</summary>
+    /// <summary>The maximum lag of the stored time behind the last login.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromDays(1);
 
     /// <summary>How far behind a login the stored use must be for that login to join a commit.</summary>
     public static readonly TimeSpan JoinInterval = Interval / 2;
 
-    /// <summary>How long after one attempt the next is made.</summary>
+    /// <summary>The minimum time between two attempts to commit a device's use.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromHours(1);
 
     private readonly SubscriberLedger _subscriber;
@@ -41,7 +41,7 @@ internal sealed class LastUse
         changes.TryAppendLogins = TryAppendLogins;
     }
 
-    /// <summary>A device has shown its password.</summary>
+    /// <summary>Records a successful login.</summary>
     public void Note(StoredDevice device)
     {
         var now = _subscriber.Settings.Time.GetUtcNow();
@@ -57,7 +57,7 @@ internal sealed class LastUse
     private static bool IsBehind(StoredDevice device, DateTimeOffset time, TimeSpan interval) =>
         time.ToUnixTimeMilliseconds() - Math.Max(device.LastChangedUnixMs, device.CreatedUnixMs) >= (long)interval.TotalMilliseconds;
 
-    // It may have been revoked, or have changed something, since it logged in.
+    // The device may have been revoked, or have committed a change, since it logged in.
     private static Decision<bool> Decide(SubscriberState state, DeviceId device, DateTimeOffset time) =>
         state.Devices.TryGetValue(device.Value, out var stored) && IsBehind(stored, time, Interval)
             ? Decision<bool>.Commit(new EntryContent(), _ => true)
@@ -83,7 +83,8 @@ internal sealed class LastUse
         }
     }
 
-    // A restore of a moment takes the newest entry that is dated at or before it. An entry dated before its predecessor would thus bring later changes along.
+    // A point-in-time restore picks the newest entry dated at or before its time. So a login entry must not be dated before its predecessor,
+    // or the restore would include later changes.
     private bool TryAppendLogins(Ledger<SubscriberState> ledger, DeviceId author, DateTimeOffset now)
     {
         var state = ledger.Committed;

@@ -6,27 +6,28 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>Codes on paper, of which each gives the account a new password of its own, once. Pure.</summary>
+/// <summary>Creates and verifies recovery codes: printed single-use codes, each of which yields a new account password. Pure.</summary>
 internal static class RecoveryCodes
 {
-    /// <summary>How many are made at once.</summary>
+    /// <summary>The number of codes in a set.</summary>
     public const int Count = 10;
 
-    /// <summary>The length of one, in characters of five bits each.</summary>
+    /// <summary>The length of a code, in characters of five bits each.</summary>
     public const int Length = 20;
 
     private const int GroupLength = 5;
     private const int HashLength = 16;
 
-    /// <summary>The ledger's id for an attempt, which is itself as secret as the codes and is never stored.</summary>
+    /// <summary>Derives the ledger's request id from an attempt id. The attempt id is as secret as the codes, and is never stored.</summary>
     public static RequestId RequestOf(RequestId attempt) =>
         new(new Guid(HMACSHA256.HashData(attempt.Value.ToByteArray(), "recovery codes"u8).AsSpan(0, HashLength)));
 
-    /// <summary>Makes new codes in place of all earlier ones; none if the device does not own the account.</summary>
+    /// <summary>Replaces all codes with a new set. Returns no codes if the device does not own the account.</summary>
     /// <remarks>
-    /// They follow from the attempt and its entry. So a second click shows the same codes, and an attempt that the ledger has forgotten never revives any.
+    /// The codes are derived from the attempt id and the entry's sequence. So a retry returns the same codes, and replaying an attempt that the ledger
+    /// has forgotten cannot revive old codes.
     /// </remarks>
-    /// <exception cref="InvalidException">The attempt made codes that have ended since.</exception>
+    /// <exception cref="InvalidException">The codes that this attempt created are no longer valid.</exception>
     public static Decision<IReadOnlyList<string>> Decide(SubscriberState state, DeviceId by, RequestId attempt, long mailStamp = 0)
     {
         if (!state.FindDevice(by).Owns())
@@ -52,26 +53,26 @@ internal static class RecoveryCodes
         });
     }
 
-    /// <summary>How many work.</summary>
-    /// <remarks>An older release revokes a device, or changes the address, without removing the codes that derive from it.</remarks>
+    /// <summary>The number of valid, unused codes.</summary>
+    /// <remarks>An older version revokes a device, or changes the e-mail address, without removing the dependent codes. So both are checked here.</remarks>
     public static int Left(SubscriberState state) =>
         (MakerOf(state) is { } maker && !state.Devices.ContainsKey(maker.Value)) || !state.HasMailStamp(state.Access().RecoveryMailStamp)
             ? 0
             : state.Access().RecoveryCodes.Count;
 
-    /// <summary>The device that made them; <see langword="null"/> if there are none, or an older release made them.</summary>
+    /// <summary>The device that created the codes; <see langword="null"/> if there are no codes, or an older version created them.</summary>
     public static DeviceId? MakerOf(SubscriberState state) =>
         state.Access() is { RecoveryCodes.Count: > 0 } access && access.RecoveryMakerSalt == access.RecoverySalt ? new DeviceId(access.RecoveryMaker) : null;
 
-    /// <summary>Whether they are revoked with a device. If their maker is unknown, that is every device that has ever owned the account.</summary>
+    /// <summary>Whether revoking a device also revokes the codes. If their creator is unknown, any device that has owned the account does.</summary>
     public static bool EndWith(SubscriberState state, StoredDevice device) =>
         MakerOf(state) is { } maker ? maker.Value == device.Id : device.ToInfo().Owns();
 
-    /// <summary>A code as it was made, from what somebody typed off paper: in any case, with any gaps, and with the letters that look like digits.</summary>
+    /// <summary>Normalizes a typed code: ignores case and separators, and maps O to 0, and I and L to 1.</summary>
     public static string Read(string typed) =>
         string.Concat(typed.ToLowerInvariant().Where(char.IsLetterOrDigit).Select(letter => letter switch { 'o' => '0', 'i' or 'l' => '1', _ => letter }));
 
-    /// <summary>What is stored of a code that has not been used; <see langword="null"/> if it is none.</summary>
+    /// <summary>The stored hash of a valid, unused code; <see langword="null"/> for any other text.</summary>
     public static ByteString? Find(SubscriberState state, string code) =>
         Left(state) > 0 && Hash(state.Access().RecoverySalt, code) is var hash && state.Access().RecoveryCodes.Contains(hash) ? hash : null;
 

@@ -4,19 +4,19 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>Decides that a link or a recovery code is used up for a password: both in one entry. Pure.</summary>
+/// <summary>Decides the redemption of a one-time link or a recovery code. One entry consumes it and adds the new password. Pure.</summary>
 internal static class RedemptionDecider
 {
-    /// <summary>How long the same attempt is answered with the same password.</summary>
+    /// <summary>How long a retry of the same attempt returns the same password.</summary>
     public static readonly TimeSpan RepeatWindow = TimeSpan.FromMinutes(10);
 
     private const int LabelLength = 40;
 
-    /// <summary>Uses it up.</summary>
+    /// <summary>Redeems a secret.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="secret">That of a link, or a recovery code.</param>
-    /// <param name="password">What follows from the secret and the attempt: a repetition is known by it.</param>
-    /// <param name="time">Now.</param>
+    /// <param name="secret">A link's secret, or a recovery code.</param>
+    /// <param name="password">The password derived from the secret and the attempt id. It also identifies a retry.</param>
+    /// <param name="time">The current time.</param>
     public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time)
     {
         if (AppPassword.Find(state.Devices.Values, password.Text) is { } made && time - StateViews.ToTime(made.CreatedUnixMs) < RepeatWindow)
@@ -28,7 +28,7 @@ internal static class RedemptionDecider
             : Refuse(RefusalReason.ItemMissing);
     }
 
-    // Also beyond the limit on devices, which whoever has a phone can reach. Other links to the account end: one password was wanted.
+    // The device limit does not apply, because the holder of any phone could exhaust it. Other links to an account password are revoked.
     private static Decision<AddDeviceResult> GiveAccount(SubscriberState state, AppPassword password, StoredLink? link, Action<StoredAccess> useUp)
     {
         var replaced = state.Devices.Values.Where(device => device.Kind == (int)DeviceKind.Account).Select(device => device.Id).ToList();
@@ -45,8 +45,8 @@ internal static class RedemptionDecider
             useUp(access);
             access.HasOwnPassword = true;
 
-            // A subscriber who needs a recovery code or the support desk may have lost the account to the reader of the confirmed address. An initial password
-            // may be on a lost phone. So only the account password, or the mailbox itself, passes the confirmation on.
+            // A subscriber who needs a recovery code or the support desk may have lost the account to an attacker who reads the confirmed mailbox. An initial
+            // password may be on a lost phone. So the address stays confirmed only if the account password confirmed it, or the link came from that mailbox.
             var isRecovery = link is null || link.By == DeviceId.Administration.Value;
             var confirmer = MailedLinks.FindConfirmer(state);
             var passesOn = !isRecovery && confirmer is not null && (replaced.Contains(confirmer.Id) || link!.MailStamp != 0);
@@ -54,7 +54,7 @@ internal static class RedemptionDecider
             if (passesOn)
                 access.EmailConfirmation = MailedLinks.ConfirmationBy(state, added.DeviceAdded.Device);
 
-            // Replacing the own password is what the codes are for, so the rest of them stay.
+            // Recovery codes exist to replace the account password, so the unused ones stay valid.
             if (replaced.Contains(access.RecoveryMaker))
                 access.RecoveryMaker = label;
             foreach (var former in access.SignedOut.Where(former => former.Device.Kind == (int)DeviceKind.Account).ToList())
@@ -97,7 +97,7 @@ internal static class RedemptionDecider
         return label.ToString(0, Math.Min(label.Length, LabelLength)).TrimEnd('-') is { Length: > 0 } text ? text : null;
     }
 
-    /// <summary>A label that no device has. Nor has a signed-out device, which could then not be reinstated.</summary>
+    /// <summary>Finds an unused label. It also avoids the labels of signed-out devices, which could otherwise not be reinstated.</summary>
     public static string FreeLabel(SubscriberState state, string wish) =>
         Enumerable.Range(1, int.MaxValue).Select(number => number == 1 ? wish : FormattableString.Invariant($"{wish}-{number}")).First(label =>
             label != DeviceId.Administration.Value && !state.Devices.ContainsKey(label) && state.Access().SignedOut.All(former => former.Device.Id != label));

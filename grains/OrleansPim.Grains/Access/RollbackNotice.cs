@@ -8,9 +8,9 @@ namespace OrleansPim.Grains.Access;
 internal static class RollbackNotice
 {
     /// <summary>The notice for an epoch that begins now. It includes an earlier rollback whose notice is still shown.</summary>
-    /// <param name="state">What is left.</param>
+    /// <param name="state">The state that remains after the rollback.</param>
     /// <param name="since">Changes after this time may be lost.</param>
-    /// <param name="time">Now.</param>
+    /// <param name="time">The current time.</param>
     public static StoredRollback Begin(SubscriberState state, DateTimeOffset since, DateTimeOffset time) => new()
     {
         AtUnixMs = time.ToUnixTimeMilliseconds(),
@@ -24,13 +24,13 @@ internal static class RollbackNotice
             : null;
 
     /// <summary>Whether a message still has to be sent.</summary>
-    /// <remarks>Without an e-mail address it is a calendar entry, which only subscribers get who manage shares, links or devices themselves.</remarks>
+    /// <remarks>Without an e-mail address, the message is a calendar entry. That goes only to subscribers who manage shares, links or devices.</remarks>
     public static bool IsMessageDue(SubscriberState state, DateTimeOffset time) => state.Stored.Rollback is { Claim.IsEmpty: true }
         && Find(state, time) is not null
         && (state.Stored is { Profile.Email.Length: > 0 } or { Grants.Count: > 0 } or { CalendarLinks.Count: > 0 } or { Access.RecoveryCodes.Count: > 0 }
             || state.Devices.Values.Any(device => device.Kind != (int)DeviceKind.First));
 
-    /// <summary>Gives the message to the first request that asks, and to its retries.</summary>
+    /// <summary>Assigns the sending of the message to the first request that claims it, and to that request's retries.</summary>
     public static Decision<bool> DecideClaim(SubscriberState state, RequestId requestId, DateTimeOffset time)
     {
         var id = FormerEpochs.ToBytes(requestId.Value);
@@ -39,7 +39,7 @@ internal static class RollbackNotice
             : Decision<bool>.Nothing(state.Stored.Rollback?.Claim == id);
     }
 
-    /// <summary>Removes the notice. Only an owner may: a phone may be the very device that the rollback has let in again.</summary>
+    /// <summary>Removes the notice. Only the account's owner may do so, because the rollback may have reinstated a revoked phone.</summary>
     /// <remarks>The notice of a <see cref="TotalLossHold"/> is shown in place of any other, and dismissing it lifts that hold.</remarks>
     public static Decision<bool> DecideDismissal(SubscriberState state, Guid epoch, DeviceId by)
     {

@@ -4,20 +4,20 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>Counts wrong passwords in memory, and writes the counts down now and then, beside the answer.</summary>
+/// <summary>Counts failed sign-ins in memory, and occasionally commits the counts in the background.</summary>
 /// <remarks>
-/// Anybody can send wrong passwords, so they cause at most one entry in an hour, and a single typing error causes none. Unwritten counts end with the
-/// activation. A signed-out device's first attempt in an hour is therefore written at once. Not thread-safe: all calls on the grain's scheduler.
+/// Strangers can send wrong passwords, so these cause at most one entry per hour, and a single typo causes none. Uncommitted counts are lost with the
+/// activation, so a signed-out device's first attempt in an hour is committed immediately. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChanges changes)
 {
-    /// <summary>So many that are not written down yet are worth an entry.</summary>
+    /// <summary>The minimum number of uncommitted failures for an entry.</summary>
     public const int WorthAnEntry = 3;
 
-    /// <summary>The most counts that are kept.</summary>
+    /// <summary>The maximum number of counts that are kept. There is one count per hour and device.</summary>
     public const int Remembered = 24;
 
-    /// <summary>The least time between two entries.</summary>
+    /// <summary>The minimum time between two entries.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromHours(1);
 
     /// <summary>How long a count is kept.</summary>
@@ -27,7 +27,7 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
     private int _unwritten;
     private long _tried;
 
-    /// <summary>Somebody has shown what opens nothing.</summary>
+    /// <summary>Records a failed sign-in.</summary>
     public void Note(SubscriberState state, string? password)
     {
         var now = subscriber.Settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -47,7 +47,7 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
         changes.RunInBackground(DeviceId.Administration, (current, _) => Decide(current));
     }
 
-    /// <summary>What the ledger and this memory know, newest first.</summary>
+    /// <summary>The stored and in-memory counts, merged, newest first.</summary>
     public IReadOnlyList<FailedSignIns> List(SubscriberState state) =>
         [.. Merge(state).Select(count => new FailedSignIns(StateViews.ToTime(count.AtUnixMs), count.Count, count.Device.Length > 0 ? new DeviceId(count.Device) : null))];
 
@@ -55,7 +55,7 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
 
     private static (long Hour, string Device) Key(StoredFailures count) => (count.AtUnixMs / (long)Interval.TotalMilliseconds, count.Device);
 
-    // A count in memory includes what was stored of its hour, so nothing is counted twice, whatever became of an entry.
+    // An in-memory count includes the stored count of its hour. Taking the maximum is therefore correct whether or not an entry has committed.
     private List<StoredFailures> Merge(SubscriberState state)
     {
         var earliest = (subscriber.Settings.Time.GetUtcNow() - Retention).ToUnixTimeMilliseconds();

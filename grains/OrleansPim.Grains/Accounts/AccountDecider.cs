@@ -6,19 +6,19 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Accounts;
 
-/// <summary>Decides that an account is deleted, and that it comes back. Pure.</summary>
-/// <remarks>Composed of what every release knows: an older one keeps what it does not understand, and finds no device to let in.</remarks>
+/// <summary>Decides the deletion of an account, and the steps of its return (undeletion). Pure.</summary>
+/// <remarks>It uses only mutations that older versions know. They preserve the unknown fields, and find no device that could sign in.</remarks>
 internal static class AccountDecider
 {
-    /// <summary>What an account without anything has: the collections that everybody has.</summary>
+    /// <summary>The state of an empty account, which has only the default collections.</summary>
     public static SubscriberState Bare { get; } = CollectionDecider.CreateDefaults()
         .Aggregate(SubscriberState.Empty, (state, mutation) => state.With(new CollectionState(mutation.CollectionCreated.Collection, ItemIndex.Empty)));
 
-    /// <summary>Deletes it: lets no device in any more, forgets the profile, shares, links, feeds and invitations, and remembers when that was.</summary>
+    /// <summary>Deletes the account: revokes all devices, removes the profile, shares, links, feeds and invitations, and records the time.</summary>
     public static Decision<DateTimeOffset> DecideDeletion(SubscriberState state, DateTimeOffset time) => DecideDeletionBy(state, time, isByOwner: false);
 
-    /// <summary>The same. If the owner deletes it, who was told of this, the recipients of its open shares can still copy them.</summary>
-    /// <remarks>Once the upgrade is finalized, it keeps what recognizes the tokens of guests, so that their mail is not taken for a forgery.</remarks>
+    /// <summary>Deletes the account. If the owner does so, the recipients of open shares can still copy them, as the owner was informed.</summary>
+    /// <remarks>Once the upgrade is finalized, the secret for guests' tokens is kept, so that their mail is not treated as forged.</remarks>
     public static Decision<DateTimeOffset> DecideDeletionBy(SubscriberState state, DateTimeOffset time, bool isByOwner, bool isFinalized = false)
     {
         if (state.Stored.Deletion is { } done)
@@ -44,8 +44,8 @@ internal static class AccountDecider
         return Decision<DateTimeOffset>.Commit(content, _ => time) with { NeedsOwner = true };
     }
 
-    /// <summary>The first step of a return: adds the devices that it had. None can sign in before <see cref="DecideReturn"/>.</summary>
-    /// <remarks>An entry of its own, because the largest record leaves no room for them.</remarks>
+    /// <summary>The first step of a return: reinstates the account's devices. None can sign in before <see cref="DecideReturn"/>.</summary>
+    /// <remarks>This is a separate entry, because an account record of maximum size leaves no space for the devices.</remarks>
     public static Decision<bool> DecideDeviceReturn(SubscriberState state, SubscriberState past)
     {
         var content = new EntryContent();
@@ -53,8 +53,8 @@ internal static class AccountDecider
         return (!state.IsDeleted || content.Mutations.Count == 0 ? Decision<bool>.Nothing(true) : Decision<bool>.Commit(content, _ => true)).EvenIfDeleted();
     }
 
-    /// <summary>A step of a return: brings back the choices for invitations and the forwarding address, but no message and no guest's link.</summary>
-    /// <returns>Whether it has an entry. Repeat it until it has none, because the blocked senders may need several.</returns>
+    /// <summary>A step of a return: restores the invitation settings and the forwarding address, but no messages and no guests' links.</summary>
+    /// <returns>Whether an entry is committed. Repeat the step until none is, because the blocked senders may need several.</returns>
     public static Decision<bool> DecideSchedulingReturn(SubscriberState state, SubscriberState past)
     {
         const int SendersPerEntry = 40;
@@ -72,7 +72,7 @@ internal static class AccountDecider
             : Decision<bool>.Commit(new EntryContent { Mutations = { change.ToMutation() } }, _ => true).EvenIfDeleted();
     }
 
-    /// <summary>Brings it back, with the profile, the shares and the feeds that it had, and without secret or one-time links.</summary>
+    /// <summary>The last step of a return: reopens the account with its profile, shares and feeds, but without secret or one-time links.</summary>
     public static Decision<bool> DecideReturn(SubscriberState state, SubscriberState past)
     {
         if (state.Stored.Deletion is null)
@@ -80,7 +80,7 @@ internal static class AccountDecider
         var subscriber = AccountRecord.Copy(state);
         subscriber.Profile = state.Stored.Terms is { IsRecycled: true } ? WithoutNumber(past.Stored.Profile) : past.Stored.Profile;
 
-        // An older release has left them where they were.
+        // A deletion by an older version left these lists in the record, so existing elements are not added again.
         subscriber.Grants.AddRange(past.Stored.Grants.Except(state.Stored.Grants));
         subscriber.ShareLinks.AddRange(past.Stored.ShareLinks.Except(state.Stored.ShareLinks));
         subscriber.Feeds.AddRange(past.Stored.Feeds.Except(state.Stored.Feeds));
@@ -95,7 +95,7 @@ internal static class AccountDecider
             ? null
             : new() { FormerSecret = options.Secret.IsEmpty ? options.FormerSecret : options.Secret, TokenMembers = { options.TokenMembers } };
 
-    // The phone number is another person's now, and so may be an address that the carrier gave with it.
+    // The phone number was reassigned to another person. An e-mail address that the carrier provided with it may have been reassigned too.
     private static StoredProfile? WithoutNumber(StoredProfile? profile) => profile is null ? null
         : profile.IsEmailProvisioned || profile.HasOwnEmail
             ? new StoredProfile { Name = profile.Name, Language = profile.Language, TimeZone = profile.TimeZone }

@@ -7,14 +7,14 @@ using OrleansPim.Grains.Verification;
 
 namespace OrleansPim.Grains.Accounts;
 
-/// <summary>Deletes an account, and brings it back while its history is there.</summary>
+/// <summary>Deletes an account, and undeletes it (a return) while its history is retained.</summary>
 /// <remarks>
 /// A deletion could remove the items that a return has restored, and so give the phones an empty account. In one activation, the two exclude each other.
 /// Against another activation, each decision checks the state: items are removed only while the account is deleted, and it opens only with all its items.
 /// </remarks>
 internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChanges changes, HistoryRestore historyRestore)
 {
-    /// <summary>How long it can be brought back: as long as every state can be restored.</summary>
+    /// <summary>How long a deleted account can be returned. It equals the retention of the complete history.</summary>
     public static readonly TimeSpan Grace = SubscriberGarbage.DefaultRetention;
 
     private readonly ProfileChanges _profile = new(subscriber, changes);
@@ -35,8 +35,8 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    /// <summary>Lets no device in any more, and then removes what is there, as changes that can be undone.</summary>
-    /// <remarks>One that broke off is completed by another.</remarks>
+    /// <summary>Revokes all devices, and then deletes the account's data, as changes that can be undone.</summary>
+    /// <remarks>Another call completes an interrupted deletion.</remarks>
     /// <exception cref="UnavailableException">A return is running.</exception>
     /// <exception cref="UnknownOutcomeException">Another activation has returned the account meanwhile.</exception>
     public async Task<AccountDeletion> DeleteAsync(CancellationToken cancellationToken)
@@ -54,8 +54,8 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    /// <summary>Brings everything back, and lets the devices in again only then: nobody sees half of it.</summary>
-    /// <exception cref="InvalidException">It is not deleted, or its history is gone.</exception>
+    /// <summary>Restores all data, and only then admits the devices again, so that no device sees a partial account.</summary>
+    /// <exception cref="InvalidException">The account is not deleted, or its history is no longer available.</exception>
     /// <exception cref="UnavailableException">A deletion is running, has removed restored items, or has followed another return.</exception>
     public async Task ReturnAsync(CancellationToken cancellationToken)
     {
@@ -111,7 +111,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
         var past = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(deletion.BeforeSequence, cancellationToken), cancellationToken);
 
-        // A new order, because the continuation of an earlier one would skip the items that a deletion has removed since.
+        // The restore gets a new id, because resuming an earlier one would skip the items that a deletion has removed since.
         // It stops once another return has opened the account, or it would remove what the phones have added.
         var request = new RestoreRequest { Sequence = deletion.BeforeSequence, Order = NewRequest() };
         await historyRestore.RunAsync(request, needsDeletedAccount: true, cancellationToken);
@@ -121,7 +121,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         await CommitAsync(DecideCompleteReturn);
         await _profile.FollowAsync(cancellationToken);
 
-        // After a later deletion, this past is outdated: it may have a device or a share that was revoked in between.
+        // After a later deletion, the replayed state is outdated: it may have a device or a share that was revoked in between.
         Task<bool> CommitAsync(Func<SubscriberState, SubscriberState, Decision<bool>> decide) => changes.RunAsync(
             NewRequest(),
             DeviceId.Administration,

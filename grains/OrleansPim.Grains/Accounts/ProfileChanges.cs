@@ -7,15 +7,15 @@ using OrleansPim.Replication.Errors;
 namespace OrleansPim.Grains.Accounts;
 
 /// <summary>Changes the profile in the ledger, and keeps its copy in the existence record, which a search reads.</summary>
-/// <remarks>The ledger decides. A change is acknowledged only when the copy follows it, so whoever was told "done" can be found.</remarks>
+/// <remarks>The ledger is authoritative. A change is acknowledged only after the copy is updated, so a search finds every acknowledged profile.</remarks>
 internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChanges changes)
 {
-    /// <summary>The copy of a state's profile.</summary>
+    /// <summary>Serializes the copy (note) of a state's profile.</summary>
     public static ByteString NoteOf(SubscriberState state) =>
         StoredProfiles.NoteOf(state, MailedLinks.FindConfirmer(state) is not null ? true : MailedLinks.IsUnverified(state) ? false : null);
 
     /// <summary>Replaces the profile, or the fields of a <see cref="ProfileEdit"/>.</summary>
-    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
+    /// <exception cref="ReplicationException">The exception's type shows whether the change may have committed.</exception>
     public async Task SetAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
     {
         profile.Check();
@@ -27,7 +27,7 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
             ProfileDecider.Decide(state, requestId, device, edit(StoredProfiles.Of(state)), subscriber.Settings.Regions.RequiresReader6 ? time : null);
     }
 
-    /// <summary>Lets the copy follow a confirmation of the address, so that sign-in by address prefers this account.</summary>
+    /// <summary>Updates the copy after the e-mail address is confirmed, so that sign-in by address prefers this account.</summary>
     /// <returns>Whether the address is confirmed.</returns>
     public async Task<bool> FollowConfirmationAsync(Task<bool> confirmation, CancellationToken cancellationToken)
     {
@@ -37,11 +37,11 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         return true;
     }
 
-    /// <summary>Lets the copy follow a change that is committed.</summary>
-    /// <exception cref="OutcomeUnknownException">It may not have followed: nobody may be told that nothing was done.</exception>
+    /// <summary>Updates the copy after a committed change.</summary>
+    /// <exception cref="OutcomeUnknownException">The copy may be stale. The ledger has the change, so this is not reported as a refusal.</exception>
     public async Task FollowAsync(CancellationToken cancellationToken)
     {
-        // A new address may have ended the caller's credential.
+        // A new e-mail address may have invalidated the caller's credential.
         CallContext.DropCredential();
         try
         {
@@ -53,7 +53,7 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    /// <summary>Lets the copy follow a suspension or its end, without loading the bodies of items.</summary>
+    /// <summary>Updates the copy after a suspension starts or ends, without loading the bodies of items.</summary>
     /// <inheritdoc cref="FollowAsync"/>
     public async Task FollowStatusAsync(CancellationToken cancellationToken)
     {
@@ -69,13 +69,13 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    /// <summary>Makes the copy say what the ledger says.</summary>
+    /// <summary>Writes the ledger's current profile to the copy.</summary>
     /// <returns>The profile.</returns>
     /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
     /// <exception cref="ReplicationException">It cannot be done now.</exception>
     public async Task<SubscriberProfile> PublishAsync(CancellationToken cancellationToken)
     {
-        // Before the existence record is touched: somebody who never was, or is held, is not made to exist by a search.
+        // This read fails for a subscriber who is unknown or on hold, so that a search cannot create an existence record for one.
         await ReadAsync(ReadConsistency.Bounded, cancellationToken);
         var note = await subscriber.Existence.NoteAsync(
             async () => NoteOf(await ReadAsync(ReadConsistency.Linearizable, cancellationToken)), cancellationToken);

@@ -5,8 +5,8 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Accounts;
 
-/// <summary>Decides that a subscriber has another profile. Pure.</summary>
-/// <remarks>Composed of what every release knows: an older one keeps the profile without understanding it.</remarks>
+/// <summary>Decides a change of a subscriber's profile. Pure.</summary>
+/// <remarks>It uses only mutations that older versions know. They preserve the profile as an unknown field.</remarks>
 internal static class ProfileDecider
 {
     /// <summary>Replaces the whole profile.</summary>
@@ -15,7 +15,7 @@ internal static class ProfileDecider
     /// <param name="device">The author.</param>
     /// <param name="profile">The new profile.</param>
     /// <param name="retiresAt">The time, if a replaced address is kept as a former one. Versions before 0.6.0 must not run any more.</param>
-    /// <exception cref="InvalidException">The account is deleted, or its creation broke off.</exception>
+    /// <exception cref="InvalidException">The account is deleted, or its creation was interrupted.</exception>
     public static Decision<bool> Decide(
         SubscriberState state, RequestId requestId, DeviceId device, SubscriberProfile profile, DateTimeOffset? retiresAt = null)
     {
@@ -26,11 +26,11 @@ internal static class ProfileDecider
         if (state.Stored.Deletion is not null)
             throw new InvalidException(InvalidReason.Profile, "The account is deleted and has no profile.");
 
-        // Committed even if nothing differs: an earlier attempt that reaches its silo later would take back a change that was made since.
+        // Even an unchanged profile is committed, to record the request id. Otherwise a delayed earlier attempt could revert a later change.
         var subscriber = AccountRecord.Copy(state);
         subscriber.Profile = profile.ToStored();
 
-        // An address that staff typed stays theirs until the subscriber's own is back, or the subscriber gives another one.
+        // An address that staff entered stays marked as theirs (by OwnEmail) until the subscriber's address is restored, or the subscriber enters another.
         var former = state.Stored.Profile ?? new StoredProfile();
         var own = former.HasOwnEmail ? former.OwnEmail : former.Email;
         if (subscriber.Profile is { } next && next.Email != own && (device == DeviceId.Administration || next.Email == former.Email))
@@ -56,8 +56,8 @@ internal static class ProfileDecider
         return Decision<bool>.Commit(entry, _ => true) with { NeedsOwner = changesAddress ? true : null };
     }
 
-    // Staff send the whole profile, so two of their edits vouch for nothing: one of another field, and the return to the subscriber's own address.
-    // An edit that changes nothing sets the address again, unless a device is known to have typed it: the edit may be a mere retry.
+    // Staff always send the whole profile, so editing another field, or restoring the subscriber's own address, does not vouch for the address.
+    // A staff edit that changes nothing does vouch for it, unless a device is known to have entered it, because the edit may be only a retry.
     private static bool IsProvisioned(StoredProfile former, StoredProfile next, DeviceId device, bool setsAgain) => next.Email == former.Email
         ? former.IsEmailProvisioned || (device == DeviceId.Administration && setsAgain)
         : device == DeviceId.Administration && (next.Email != former.OwnEmail || former.IsOwnEmailProvisioned);

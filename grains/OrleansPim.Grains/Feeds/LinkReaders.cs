@@ -6,7 +6,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Feeds;
 
-/// <summary>Lets in who comes with a secret link, and knows when each was used: exactly in memory, and to a day in the ledger.</summary>
+/// <summary>Authorizes requests for secret calendar URLs, and tracks each URL's last use: exactly in memory, and to within a day in the ledger.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class LinkReaders(SubscriberLedger subscriber, SubscriberChanges changes)
 {
@@ -15,7 +15,7 @@ internal sealed class LinkReaders(SubscriberLedger subscriber, SubscriberChanges
     /// <inheritdoc cref="ISubscriberGrain.OpenCalendarLinkAsync"/>
     public async Task<LinkedCalendar?> OpenAsync(string hash, CancellationToken cancellationToken)
     {
-        // The secret is the proof here.
+        // The URL's secret authorizes this call, not the caller's credential.
         CallContext.DropCredential();
         if (await subscriber.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return null;
@@ -25,7 +25,7 @@ internal sealed class LinkReaders(SubscriberLedger subscriber, SubscriberChanges
         return new LinkedCalendar(StateReads.Collections(state).First(collection => collection.Id == calendar.Id), link.ShowsDetails);
     }
 
-    /// <summary>Links and feeds, with the uses that are not written down.</summary>
+    /// <summary>Describes the secret URLs and feeds, including uses that are not committed yet.</summary>
     public FeedsInfo Describe(SubscriberState state) => state.Stored is { CalendarLinks.Count: 0, Feeds.Count: 0 }
         ? FeedsInfo.None
         : new FeedsInfo([.. state.Stored.CalendarLinks.Select(link => Complete(link.ToInfo(state)))], [.. state.Stored.Feeds.Select(StoredFeeds.ToInfo)]);

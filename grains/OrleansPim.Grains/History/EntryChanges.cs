@@ -6,10 +6,10 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>What one entry did to items and collections, found by comparing the states around it. Pure.</summary>
+/// <summary>The changes that one entry made to items and collections, computed by comparing the states before and after it. Pure.</summary>
 /// <remarks>
-/// So it holds for every kind of mutation, and for the entries of every release. A body that is stored again as it was, and dead properties of items
-/// other than a photo's record, are no change that anybody could see. Neither are the delivery statuses and quiet updates of scheduling.
+/// Comparing states works for every kind of mutation, and for entries of every version. Invisible changes are omitted: an identical body stored again,
+/// dead properties of items other than a photo's metadata, and the delivery statuses and quiet updates of scheduling.
 /// </remarks>
 internal sealed class EntryChanges
 {
@@ -32,7 +32,7 @@ internal sealed class EntryChanges
     /// <summary>The user action that the entry is part of; <see langword="null"/> if the caller named none.</summary>
     public StoredBatch? Batch => _content.Batch;
 
-    /// <summary>Restores are all written in the name of the administration, and say who ordered them.</summary>
+    /// <summary>The author to display. For a restore, which is written in the administration's name, it is the requesting device.</summary>
     public DeviceId Author => new(_content.Result?.Restore?.By is { Length: > 0 } by ? by : Entry.Device);
 
     /// <summary>The <see cref="ShareScope.View"/> under which a recipient made the entry; <see langword="null"/> for any other entry.</summary>
@@ -60,7 +60,7 @@ internal sealed class EntryChanges
     private bool ListsAnswers =>
         Entry.Device != DeviceId.Scheduling.Value || _content.Mutations.Any(mutation => mutation.SchedulingChanged is { Messages.Count: > 0 });
 
-    /// <summary>Its changes, always in the same order: a collection comes before what is in it. The first entry, which makes the subscriber, has none.</summary>
+    /// <summary>The entry's changes in a stable order, each collection before its items. The first entry, which creates the account, has none.</summary>
     public IReadOnlyList<StoredChange> List()
     {
         List<StoredChange> changes = Entry.Sequence == 1 ? [] : Moves.Pair(Touched().SelectMany(Compare));
@@ -91,7 +91,7 @@ internal sealed class EntryChanges
         if (then is null || now is null || !Equals(then.Stored.Properties, now.Stored.Properties))
             yield return new StoredChange(then is null ? null : new StoredVersion(then.Stored, null), now is null ? null : new StoredVersion(now.Stored, null));
 
-        // Items that come with a collection from elsewhere say nothing of this entry, so all names count there.
+        // The items of a moved or copied collection do not carry this entry's sequence, so all names are compared in that case.
         var names = then?.Stored.CreatedSequence != now?.Stored.CreatedSequence
             ? (then?.Items.Items ?? []).Concat(now?.Items.Items ?? []).Select(item => item.Name).Distinct()
             : now!.Items.ChangedSince(Entry.Sequence - 1).Select(change => change.Name);
@@ -120,7 +120,7 @@ internal sealed record StoredVersion(StoredCollection Collection, StoredItem? It
         _ => ItemKind.Photo,
     };
 
-    /// <summary>What a state has in a place; <see langword="null"/> if it is empty.</summary>
+    /// <summary>The item or collection at a location in a state; <see langword="null"/> if there is none.</summary>
     public static StoredVersion? At(SubscriberState state, RestoreDifference place) => state.FindCollection(place.Collection) is not { } collection ? null
         : place.Item is null ? new StoredVersion(collection.Stored, null)
         : collection.Items.Find(place.Item) is { } item ? new StoredVersion(collection.Stored, item) : null;
@@ -129,7 +129,7 @@ internal sealed record StoredVersion(StoredCollection Collection, StoredItem? It
         one is null || other is null ? one is null && other is null : RestoreComparison.IsSameVersion(one, other) && ItemRecords.AreSame(one, other);
 }
 
-/// <summary>What became of one item or collection; one of the two versions at least is there.</summary>
+/// <summary>A change of one item or collection. At least one of the two versions is not null.</summary>
 internal sealed record StoredChange(StoredVersion? Before, StoredVersion? After)
 {
     public ChangeId Id { get; init; }
@@ -138,13 +138,13 @@ internal sealed record StoredChange(StoredVersion? Before, StoredVersion? After)
 
     public ChangeKind Kind => Before is null ? ChangeKind.Added : After is null ? ChangeKind.Removed : Before.Place == After.Place ? ChangeKind.Changed : ChangeKind.Moved;
 
-    /// <summary>The version by which it is known.</summary>
+    /// <summary>The version after the change, or for a deletion the version before it.</summary>
     public StoredVersion Newest => After ?? Before!;
 
     /// <summary>The item that it removed; <see langword="null"/> if it did something else.</summary>
     public RemovedItem? Removed => this is { Before.Item: { } item, After: null } ? new RemovedItem(Before.Place.Collection, item.Name, item.Uid) : null;
 
-    /// <summary>Adds up changes by collection and kind, in the order in which they first come.</summary>
+    /// <summary>Sums changes by collection and kind, in order of first occurrence.</summary>
     public static IReadOnlyList<ChangeCount> Sum(IEnumerable<ChangeCount> counts) =>
         [.. counts.GroupBy(count => (count.Collection, count.Kind, count.Change), (_, same) => same.Last() with { Count = same.Sum(count => count.Count) })];
 
@@ -178,7 +178,7 @@ internal sealed record StoredChange(StoredVersion? Before, StoredVersion? After)
     }
 }
 
-/// <summary>As much of an item that was removed as tells whether it is back.</summary>
+/// <summary>Identifies a deleted item, in order to check later whether it exists again.</summary>
 internal readonly record struct RemovedItem(CollectionId Collection, string Name, string Uid)
 {
     public bool IsIn(SubscriberState state) =>

@@ -1,15 +1,15 @@
 namespace OrleansPim.Grains.History;
 
-/// <summary>Entries of a history that a caller names by the first and the last of each run.</summary>
+/// <summary>Parses a set of ledger entries that a caller specifies as ranges (runs) of sequences.</summary>
 internal static class EntryRuns
 {
-    /// <summary>The most runs: between two entries of one import somebody else has written.</summary>
+    /// <summary>The maximum number of ranges. An import needs a new range whenever another writer commits between two of its entries.</summary>
     private const int MaximumRuns = 10_000;
 
-    /// <summary>Reads them.</summary>
-    /// <param name="runs">First and last, first and last, in order.</param>
-    /// <param name="newest">The newest entry that there is.</param>
-    /// <exception cref="InvalidException">They are none.</exception>
+    /// <summary>Expands the ranges into a set of sequences.</summary>
+    /// <param name="runs">Pairs of first and last sequence, in ascending order.</param>
+    /// <param name="newest">The ledger's newest sequence.</param>
+    /// <exception cref="InvalidException">The ranges are malformed, out of bounds or too large.</exception>
     public static HashSet<long> Read(IReadOnlyList<long> runs, long newest)
     {
         if (runs.Count is 0 or > MaximumRuns * 2 || runs.Count % 2 != 0 || runs[0] < 1 || runs[^1] > newest || runs.Zip(runs.Skip(1)).Any(pair => pair.First > pair.Second)

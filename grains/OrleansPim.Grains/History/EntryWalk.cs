@@ -3,13 +3,13 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Goes through a part of the history with the state before and after each entry.</summary>
+/// <summary>Replays a range of the history, and passes each entry to a callback with the states before and after it.</summary>
 internal static class EntryWalk
 {
-    /// <summary>The entry after which the history can be told: older ones were given up.</summary>
+    /// <summary>The sequence after which the history is available. Older entries were pruned.</summary>
     public static long StartOf(Ledger<SubscriberState> ledger) => ledger.Head.Beginning?.Sequence ?? 0;
 
-    /// <summary>Goes through the entries above one, up to another.</summary>
+    /// <summary>Replays the entries after one sequence, up to and including another.</summary>
     /// <inheritdoc cref="RunAsync(Ledger{SubscriberState}, SubscriberState, long, Action{EntryChanges}, CancellationToken)"/>
     public static async Task RunAsync(Ledger<SubscriberState> ledger, long after, long last, Action<EntryChanges> follow, CancellationToken cancellationToken)
     {
@@ -19,16 +19,16 @@ internal static class EntryWalk
         await RunAsync(ledger, start, last, follow, cancellationToken);
     }
 
-    /// <summary>Wraps a follower, so that it gets only the entries that a budget admits.</summary>
+    /// <summary>Wraps a callback, so that it gets only the entries that a budget admits.</summary>
     public static Action<EntryChanges> Within(ReplayBudget budget, Action<EntryChanges> follow) => entry =>
     {
         if (budget.TrySpend(entry))
             follow(entry);
     };
 
-    /// <summary>Goes on from a state, up to an entry.</summary>
+    /// <summary>Replays the entries that follow a state, up to and including a sequence.</summary>
     /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: entries are lost in every region.</exception>
-    /// <exception cref="UnavailableException">Entries were given up meanwhile.</exception>
+    /// <exception cref="UnavailableException">Entries were pruned during the replay.</exception>
     public static async Task RunAsync(Ledger<SubscriberState> ledger, SubscriberState start, long last, Action<EntryChanges> follow, CancellationToken cancellationToken)
     {
         if (start.Sequence < last)

@@ -6,11 +6,11 @@ using OrleansPim.Replication.Ledger.Salvage;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Says why a past cannot be brought back, where a part of the history is lost in every region.</summary>
+/// <summary>Handles gaps in the history (entries that are lost in every region), and explains which states can still be restored.</summary>
 internal static class HistoryGap
 {
-    /// <summary>Reads from the history.</summary>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: what is needed is lost; the message says what can be restored.</exception>
+    /// <summary>Runs a read of the history, and translates a failure caused by a gap into an explanation.</summary>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: entries are lost; the message lists the restorable ranges.</exception>
     public static async Task<T> ExplainAsync<T>(Ledger<SubscriberState> ledger, Func<Task<T>> read, CancellationToken cancellationToken)
     {
         try
@@ -27,7 +27,7 @@ internal static class HistoryGap
     }
 
     /// <summary>The newest entry that was made at or before a time, in a history with gaps.</summary>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: it may be among those that are lost.</exception>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: that entry may be among the lost ones.</exception>
     public static async Task<long> FindAsync(Ledger<SubscriberState> ledger, DateTimeOffset time, CancellationToken cancellationToken)
     {
         var (found, lost) = await ReadAsync(ledger, ledger.Head.Beginning?.Sequence ?? 0, EntryAtTime.Follow(time), cancellationToken);

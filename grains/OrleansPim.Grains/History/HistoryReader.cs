@@ -6,34 +6,34 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Tells what happened, newest first.</summary>
+/// <summary>Reads a subscriber's history as pages of events, newest first.</summary>
 /// <remarks>
-/// An entry does not say what was there before it, so the history is replayed in windows that grow towards the past until a page is full. The newest
-/// events are remembered for a while: the next look costs only what was committed since. Not thread-safe: all calls on the grain's scheduler.
+/// An entry does not contain the previous values, so the history is replayed in windows that grow towards the past until a page is full. The newest
+/// events are cached for a while, so the next read replays only the entries committed since. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks chunks)
 {
-    /// <summary>The entries of the first window; each further one has three times as many as all before it.</summary>
+    /// <summary>The number of entries in the first window. Each further window is three times as large as all earlier ones together.</summary>
     public const int FirstWindow = 1_000;
 
     /// <summary>How far one page looks back for its events, in entries.</summary>
     public const int MaximumEntries = 64_000;
 
-    /// <summary>The most bytes of events that are remembered.</summary>
+    /// <summary>The maximum size of the cached events, in bytes.</summary>
     public const long MaximumSize = 8 * 1024 * 1024;
 
-    /// <summary>How long they are remembered after the last look.</summary>
+    /// <summary>How long the events stay cached after the last read.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(15);
 
     private (Stretch Stretch, SubscriberState End, long At)? _newest;
 
-    /// <summary>The memory of the remembered events, in bytes.</summary>
+    /// <summary>The memory of the cached events, in bytes.</summary>
     public long EstimatedMemory => _newest?.Stretch.Size ?? 0;
 
-    /// <summary>Drops the remembered events.</summary>
+    /// <summary>Drops the cached events.</summary>
     public void Forget() => _newest = null;
 
-    /// <summary>Lets go of what nobody has looked at for a while.</summary>
+    /// <summary>Drops the cached events if they have expired.</summary>
     public void Tidy()
     {
         if (_newest is { At: var at } && subscriber.Settings.Time.GetElapsedTime(at) > Memory)
@@ -62,7 +62,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         var isNewest = remembered is not null && last >= remembered.After && !remembered.Events.Exists(one => one.Span.First <= last && one.Span.Last > last);
         var stretch = isNewest ? remembered! : new Stretch(last, []);
 
-        // One more than is shown: the oldest may have begun before the window.
+        // The loop collects one event more than the page shows, because the oldest may have begun before the window.
         var budget = new ReplayBudget(ReplayBudget.ForPage);
         while (stretch.After > floor && last - stretch.After < MaximumEntries && stretch.Events.Count(IsWanted) <= request.Limit && !budget.IsExceeded)
         {
@@ -75,7 +75,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         if (isNewest && now.Sequence >= (_newest?.End.Sequence ?? 0))
             _newest = (stretch.Within(MaximumSize), now, subscriber.Settings.Time.GetTimestamp());
 
-        // What a search finds in one entry stays on one page, since a page begins at an entry.
+        // All search results of one entry stay on one page, because the paging cursor is an entry's sequence.
         var wanted = Enumerable.Reverse(stretch.Events).Where(IsWanted).ToList();
         var oldest = wanted.Count > request.Limit ? wanted[request.Limit - 1].Span.Last : stretch.After + 1;
         var shown = wanted.TakeWhile(one => one.Span.Last >= oldest).Select(one => one.ToContract(now, request.WithContents));
@@ -117,7 +117,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
     private static async Task<long> FindAsync(Ledger<SubscriberState> ledger, DateTimeOffset? until, CancellationToken cancellationToken) =>
         until is { } time ? await HistoryGap.FindAsync(ledger, time, cancellationToken) : ledger.Committed.Sequence;
 
-    /// <summary>What is remembered, with all that was committed since; an empty stretch that ends now if nothing is.</summary>
+    /// <summary>Returns the cached events, extended by the entries committed since; an empty stretch if the cache is unusable.</summary>
     private async Task<Stretch> RecallAsync(Ledger<SubscriberState> ledger, SubscriberState now, CancellationToken cancellationToken)
     {
         if (_newest is not var (known, end, _) || end.Epoch != now.Epoch || end.Sequence > now.Sequence || known.After < EntryWalk.StartOf(ledger))
@@ -131,7 +131,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         return budget.IsExceeded ? new Stretch(now.Sequence, []) : known with { Events = events };
     }
 
-    /// <returns><see langword="null"/> if what lies before is lost: what was found is shown, and the next page says so.</returns>
+    /// <returns><see langword="null"/> if older entries are lost. The events found so far are shown, and the next page reports the loss.</returns>
     private static async Task<Stretch?> TryLookBackAsync(
         Ledger<SubscriberState> ledger, Stretch stretch, long after, NameSearch? search, ReplayBudget budget, CancellationToken cancellationToken)
     {
@@ -175,7 +175,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
             StoredEvent.Of(entry, changes).AddTo(events);
     }
 
-    /// <summary>All events that end above an entry, in the order of their ends.</summary>
+    /// <summary>All events that end after a sequence, ordered by their last entry.</summary>
     private sealed record Stretch(long After, List<StoredEvent> Events)
     {
         private (List<StoredEvent>? Of, long Bytes) _size;
@@ -183,7 +183,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         /// <summary>The memory of the events, in bytes; added up once.</summary>
         public long Size => _size.Of == Events ? _size.Bytes : (_size = (Events, Events.Sum(one => (long)one.Size))).Bytes;
 
-        /// <summary>As many of the newest as have room.</summary>
+        /// <summary>Trims the stretch to the newest events that fit in a number of bytes.</summary>
         public Stretch Within(long size)
         {
             var first = Events.Count;
@@ -192,7 +192,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
             if (first == 0)
                 return this;
 
-            // None may reach below what is kept, or a later window would count its first entries again.
+            // No kept event may span the cut, or a later window would count its first entries again.
             var after = Events[first - 1].Span.Last;
             while (Events.LastOrDefault(one => one.Span.First <= after && one.Span.Last > after) is { } across)
                 after = across.Span.Last;

@@ -7,21 +7,21 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Brings back what a subscriber had, entry by entry.</summary>
+/// <summary>Restores an earlier state of a subscriber's data by appending entries to the ledger.</summary>
 internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChanges changes, ContentChunks chunks)
 {
     private RestoreWork? _work;
 
-    /// <summary>Keeps what comes back within its limit.</summary>
+    /// <summary>Keeps the restored inline bodies within their size limit.</summary>
     public InlineBodies Bodies { get; init; } = new(chunks);
 
-    /// <summary>How much of the restore that goes on is done, and out of how much.</summary>
+    /// <summary>The progress of the running restore.</summary>
     public (int Done, int Total) Progress => _work is null ? default : (_work.Done, _work.Total);
 
-    /// <summary>The newest entry when the newest restore began.</summary>
+    /// <summary>The ledger's sequence when the latest restore began.</summary>
     public long BeganAfter { get; private set; }
 
-    /// <summary>Restores.</summary>
+    /// <summary>Runs a restore.</summary>
     /// <exception cref="InvalidException">There is no such entry, or content of that time was deleted since.</exception>
     public Task<RestoreResult> RunAsync(RestoreRequest request, CancellationToken cancellationToken) =>
         RunAsync(request, needsDeletedAccount: false, cancellationToken);
@@ -42,7 +42,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             : new RestoreResult(ledger.Committed.Sequence, ledger.Committed.Sequence, 0, 0);
     }
 
-    /// <summary>Tells what <see cref="RunAsync(RestoreRequest, CancellationToken)"/> would do.</summary>
+    /// <summary>Computes the result of <see cref="RunAsync(RestoreRequest, CancellationToken)"/> without committing it.</summary>
     /// <inheritdoc cref="RunAsync(RestoreRequest, CancellationToken)"/>
     public async Task<RestoreResult> PreviewAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
@@ -82,7 +82,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             (past, scope) = (moves.LeaveOut(ledger.Committed, trace.Past, window.Key.ToId()), scope with { Origins = trace.Origins });
         }
 
-        // What phones did while the history was read is theirs as well. What they deleted comes back all the same, if only that is asked for.
+        // LastSeen also protects changes that devices made while the history was read. With OnlyMissing, items that they deleted are still restored.
         if (request.OnlyEntries is { } runs)
         {
             var entries = EntryRuns.Read(runs, newest);
@@ -107,13 +107,13 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         return RestoreDecider.Decide(state, past, scope, new EntryStamp(restore + 1, 0), differences, first: 0).Mutations.Count == 0;
     }
 
-    /// <summary>Brings back what a release overwrote or deleted.</summary>
+    /// <summary>Restores the data that a faulty software version overwrote or deleted.</summary>
     /// <exception cref="InvalidException">This silo runs the release, or content of that time was deleted since.</exception>
     public async Task<RestoreResult> RevertAsync(RevertRequest request, CancellationToken cancellationToken)
     {
         ChangeAuthorization.RequireOperator();
 
-        // It would name itself as the writer of what it brings back, and a second call would take that away again.
+        // The restored items would be recorded as writes of that same version, so a second revert would undo the first.
         if (request.Release == subscriber.Settings.WriterRelease)
             throw new InvalidException(InvalidReason.ReleaseInUse, $"This silo still runs version {request.Release}. Replace all silos of that version first.");
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
@@ -135,7 +135,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             if (await FindAfterBeginningAsync(ledger, time, cancellationToken) is > 0 and var later)
                 return later;
 
-            // Of older days one state each is left.
+            // Before the beginning of the complete history, only one state per day (a moment) is retained.
             var earliest = StateViews.ToTime(ledger.Head.Moments.Append(beginning).First().TimeUnixMs);
             return ledger.Head.Moments.LastOrDefault(moment => StateViews.ToTime(moment.TimeUnixMs) <= time)?.Sequence
                 ?? throw new InvalidException(
@@ -173,7 +173,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
         catch (CorruptReplicasException exception) when (!request.OnlyRestores && !exception.IsTooNew)
         {
-            // Behind a gap in the history nobody knows whether it was done: it is done again, as without a list.
+            // With a gap in the history, an earlier run cannot be detected. So the restore runs again, as it would without OnlyOnce.
             return [];
         }
 
@@ -185,13 +185,13 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    /// <summary>Makes everything in the scope as it was in a state, wherever that was kept.</summary>
-    /// <param name="ledger">The ledger as it is.</param>
-    /// <param name="past">The state; its content lies on a quorum.</param>
-    /// <param name="scope">What may be touched.</param>
-    /// <param name="condemnationsSeen">How often blobs had been condemned when the content was looked for.</param>
-    /// <param name="identity">Which order this is: one that was begun before is gone on with.</param>
-    /// <param name="cancellationToken">Ends it after an entry.</param>
+    /// <summary>Restores everything in the scope to a past state, which need not come from this ledger's history.</summary>
+    /// <param name="ledger">The current ledger.</param>
+    /// <param name="past">The state to restore. Its content must be stored on a quorum.</param>
+    /// <param name="scope">Limits what the restore may change.</param>
+    /// <param name="condemnationsSeen">The ledger's count of condemnations (garbage markings) before the content was looked up.</param>
+    /// <param name="identity">Identifies the request. A restore that was started before is resumed.</param>
+    /// <param name="cancellationToken">Stops the restore between two entries.</param>
     public async Task<RestoreResult> BringBackAsync(
         Ledger<SubscriberState> ledger, SubscriberState past, RestoreScope scope, long condemnationsSeen, RestoreIdentity identity, CancellationToken cancellationToken)
     {
@@ -201,10 +201,10 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var sofar = earlier?.Restore ?? new StoredRestore { BeforeSequence = now.Sequence, SeenSequence = Math.Min(scope.LastSeen, now.Sequence) };
         var (before, restored, removed) = (sofar.BeforeSequence, sofar.Restored, sofar.Removed);
 
-        // A phone that wipes again after the restore: whoever asks again for what is missing gets that back as well.
+        // If a phone wipes the data again after the restore, a repeated request for the missing items (without an id) restores those too.
         var seen = scope.Overwrites || identity.IsNamed ? sofar.SeenSequence : now.Sequence;
 
-        // What phones do while this goes on is theirs: a restore that took it away could not be undone.
+        // Changes that devices make during the restore are kept, because undoing the restore could not recover them.
         var own = scope.Own.Concat(earlier is null ? [] : await FindEntriesAsync(ledger, before, identity, cancellationToken)).ToHashSet();
         scope = scope with { LastSeen = Math.Min(scope.LastSeen, seen), Own = own };
         scope = scope with { NewerAlbums = await NewerAlbums.FindAsync(ledger, past, scope, cancellationToken) };
@@ -262,7 +262,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             By = order.By?.Value ?? string.Empty,
         };
 
-    /// <summary>Returns the past with its bodies as they are to be written, and puts their content on a quorum.</summary>
+    /// <summary>Returns the past state with the bodies that will be written, and ensures that their content is on a quorum.</summary>
     private async Task<SubscriberState> PrepareBodiesAsync(
         SubscriberState now, SubscriberState past, RestoreScope scope, long condemnationsSeen, CancellationToken cancellationToken)
     {
@@ -274,7 +274,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         return await Bodies.KeepLimitAsync(past, now, missing, condemnationsSeen, cancellationToken);
     }
 
-    /// <summary>What an order has done before it broke off.</summary>
+    /// <summary>Finds the entries that an earlier attempt of this restore has committed.</summary>
     private static Task<HashSet<long>> FindEntriesAsync(Ledger<SubscriberState> ledger, long before, RestoreIdentity identity, CancellationToken cancellationToken)
     {
         return ledger.AggregateAsync(before, DateTimeOffset.MinValue, new HashSet<long>(), Add, cancellationToken);
@@ -296,7 +296,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     // Earlier entries of the same restore may have committed.
     private static Decision<long> Refuse(string reason) => new Decision<long>(null, _ => throw new UnknownOutcomeException(reason)).EvenIfDeleted();
 
-    // The entries of a restore are in the operator's name, but every device may order one.
+    // A restore's entries have the administration as their author, but any device may request a restore.
     private static Decision<long> Decide(RestoreStep step, StoredRestore sofar)
     {
         if (step.Mutations.Count == 0)
@@ -306,7 +306,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         return Decision<long>.Commit(content, sequence => sequence) with { NeedsOwner = false };
     }
 
-    /// <summary>The items whose bodies are to come back.</summary>
+    /// <summary>Finds the items whose bodies must be restored.</summary>
     private static async Task<IReadOnlyList<(CollectionId Collection, StoredItem Item)>> FindMissingAsync(
         SubscriberState now, SubscriberState past, IReadOnlyList<RestoreDifference> differences, CancellationToken cancellationToken)
     {
@@ -323,7 +323,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    // What an item names now is there, or known to be lost.
+    // Chunks that a current item references are not checked: they exist, or are already known to be lost.
     private async Task EnsureContentAsync(
         SubscriberState now, IReadOnlyList<(CollectionId Collection, StoredItem Item)> missing, long condemnationsSeen, CancellationToken cancellationToken)
     {

@@ -2,16 +2,16 @@ using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>A past that holds one item alone, so that a restore touches nothing else. Pure.</summary>
+/// <summary>Builds a past state that contains only one item, so that restoring it changes nothing else. Pure.</summary>
 internal static class ItemPast
 {
-    /// <summary>Finds the item.</summary>
-    /// <param name="now">The state now.</param>
-    /// <param name="then">The state as it was.</param>
+    /// <summary>Builds the state and the scope for one item.</summary>
+    /// <param name="now">The current state.</param>
+    /// <param name="then">The complete past state.</param>
     /// <param name="id">The item's collection.</param>
     /// <param name="name">The item's name.</param>
-    /// <returns>The past, with the folders that the item lies in, and what may be touched: folders only where they are missing.</returns>
-    /// <exception cref="InvalidException">It was not there.</exception>
+    /// <returns>The state with the item and its parent collections, and a scope that changes only those collections that are missing now.</returns>
+    /// <exception cref="InvalidException">The item did not exist in the past state.</exception>
     public static (SubscriberState Past, RestoreScope Scope) Of(SubscriberState now, SubscriberState then, CollectionId id, ItemName name)
     {
         if (then.FindCollection(id) is not { } collection || collection.Items.Find(name.Value) is not { } item)

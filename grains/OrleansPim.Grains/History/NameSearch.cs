@@ -13,13 +13,13 @@ namespace OrleansPim.Grains.History;
 /// <summary>Finds the changes of items, and the deletions of collections, whose name contains a text. It runs in the grain, so no history is sent.</summary>
 internal sealed partial class NameSearch(string text, ContentChunks chunks)
 {
-    /// <summary>The most changes of one entry that are told, such as the photos of a folder that was deleted.</summary>
+    /// <summary>The maximum number of results from one entry, which may have deleted a whole folder of photos.</summary>
     public const int MaximumPerEntry = 50;
 
-    // Of bodies that are content, such as a contact with a portrait: whether they have the text; null before they were read.
+    // For each body that is stored as a blob, such as a contact with a portrait: whether it matches, or null until it is read.
     private readonly Dictionary<BlobHash, bool?> _contents = [];
 
-    /// <summary>Goes through the entries above one, up to another.</summary>
+    /// <summary>Searches the entries after one sequence, up to and including another.</summary>
     /// <returns>An event for each change that was found, oldest first; none if the budget is exceeded.</returns>
     public async Task<IReadOnlyList<StoredEvent>> RunAsync(
         Ledger<SubscriberState> ledger, long after, long last, ReplayBudget budget, CancellationToken cancellationToken)
@@ -46,10 +46,10 @@ internal sealed partial class NameSearch(string text, ContentChunks chunks)
     private bool IsDeletedCollection(StoredChange change) => change is { Before: { Item: null } before, After: null }
         && (before.DisplayName ?? before.Place.Collection.Name).Contains(text, StringComparison.OrdinalIgnoreCase);
 
-    // Both are looked at, so that the contents of both get read.
+    // The operator does not short-circuit, so that the blobs of both versions are registered for reading.
     private bool Matches(StoredChange change) => IsDeletedCollection(change) | Matches(change.Before) | Matches(change.After);
 
-    /// <summary>What has not been read yet matches for now.</summary>
+    /// <summary>Whether a version matches. A blob that has not been read yet matches provisionally.</summary>
     private bool Matches(StoredVersion? version)
     {
         if (version?.Item is not { } item)
@@ -75,7 +75,7 @@ internal sealed partial class NameSearch(string text, ContentChunks chunks)
         }
         catch (CorruptReplicasException)
         {
-            // Damaged everywhere, which a scrub tells of: it has no name by which it could be found, and keeps nothing else from being found.
+            // The blob is damaged in all regions, which a scrub reports. It counts as no match, so that it does not fail the search.
             _contents[hash] = false;
         }
     }

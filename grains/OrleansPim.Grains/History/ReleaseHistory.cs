@@ -3,10 +3,10 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>What each release of the service wrote to a ledger.</summary>
+/// <summary>Finds the entries that each software version (release) wrote to a ledger, so that a faulty version can be reverted.</summary>
 internal static class ReleaseHistory
 {
-    /// <summary>All that wrote since a time, in the order of their first entries.</summary>
+    /// <summary>Lists the versions that have written since a time, in the order of their first entries.</summary>
     public static async Task<IReadOnlyList<ReleaseActivity>> ListAsync(
         Ledger<SubscriberState> ledger, DateTimeOffset since, CancellationToken cancellationToken)
     {
@@ -31,8 +31,8 @@ internal static class ReleaseHistory
         found[release] = sofar with { Entries = sofar.Entries + 1, LastSequence = entry.Sequence, LastAt = entry.Time };
     }
 
-    /// <summary>What a release overwrote or deleted and nobody changed after it.</summary>
-    /// <returns>That as a state which holds nothing else, and what may be touched to bring it back.</returns>
+    /// <summary>Finds the data that a version overwrote or deleted, and that has not been changed since.</summary>
+    /// <returns>A state that contains only that data, and the scope for restoring it.</returns>
     public static async Task<(SubscriberState Past, RestoreScope Scope)> FindDamageAsync(
         Ledger<SubscriberState> ledger, RevertRequest request, CancellationToken cancellationToken)
     {
@@ -53,7 +53,7 @@ internal static class ReleaseHistory
         }
     }
 
-    /// <summary>What a revert may touch.</summary>
+    /// <summary>The scope of a revert.</summary>
     public static RestoreScope ScopeOf(ReleaseTrace trace, long lastSeen) =>
         new(Collection: null, Overwrites: true, Removes: false) { LastSeen = lastSeen, Repairable = trace.DamagedCollections, Origins = trace.Origins };
 }

@@ -3,17 +3,17 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Finds what is not as it was. Pure.</summary>
-/// <remarks>Looks at everything once. A restore of many entries works off what was found, or each of them would look through all items again.</remarks>
+/// <summary>Finds the differences between the current state and the state to restore. Pure.</summary>
+/// <remarks>One comparison serves all entries of a restore's pass. Otherwise each entry would scan all items again.</remarks>
 internal static class RestoreComparison
 {
     /// <summary>Compares two states.</summary>
-    /// <param name="now">The state now.</param>
-    /// <param name="past">The state as it is to be again.</param>
-    /// <param name="scope">What may be touched.</param>
+    /// <param name="now">The current state.</param>
+    /// <param name="past">The state to restore.</param>
+    /// <param name="scope">Limits what the restore may change.</param>
     /// <returns>
-    /// One element for each thing that is looked at, made as they are enumerated, so that whoever has other work can pause anywhere: <see langword="null"/>
-    /// if it is as it was. A collection is always told, and comes before what is in it.
+    /// A lazy sequence with one element for each compared item or collection, so that the caller can yield at any point. The element is
+    /// <see langword="null"/> if nothing needs restoring. A collection of the past state is always returned, before its items.
     /// </returns>
     public static IEnumerable<RestoreDifference?> Run(SubscriberState now, SubscriberState past, RestoreScope scope)
     {
@@ -24,7 +24,7 @@ internal static class RestoreComparison
             foreach (var item in scope.Removes && present is not null ? present.Items.Items : [])
                 yield return then.Items.Find(item.Name) is null && !scope.IsOfOthers(item.Sequence) ? new RestoreDifference(then.Id, item.Name) : null;
 
-            // Of a collection that is made anew all items come back.
+            // A collection with different components is recreated, so all its items must be restored.
             if (present is not null && !present.Stored.Components.Equals(then.Stored.Components))
                 present = null;
             foreach (var item in then.Items.Items)
@@ -35,7 +35,7 @@ internal static class RestoreComparison
             yield return past.FindCollection(strange.Id) is null ? new RestoreDifference(strange.Id, Item: null) : null;
     }
 
-    /// <summary>Whether an item is missing or different, and nobody else has changed it since.</summary>
+    /// <summary>Whether an item must be restored: it is missing or different, and the scope does not protect a newer change to it.</summary>
     public static bool IsToComeBack(CollectionState now, StoredItem then, RestoreScope scope)
     {
         var existing = now.Items.Find(then.Name);
@@ -57,7 +57,7 @@ internal static class RestoreComparison
         IsSameVersion(now, then) && ItemRecords.AreSame(now, then) && (then.Properties is null || then.Properties.Equals(now.Properties));
 }
 
-/// <summary>One thing that may not be as it was.</summary>
+/// <summary>The location of an item or a collection that may differ from the state to restore.</summary>
 /// <param name="Collection">The collection.</param>
 /// <param name="Item">The name of the item in it; <see langword="null"/> for the collection itself.</param>
 internal readonly record struct RestoreDifference(CollectionId Collection, string? Item);

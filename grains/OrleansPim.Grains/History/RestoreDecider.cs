@@ -4,14 +4,14 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Works off as much as one entry has room for of what <see cref="RestoreComparison"/> has found. Pure; repeated until nothing is left.</summary>
+/// <summary>Decides one entry of a restore: the mutations for as many differences from <see cref="RestoreComparison"/> as fit. Pure.</summary>
 /// <remarks>
-/// Each thing is decided against the state as it is by then, so that a restore which broke off, or met a phone's change, is simply gone on with.
-/// Dead properties that an item got since then stay with it, except those of a photo's record.
+/// Each difference is decided against the latest state, so a restore can continue after an interruption or a concurrent change by a device.
+/// Dead properties that an item has gained since the restore point are kept, except for a photo's metadata.
 /// </remarks>
 internal sealed class RestoreDecider(SubscriberState state, SubscriberState past, RestoreScope scope, EntryStamp stamp)
 {
-    /// <summary>The most bytes of mutations in one entry, which has room for one more item of the longest inline body.</summary>
+    /// <summary>The size of the mutations at which an entry counts as full. It leaves space for one more item with the longest inline body.</summary>
     public const int MaximumBytes = 24 * 1024;
 
     private readonly List<Mutation> _mutations = [];
@@ -20,16 +20,16 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     private int _restored;
     private int _removed;
 
-    // Whether this entry has no room for the rest of the difference that it was at.
+    // Whether the current difference did not fit completely, so that the next entry must continue with it.
     private bool _isCut;
 
     /// <summary>Decides the next entry.</summary>
-    /// <param name="state">The state now, with everything that waits for a commit.</param>
-    /// <param name="past">The state as it is to be again.</param>
-    /// <param name="scope">What may be touched.</param>
+    /// <param name="state">The current state, including pending entries.</param>
+    /// <param name="past">The state to restore.</param>
+    /// <param name="scope">Limits what the restore may change.</param>
     /// <param name="stamp">The entry's sequence and time.</param>
-    /// <param name="differences">What is to be looked at, in order.</param>
-    /// <param name="first">Where to go on: 0, or <see cref="RestoreStep.Next"/> of the entry before.</param>
+    /// <param name="differences">The differences to process, in order.</param>
+    /// <param name="first">The index to start at: 0, or <see cref="RestoreStep.Next"/> of the previous step.</param>
     public static RestoreStep Decide(
         SubscriberState state, SubscriberState past, RestoreScope scope, EntryStamp stamp, IReadOnlyList<RestoreDifference> differences, int first)
     {
@@ -41,7 +41,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
             next += decider._isCut ? 0 : 1;
         }
 
-        // What is as it was needs no entry: a restore that is done would be taken for one that broke off.
+        // Differences that need no change are skipped now. They produce no further entry, so a finished restore would otherwise look interrupted.
         while (next < differences.Count && !decider._isCut && !new RestoreDecider(decider._state, past, scope, stamp).HasToChange(differences[next]))
             next++;
         return new RestoreStep(decider._mutations, decider._restored, decider._removed, next, next == differences.Count);
@@ -63,12 +63,12 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
             if (then is not null)
                 Restore(then);
 
-            // A folder may have gone with the one above it.
+            // A folder may already have been deleted with its parent.
             else if (now is not null && !IsOfOthers(now))
                 Remove(now);
         }
 
-        // Without its collection: somebody deleted that since the past was looked at.
+        // An item is skipped if another writer has deleted its collection since the comparison.
         else if (then is not null && now is not null)
         {
             if (then.Items.Find(name) is { } item)
@@ -83,11 +83,11 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         if (!scope.MayRepair(then.Id))
             return;
 
-        // A folder is nowhere to be found while one of those that it lies in is missing.
+        // A folder is unreachable while one of its ancestors is missing.
         foreach (var above in FolderTree.Above(then.Id))
             Ensure(past.FindCollection(above));
 
-        // What a calendar accepts is told when it is made, and stays.
+        // A calendar's supported components are fixed at creation, so restoring them means recreating the calendar.
         if (scope.Removes && _state.FindCollection(then.Id) is { } other && !other.Stored.Components.Equals(then.Stored.Components)
             && !IsOfOthers(other))
             Remove(other);
@@ -101,7 +101,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         if (then is null || _state.FindCollection(then.Id) is not null)
             return;
 
-        // More properties than an entry has room for follow one by one, as far as this entry has room, or the collection would never come back.
+        // Large properties are set one by one after the creation. Otherwise the mutation might fit in no entry, and the collection could never be restored.
         var isShort = PropertyList.LengthOf(then.Stored.Properties) <= MaximumBytes / 2;
         var stored = new StoredCollection { Key = then.Stored.Key, Properties = isShort ? then.Stored.Properties : null };
         (stored.OriginSequence, stored.ReturnedSequence) = (StoredShares.OriginOf(then.Stored), stamp.Sequence);
@@ -111,13 +111,13 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
             RestoreProperties(then);
     }
 
-    /// <summary>Gives a collection the name and colour that it had.</summary>
+    /// <summary>Restores a collection's properties, such as its name and colour.</summary>
     private void RestoreProperties(CollectionState then)
     {
         var present = _state.FindCollection(then.Id)!.Stored.Properties;
         var changes = Differences(present, then.Stored.Properties, scope.Removes);
 
-        // One by one: what several requests have set need not fit into one entry.
+        // Each property has its own mutation, because properties that several requests have set may not fit in one entry.
         foreach (var change in then.Id == CollectionId.Photos ? scope.NewerAlbums?.LeaveOut(changes, present) ?? changes : changes)
         {
             if (_isCut |= IsFull)
@@ -161,7 +161,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
                 return;
         }
 
-        // What comes back only where it is missing comes back once: with all its properties, if any entry has room for them.
+        // A restore of only missing items writes each item once. So a large item starts a new entry, where it can fit with all its properties.
         var length = item.CalculateSize();
         if (length > ItemReturn.MaximumBytes - MaximumBytes && _mutations.Count > 0)
         {
@@ -169,7 +169,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
             return;
         }
 
-        // Those that no entry has room for follow one by one.
+        // Properties that are too large for any entry are set one by one afterwards.
         var isWhole = ItemReturn.IsWhole(item);
         if (isWhole || existing is null || !RestoreComparison.IsSameVersion(existing, item) || scope.TakesBackAnswers(existing, item))
         {
@@ -207,11 +207,11 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         return PropertyList.ToChanges(changes);
     }
 
-    // Its newest entry does not tell: it may be this restore's own, which leaves tombstones and puts items beside what others have stored.
+    // Whether another writer has changed the collection. Its newest sequence alone cannot show that, because this restore may have written to it since.
     private bool IsOfOthers(CollectionState collection) => FolderTree.Of(_state, collection.Id).Any(one =>
         scope.IsOfOthers(one.Stored.Sequence) || scope.IsOfOthers(one.Stored.CreatedSequence) || one.Items.Items.Any(item => scope.IsOfOthers(item.Sequence)));
 
-    // Whoever has the UID under another name has the item back already, unless it gets a UID of its own back as well.
+    // An item with the UID under another name counts as the restored item, unless this restore will give it back a different UID.
     private bool IsAboutToLoseIt(CollectionState now, string holder, CollectionState then, string uid) =>
         scope.Overwrites && then.Items.Find(holder) is { } own && own.Uid != uid && !scope.IsNewer(now, holder);
 
@@ -240,10 +240,10 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     }
 }
 
-/// <summary>As much of a restore as goes into one entry.</summary>
-/// <param name="Mutations">What it does; empty when all is as it was.</param>
-/// <param name="Restored">Items that it brings back.</param>
-/// <param name="Removed">Items that it deletes.</param>
-/// <param name="Next">The difference with which the next entry goes on.</param>
-/// <param name="IsLast">Whether nothing is left of what was found.</param>
+/// <summary>The part of a restore that goes into one entry.</summary>
+/// <param name="Mutations">The entry's mutations; empty if nothing needs to change.</param>
+/// <param name="Restored">The number of restored items.</param>
+/// <param name="Removed">The number of deleted items.</param>
+/// <param name="Next">The index of the difference at which the next step starts.</param>
+/// <param name="IsLast">Whether all differences have been processed.</param>
 internal sealed record RestoreStep(IReadOnlyList<Mutation> Mutations, int Restored, int Removed, int Next, bool IsLast);

@@ -9,11 +9,11 @@ namespace OrleansPim.Grains.History;
 internal static class RestoreDryRun
 {
     /// <summary>Restores in memory.</summary>
-    /// <param name="state">The state now.</param>
-    /// <param name="past">The state as it is to be again.</param>
-    /// <param name="scope">What may be touched.</param>
-    /// <param name="time">When.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="state">The current state.</param>
+    /// <param name="past">The state to restore.</param>
+    /// <param name="scope">Limits what the restore may change.</param>
+    /// <param name="time">The timestamp of the simulated entries.</param>
+    /// <param name="cancellationToken">Cancels the dry run.</param>
     public static async Task<RestoreResult> RunAsync(
         SubscriberState state, SubscriberState past, RestoreScope scope, DateTimeOffset time, CancellationToken cancellationToken)
     {

@@ -3,9 +3,9 @@ using OrleansPim.Replication;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Restores one after the other, to the end, whether or not somebody waits for it.</summary>
+/// <summary>Runs a subscriber's restores one at a time in the background, whether or not a caller still waits.</summary>
 /// <remarks>
-/// Much takes longer than Orleans waits for an answer, and than many a proxy does. So whoever asks is told how far it is, and whoever asks again waits for
+/// A large restore outlasts the timeouts of Orleans and of many proxies. So a caller gets the progress after its own timeout, and a retry waits for
 /// the same restore. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore historyRestore) : IDisposable
@@ -13,14 +13,14 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
     private readonly CancellationTokenSource _end = new();
     private Run? _newest;
 
-    /// <summary>How far the restore is that goes on; <see langword="null"/> if there is none.</summary>
+    /// <summary>The progress of the running restore; <see langword="null"/> if there is none.</summary>
     public RestoreUnderWay? UnderWay =>
         _newest is { Restore.IsCompleted: false } run ? new RestoreUnderWay(run.Since, historyRestore.Progress.Done, historyRestore.Progress.Total) : null;
 
-    /// <summary>Begins a restore, or waits for it if it was ordered before.</summary>
-    /// <param name="identity">Which order this is.</param>
-    /// <param name="patience">After how long it is told how far it is; <see langword="null"/> to wait for its end.</param>
-    /// <param name="restoreAsync">Does it.</param>
+    /// <summary>Starts a restore, or waits for it if the same request has already started it.</summary>
+    /// <param name="identity">Identifies the request.</param>
+    /// <param name="patience">The time after which the call returns the progress; <see langword="null"/> to wait for the result.</param>
+    /// <param name="restoreAsync">Performs the restore.</param>
     /// <param name="cancellationToken">Stops the wait, not the restore.</param>
     public async Task<RestoreResult> RunAsync(
         RestoreIdentity identity, TimeSpan? patience, Func<CancellationToken, Task<RestoreResult>> restoreAsync, CancellationToken cancellationToken)
@@ -38,8 +38,8 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
                     return await TellAsync(over);
             }
 
-            // What has ended while nobody waited is told to whoever asks next. Of an order without a name the history tells whether it is the same:
-            // a phone may have wiped again since.
+            // The result of a restore that finished without a waiting caller goes to the next retry. A request without a key runs again instead, and the
+            // history decides whether it is a retry, because a phone may have wiped the data again.
             if (_newest is not { IsTold: false } run || run.Identity.Id != identity.Id
                 || (run.EndedAt is { } end && (!identity.IsNamed || time.GetUtcNow() - end > RestoreIdentity.Repetition))
                 || run.Restore is { IsCompleted: true, IsCompletedSuccessfully: false })
@@ -61,7 +61,7 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
         }
     }
 
-    /// <summary>Ends with the activation: nothing may open its ledger any more. Whoever orders again has it gone on with.</summary>
+    /// <summary>Cancels the restore on deactivation, after which the ledger must not be opened. A retry resumes the restore.</summary>
     public void End() => _end.CancelHere();
 
     /// <inheritdoc/>
@@ -102,7 +102,7 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
 
     private async Task<RestoreResult> TellAsync(Task over)
     {
-        // Cancelled: nobody waits any more.
+        // This throws if the caller has cancelled the wait.
         await over;
         return new RestoreResult(historyRestore.BeganAfter, historyRestore.BeganAfter, 0, 0) { UnderWay = UnderWay };
     }
@@ -117,7 +117,7 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
 
         public DateTimeOffset? EndedAt { get; set; }
 
-        /// <summary>Whether somebody has heard how it ended.</summary>
+        /// <summary>Whether a caller has received the result.</summary>
         public bool IsTold { get; set; }
     }
 }

@@ -3,10 +3,10 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>What a restore may touch.</summary>
+/// <summary>Limits which items and collections a restore may change, and how.</summary>
 /// <param name="Collection">Only this collection, with the folders below it; <see langword="null"/> for all of them.</param>
-/// <param name="Overwrites">Whether what is different becomes as it was; otherwise only what is missing comes back.</param>
-/// <param name="Removes">Whether what was not there then is deleted.</param>
+/// <param name="Overwrites">Whether changed items are restored too. Otherwise only missing ones are.</param>
+/// <param name="Removes">Whether items and collections that the past state lacks are deleted.</param>
 internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, bool Removes)
 {
     /// <summary>Items that were changed or deleted after this entry stay as they are now.</summary>
@@ -15,13 +15,13 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>The state at <see cref="LastSeen"/>, if the caller has it.</summary>
     public SubscriberState? Seen { get; init; }
 
-    /// <summary>The entries of this restore so far: what they put there is not somebody else's.</summary>
+    /// <summary>The entries whose changes the restore may overwrite: its own so far, and those that it undoes.</summary>
     public IReadOnlySet<long> Own { get; init; } = System.Collections.Immutable.ImmutableHashSet<long>.Empty;
 
-    /// <summary>Whether somebody else wrote an entry after what was looked at.</summary>
+    /// <summary>Whether an entry is another writer's change after <see cref="LastSeen"/>, which the restore must keep.</summary>
     public bool IsOfOthers(long sequence) => sequence > LastSeen && !Own.Contains(sequence);
 
-    /// <summary>Whether somebody else changed or deleted an item after what was looked at.</summary>
+    /// <summary>Whether another writer changed or deleted an item after <see cref="LastSeen"/>.</summary>
     /// <remarks>A delivery status or a reply since <see cref="Seen"/> is no such change, unless the replies to that event are being undone.</remarks>
     public bool IsNewer(CollectionState now, string name) => now.Items.Find(name) is { } item
         ? IsOfOthers(item.Sequence) && (Answered.Contains(item.Uid) || !RestoreComparison.DifferInAnswers(item, Seen?.FindCollection(now.Id)?.Items.Find(name)))
@@ -30,13 +30,13 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>The albums that stay as they are now; <see langword="null"/> in a preview, which counts only items.</summary>
     public NewerAlbums? NewerAlbums { get; init; }
 
-    /// <summary>Whether a collection is to be looked at.</summary>
+    /// <summary>Whether a collection is in the scope.</summary>
     public bool Includes(CollectionId id) => Collection is not { } only || FolderTree.Contains(only, id);
 
-    /// <summary>The collections that may be made again, or get their properties back; <see langword="null"/> for all of them.</summary>
+    /// <summary>The collections that may be recreated or have their properties restored; <see langword="null"/> for all.</summary>
     public IReadOnlySet<CollectionId>? Repairable { get; init; }
 
-    /// <summary>The only items and collections that may be touched, a collection before what is in it; <see langword="null"/> for whatever is different.</summary>
+    /// <summary>The only items and collections that may change, each collection before its items; <see langword="null"/> for all that differ.</summary>
     public IReadOnlyList<RestoreDifference>? Places { get; init; }
 
     /// <summary>Where the items came from, if the past is assembled from several states; <see langword="null"/> if it is one state.</summary>
@@ -48,7 +48,7 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>Whether all events count as <see cref="Answered"/>: a bad version may have damaged one while it wrote a reply or a status.</summary>
     public bool DistrustsAnswers { get; init; }
 
-    /// <summary>Whether an event comes back although only its replies differ.</summary>
+    /// <summary>Whether an event is restored although only its replies differ.</summary>
     public bool TakesBackAnswers(StoredItem now, StoredItem then) =>
         (DistrustsAnswers || Answered.Contains(then.Uid)) && RestoreComparison.DifferInAnswers(now, then);
 
@@ -58,9 +58,9 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>The last entry before the deletion that this restore undoes; <see langword="null"/> if it undoes none.</summary>
     public long? BeforeDeletion { get; init; }
 
-    /// <summary>Everything as it was, or only what is missing: as the caller asked.</summary>
+    /// <summary>The scope of a request: a complete restore, or only the missing items.</summary>
     public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing);
 
-    /// <summary>Whether a collection itself may be changed, and not only what is in it.</summary>
+    /// <summary>Whether a collection itself may be changed, and not only its items.</summary>
     public bool MayRepair(CollectionId id) => Repairable is null || Repairable.Contains(id);
 }

@@ -2,28 +2,28 @@ using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Makes everything as it was, entry by entry, in time that grows with what is different.</summary>
-/// <param name="past">The state as it is to be again.</param>
-/// <param name="scope">What may be touched.</param>
+/// <summary>The main loop of a restore: compares the states, and commits entries until no difference is left.</summary>
+/// <param name="past">The state to restore.</param>
+/// <param name="scope">Limits what the restore may change.</param>
 /// <remarks>
-/// Everything is compared once, and what was found is worked off. That is done again until nothing is left: of two items that get each other's UID
-/// back, one may have had to go first.
+/// Each pass compares all items once, so the cost of its entries depends only on the differences. Passes repeat until one changes nothing: when two
+/// items swap their UIDs back, one may have to be deleted first.
 /// </remarks>
 internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
 {
-    /// <summary>The most entries of one restore: all items that a subscriber may have, one by one, and then some.</summary>
+    /// <summary>The maximum number of entries of one restore: twice the number of items that a subscriber may have.</summary>
     public const int MaximumEntries = SubscriberLimits.Items * 2;
 
-    /// <summary>Decides the next entry against the state as it is by then.</summary>
+    /// <summary>Decides the next entry against the latest state.</summary>
     public delegate RestoreStep Decider(SubscriberState state, DateTimeOffset time);
 
-    /// <summary>How many of the differences are settled.</summary>
+    /// <summary>The number of differences processed.</summary>
     public int Done { get; private set; }
 
-    /// <summary>How many there may be; 0 before everything was compared.</summary>
+    /// <summary>The number of possible differences; 0 until the first comparison has finished.</summary>
     public int Total { get; private set; }
 
-    /// <summary>Compares everything.</summary>
+    /// <summary>Lists the differences between the current state and the state to restore.</summary>
     public async Task<IReadOnlyList<RestoreDifference>> CompareAsync(SubscriberState now, CancellationToken cancellationToken)
     {
         if (scope.Places is { } places)
@@ -40,11 +40,11 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
         return differences;
     }
 
-    /// <summary>Works off everything.</summary>
-    /// <param name="now">Reads the state now.</param>
-    /// <param name="commitAsync">Commits what is decided, unless it is nothing, and returns it.</param>
-    /// <param name="cancellationToken">Ends it after an entry.</param>
-    /// <exception cref="UnavailableException">It has no end.</exception>
+    /// <summary>Runs passes until no difference is left.</summary>
+    /// <param name="now">Reads the current state.</param>
+    /// <param name="commitAsync">Decides a step, commits it unless it is empty, and returns it.</param>
+    /// <param name="cancellationToken">Stops the restore between two entries.</param>
+    /// <exception cref="UnavailableException">The restore has reached its limit of entries.</exception>
     public async Task RunAsync(Func<Task<SubscriberState>> now, Func<Decider, Task<RestoreStep>> commitAsync, CancellationToken cancellationToken)
     {
         var entries = 0;
@@ -71,13 +71,13 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
     }
 }
 
-/// <summary>Goes through much of what is in memory, so that other calls of the subscriber get their turn in between.</summary>
+/// <summary>Iterates over large in-memory sequences in slices, and yields between them so that the grain can serve other calls.</summary>
 internal static class Slices
 {
-    /// <summary>How much is looked at in one turn.</summary>
+    /// <summary>The number of elements in one slice.</summary>
     public const int Length = 1_024;
 
-    /// <summary>Does something with each element.</summary>
+    /// <summary>Runs an action for each element.</summary>
     public static async Task ForEachAsync<T>(IEnumerable<T> elements, Action<T> act, CancellationToken cancellationToken)
     {
         var count = 0;

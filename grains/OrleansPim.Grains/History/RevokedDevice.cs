@@ -7,9 +7,9 @@ namespace OrleansPim.Grains.History;
 /// <summary>Finds a device that was revoked, with the hash of its password, in the history.</summary>
 internal static class RevokedDevice
 {
-    /// <summary>The device as it was before it was revoked last.</summary>
-    /// <returns>It; <see langword="null"/> if none of that label was ever revoked, as far as the history reaches.</returns>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: it cannot be told.</exception>
+    /// <summary>Returns the device's record from just before its latest revocation.</summary>
+    /// <returns><see langword="null"/> if the retained history has no revocation of that label.</returns>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: a needed part of the history is lost.</exception>
     public static Task<StoredDevice?> FindAsync(Ledger<SubscriberState> ledger, DeviceId device, CancellationToken cancellationToken) =>
         HistoryGap.ExplainAsync(ledger, () => ReadAsync(ledger, device, cancellationToken), cancellationToken);
 
