@@ -3,6 +3,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Upkeep;
+using OrleansPim.Replication.Register;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
@@ -21,9 +22,9 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
 
     /// <summary>Replaces the placeholder, if the ledger has one and the vault has the whole history before it.</summary>
     /// <param name="history">All pieces of the subscriber.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>Whether a history was added.</returns>
-    /// <exception cref="ReplicationException">It may have been added or not; run it again.</exception>
+    /// <exception cref="ReplicationException">The history may or may not be added; repeat the call.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
     public async Task<bool> RunAsync(VaultHistory history, CancellationToken cancellationToken)
     {
@@ -75,13 +76,15 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
     {
         var writtenAt = settings.Regions.Recoveries.LastRestore?.Since ?? settings.Time.GetUtcNow();
         var first = older.Count > 0 ? await WriteStartAsync() : null;
-        for (var commit = 1; ; commit++)
+        await UpdateLoop.AtMostOnce(MaximumCommits).RunConditionalAsync($"Ledger {blobs.Keys.Id}", AttemptAsync, cancellationToken);
+
+        async Task<(bool IsDone, bool IsWritten)> AttemptAsync()
         {
             await using var register = settings.NewRegister(blobs.Keys.Head);
             var heads = new HeadRegister(register, blobs, settings);
             var head = await heads.OpenAsync(forWriting: true, cancellationToken);
             if (head is null || await PendingHistory.FindAsync(blobs, head, cancellationToken) is not { } pending)
-                return;
+                return (IsDone: true, IsWritten: false);
             if (pending.End != end)
                 throw new QuorumUnavailableException($"Ledger {blobs.Keys.Id} was restored again while its history was being added.");
 
@@ -93,21 +96,11 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
             var beginning = older.Count > 0 ? first
                 : head.Snapshots[0].Sequence > start?.Chain.Sequence ? first ??= await WriteStartAsync()
                 : head.Snapshots[0];
-            try
-            {
-                if (await heads.WriteAsync(beginning is null ? head.WithHistory(index, newest) : head.BeginningWith(beginning, index, newest, moments: [])))
-                {
-                    await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
-                    return;
-                }
-            }
-            catch (FencedException)
-            {
-                // The grain committed first.
-            }
-
-            if (commit == MaximumCommits)
-                throw new QuorumUnavailableException($"Ledger {blobs.Keys.Id} changed {MaximumCommits} times while its history was being added.");
+            var next = beginning is null ? head.WithHistory(index, newest) : head.BeginningWith(beginning, index, newest, moments: []);
+            var isWritten = await heads.WriteAsync(next);
+            if (isWritten)
+                await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+            return (IsDone: isWritten, isWritten);
         }
 
         async Task<SnapshotReference?> WriteStartAsync() => start is { } state

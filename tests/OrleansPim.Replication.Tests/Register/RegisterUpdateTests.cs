@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Replication.Register;
@@ -71,8 +72,8 @@ public sealed class RegisterUpdateTests
     {
         await AddAsync(New(new(1)), 'a');
         await AddAsync(New(new(1)), 'b');
-        _cluster.Delete(0, Name);
-        _cluster.Delete(1, Name);
+        foreach (var store in _cluster.Stores.Take(2))
+            store.Damage(new BlobKey(Name), static bytes => [.. bytes[..^1], (byte)(bytes[^1] ^ 1)]);
         _seen.Clear();
 
         await Assert.ThrowsAsync<CorruptReplicasException>(() => AddAsync(New(new(5)), 'x'));

@@ -11,7 +11,7 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
     private const string Path = "silo/OrleansPim.Silo/One.cs";
     private const string Grains = "grains/OrleansPim.Grains/One.cs";
 
-    private static readonly string[] LostRaces = ["FencedException", "OutcomeUnknownException", "IsLostRace"];
+    private static readonly string[] LostRaces = ["FencedException", "OutcomeUnknownException"];
 
     private static readonly Mechanism[] Mechanisms =
     [
@@ -24,10 +24,10 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
         // SQLite writes these files itself. FileName names a new file, and never replaces one.
         new(IsRename, "Use AtomicFile.", ["AtomicFile", "FileName", "RegionCreation", "WriteAheadLog"]),
 
-        // The first three apply a change exactly once, by its write id or request id (rules B1 and L4). HeadRace carries a verified history from one
-        // attempt to the next. StateMove waits for another process's migration.
+        // The first three apply a change exactly once, by its write id or request id (rules B1 and L4). HeadRace must stop at a FencedException
+        // that reports a replaced history. StateMove waits for another process's migration. SubscriberLedger only reads.
         new(IsRegisterLoop, "Use RegisterUpdate, DocumentPool.ChangeAsync or UpdateLoop.",
-            ["HeadRegister", "RegisterDocument", "SubscriberChanges", "HeadRace", "StateMove"]),
+            ["HeadRegister", "RegisterDocument", "SubscriberChanges", "HeadRace", "StateMove", "SubscriberLedger"]),
 
         // Replication references no project, so its background work cannot use the classes in Contracts.
         new(IsRateLimiter, "Use LeakyBucket, or KeyedCounter for a fixed window.", ["LeakyBucket", "DeepScrubCycle", "KeyRingKeeper", "LossSearch"]),
