@@ -1,6 +1,5 @@
 using OrleansPim.Client.Sharing;
 using OrleansPim.Pages;
-using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;
 

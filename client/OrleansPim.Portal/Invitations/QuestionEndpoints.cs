@@ -1,5 +1,4 @@
 using OrleansPim.Portal.Changes;
-using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Invitations;

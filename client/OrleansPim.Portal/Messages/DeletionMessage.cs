@@ -1,5 +1,5 @@
 using OrleansPim.Pages;
-using OrleansPim.Portal.Devices;
+using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Messages;
 

@@ -1,6 +1,5 @@
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
-using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;
 using OrleansPim.Portal.SignIn;

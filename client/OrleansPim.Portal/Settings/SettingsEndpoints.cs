@@ -5,7 +5,6 @@ using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
-using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.SignIn;

@@ -1,5 +1,4 @@
 using OrleansPim.Pages;
-using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;
 

@@ -15,7 +15,7 @@ internal sealed class FrontEndsSignIn : ISourceRule
         ["LinkEndpoint"] = "serves a secret calendar URL",
         ["LinkEndpoints"] = "serves a one-time link",
         ["AppSignInEndpoints"] = "exchanges an app's one-time link for a password",
-        ["DeviceViews"] = "looks a one-time link up",
+        ["OneTimeLinks"] = "looks a one-time link up",
         ["MailedInvitationEndpoints"] = "serves a guest's token",
         ["Redemptions"] = "exchanges a secret for a password",
         ["MailSignInEndpoints"] = "exchanges a mailed link for a session",

@@ -1,12 +1,11 @@
 using OrleansPim.Pages;
-using OrleansPim.Portal.Frame;
 
-namespace OrleansPim.Portal.Devices;
+namespace OrleansPim.Portal.Frame;
 
 /// <summary>Devices as pages find and name them.</summary>
 internal static class DeviceViews
 {
-    /// <summary>The calls on the ways into the account.</summary>
+    /// <summary>The calls on devices, one-time links and recovery codes.</summary>
     /// <exception cref="UnavailableException">The subscriber is on a silo of an older release, which knows neither them nor a profile.</exception>
     public static SubscriberAccess Access(this Visit visit) =>
         visit.Info.Profile is null
@@ -22,7 +21,7 @@ internal static class DeviceViews
 
     public static string NameIn(this RememberedBrowser browser, Words words) => browser.Name.Length > 0 ? browser.Name : words["devices.browser.unknown"];
 
-    /// <summary>A device that is let in, or was signed out lately.</summary>
+    /// <summary>Finds an active or recently signed-out device.</summary>
     public static DeviceInfo? Find(this AccessInfo access, DeviceId id) =>
         access.Devices.Concat(access.SignedOut.Select(former => former.Device)).FirstOrDefault(device => device.Id == id);
 
