@@ -3,7 +3,6 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Blobs;

@@ -8,14 +8,14 @@ using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>What all ledgers of a process share.</summary>
-/// <param name="Regions">Where everything is replicated to.</param>
-/// <param name="Ids">Where write ids come from.</param>
+/// <summary>The dependencies and options that all ledgers of a process share.</summary>
+/// <param name="Regions">The regions that store the ledgers.</param>
+/// <param name="Ids">The source of write ids.</param>
 /// <param name="Time">The clock of timeouts and of the 5 s rule; no order depends on it.</param>
 /// <param name="RegisterOptions">The limits of the head register.</param>
 /// <param name="Options">The limits of the ledger.</param>
 /// <param name="WriterRelease">The release of this process, which every entry names; at most 64 characters.</param>
-/// <param name="Logger">Where integrity events go.</param>
+/// <param name="Logger">The logger for integrity events.</param>
 internal sealed record LedgerSettings(
     RegionSet Regions,
     IIdSource Ids,
@@ -77,10 +77,10 @@ internal sealed record LedgerSettings(
         return await register.ObserveAsync(cancellationToken) is { } value ? LedgerHead.Read(id, value.Payload) : null;
     }
 
-    /// <summary>A region's store, for who has much to ask of it.</summary>
+    /// <summary>Returns a region's store with the retries of background work.</summary>
     public RetryingRegionStore NewStore(Region region) => new(region, NewContext(Options.BlobTimeout));
 
-    /// <summary>For what repairs and changes regions.</summary>
+    /// <summary>Creates the context for repairs and for changes of the regions.</summary>
     public RepairContext NewContext() => NewContext(RegisterOptions.ReplicaTimeout);
 
     /// <summary>The immutable blobs of one ledger.</summary>

@@ -3,23 +3,22 @@ using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
-using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>Has a deployment in which no quorum votes go on from what its stores still hold together.</summary>
+/// <summary>Recovers a deployment in which no quorum votes, from the union of the data that remains in its stores.</summary>
 /// <remarks>
 /// <para>
-/// The order is the safety argument. First each store gets the marker of a new incarnation: from then on no process takes it for a vote, and what a sleeper
-/// makes where nothing was does not count. Then every blob that any of them holds is brought to all of them, registers under their new incarnation
-/// (<see cref="RegisterUnion"/>). The configuration comes last, as it was, and names none of these incarnations: still nobody serves anything. Only the change of it
-/// gives them their votes, and says with the same write that a recovery is under way, so nobody is ever served before each subscriber was looked at.
+/// Safety follows from the order of the steps. First, each store gets the marker of a new incarnation, so no process counts its votes or a paused process's new
+/// blobs. Then every blob is copied to all stores, registers under the new incarnation (<see cref="RegisterUnion"/>). The old configuration is copied last, and
+/// names none of these incarnations. One change of the configuration then grants the votes and records the recovery, so no subscriber is served before it has
+/// been checked.
 /// </para>
 /// <para>
-/// Resumable at every step by beginning it again, in any process: the incarnations of one that broke off are used again, and nothing is ever replaced by
-/// something older. Two at once do the same. Stores that are not needed for the quorum are rebuilt as after any loss.
+/// Any process resumes a recovery by starting it again: the incarnations are reused, and older data never replaces newer data. Concurrent recoveries have the
+/// same result. Stores that the quorum does not need are rebuilt as after any loss.
 /// </para>
 /// </remarks>
 internal sealed class RegionRecovery(RepairContext context)
@@ -29,13 +28,13 @@ internal sealed class RegionRecovery(RepairContext context)
     private readonly ConfigurationRegisterRenewal _renewal = new(context);
     private long _done;
 
-    /// <summary>How many blobs were brought together.</summary>
+    /// <summary>The number of blobs that have been merged.</summary>
     public long Done => Interlocked.Read(ref _done);
 
-    /// <summary>Goes on from what is left.</summary>
-    /// <param name="survivors">What is left, from a look of a moment ago.</param>
-    /// <param name="recovery">What the configuration is to say.</param>
-    /// <param name="cancellationToken">Stops it; a later call goes on from there.</param>
+    /// <summary>Runs or resumes the recovery.</summary>
+    /// <param name="survivors">The remaining data, from a recent search.</param>
+    /// <param name="recovery">The recovery to record in the configuration.</param>
+    /// <param name="cancellationToken">Stops the recovery. A later call resumes it.</param>
     /// <returns>The configuration that gives the stores their votes.</returns>
     /// <exception cref="ReplicationException">It cannot be done now, or another process was faster.</exception>
     /// <exception cref="RegionUnavailableException">A store does not answer, or takes no writes.</exception>
@@ -44,7 +43,7 @@ internal sealed class RegionRecovery(RepairContext context)
         var (members, markers) = (new List<Region>(), new List<StoreMarker>());
         survivors.Stores[0].Region.Seals.Learn(survivors.Configuration.Keys with { Version = survivors.Version });
 
-        // The empty ones first: as long as they are missing, a process takes a store that loses its vote for the end of everything, and stops.
+        // Empty stores come first: while they are missing, a process takes another store's loss of its vote for a total loss, and stops.
         foreach (var store in survivors.Members().OrderByDescending(store => store.IsEmpty))
         {
             markers.Add(await MarkAsync(store, survivors, cancellationToken));
@@ -59,7 +58,7 @@ internal sealed class RegionRecovery(RepairContext context)
             async () => await ChooseAsync(members, markers, survivors, recovery, cancellationToken), cancellationToken);
     }
 
-    // Under the token of the look: if another process has marked it since, perhaps as a whole store that votes, that look is worth nothing.
+    // The write names the version that the search read. If another process has marked the store since, the search is outdated.
     private async Task<StoreMarker> MarkAsync(SurvivingStore store, Survivors survivors, CancellationToken cancellationToken)
     {
         var (region, configuration) = (store.Region, survivors.Configuration);
@@ -105,7 +104,7 @@ internal sealed class RegionRecovery(RepairContext context)
         {
             var pages = await Task.WhenAll(members.Select(member => member.Store.ListAsync(string.Empty, after, PageSize, cancellationToken).AsTask()));
 
-            // Beyond the end of the shortest page nothing is known of that store yet.
+            // Keys beyond the end of the shortest page have not been listed in every store yet.
             after = pages.Where(page => page.After is not null).Min(page => page.After);
             var holders = pages.SelectMany((page, index) => page.Blobs.Select(blob => (blob.Key, Member: members[index])))
                 .Where(line => after is not { } end || line.Key.CompareTo(end) <= 0)

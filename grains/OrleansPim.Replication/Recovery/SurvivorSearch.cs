@@ -8,17 +8,17 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>Finds what is left where no quorum votes, without changing anything.</summary>
+/// <summary>Finds the remaining data of a deployment in which no quorum votes, without changing anything.</summary>
 /// <remarks>
-/// Every store has to answer, if only that it is gone: one that is silent may know more than all the others, and what only it holds would be given up.
-/// What this process remembers against a store does not count here, only what the stores say.
+/// Every store must respond, at least to say that it is missing. A silent store may have the newest data, which the recovery would abandon. Only the stores'
+/// contents count here, and not this process's quarantines.
 /// </remarks>
 internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
 {
-    /// <summary>Looks.</summary>
+    /// <summary>Examines all stores.</summary>
     /// <param name="known">The newest version of the configuration that this process knows; 0 if none.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="RecoveryRefusedException">The service must not go on from this; the message says why and what to do.</exception>
+    /// <exception cref="RecoveryRefusedException">A recovery is not safe. The message says why, and what to do.</exception>
     public async Task<Survivors> RunAsync(long known, CancellationToken cancellationToken)
     {
         var fresh = regions.With(regions.Regions.Select(region => region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock))));
@@ -32,7 +32,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         // Another recovery may have finished meanwhile. Its incarnations would then look like the lost ones, and this one would end them.
         await RequireNoQuorumAsync(register, cancellationToken);
 
-        // All that a recovery needs of a configuration is whose the regions are, and which there are: each store's witness says so as well.
+        // A recovery needs only the deployment and its regions from the configuration, and each store's witness names them too.
         if (configurations.Count == 0)
             configurations.AddRange(findings.Select(finding => finding.Witness.Record).OfType<WitnessRecord>().Select(Describe));
         if (configurations.Count == 0 && findings.Select(finding => finding.Unknown).OfType<UnknownKey>().FirstOrDefault() is { } retired)
@@ -100,7 +100,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         }
         catch (ReplicationException)
         {
-            // What is to be mended.
+            // An undecidable configuration is what the recovery repairs.
             return null;
         }
     }
@@ -136,7 +136,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         }
     }
 
-    // What says whose a store is may be lost, and everything else be there.
+    // A store may have lost its marker and kept all other data.
     private async Task<bool> IsEmptyAsync(RegionName name, CancellationToken cancellationToken) =>
         await new RetryingRegionStore(regions.Regions.Single(region => region.Name == name), context).ListAsync(string.Empty, null, 1, cancellationToken) is { Blobs.Count: 0, After: null };
 
@@ -192,16 +192,16 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
     }
 }
 
-/// <summary>What is left of a deployment in which no quorum votes.</summary>
+/// <summary>The remaining data of a deployment in which no quorum votes.</summary>
 /// <param name="Stores">The stores of the deployment, in the order of the regions.</param>
 /// <param name="Configuration">The newest configuration that any of them holds, or knows of; it names no incarnation that counts any more.</param>
-/// <param name="Version">The newest version of it that anybody noted down.</param>
+/// <param name="Version">The newest recorded version of the configuration.</param>
 internal sealed record Survivors(IReadOnlyList<SurvivingStore> Stores, ClusterConfiguration Configuration, long Version)
 {
-    /// <summary>The version that follows, above all that anybody may remember.</summary>
+    /// <summary>The next version, which is above every version that a process may remember.</summary>
     public long NextVersion => Version + ClusterRecovery.VersionMargin;
 
-    /// <summary>All that hold anything, and as many empty ones as a quorum needs.</summary>
+    /// <summary>All stores that have data, and as many empty ones as a quorum needs.</summary>
     public IReadOnlyList<SurvivingStore> Members()
     {
         var (quorum, inhabited) = (new Quorum(Stores.Count).Size, Stores.Count(store => !store.IsEmpty));
@@ -212,10 +212,10 @@ internal sealed record Survivors(IReadOnlyList<SurvivingStore> Stores, ClusterCo
 
 /// <summary>One store, as a recovery finds it.</summary>
 /// <param name="Region">Its region.</param>
-/// <param name="Marker">Its marker; <see langword="null"/> if it has no whole one.</param>
-/// <param name="MarkerVersion">Under which the marker is replaced; <see langword="null"/> if nothing lies there.</param>
+/// <param name="Marker">Its marker; <see langword="null"/> if it has no intact one.</param>
+/// <param name="MarkerVersion">The version under which the marker is replaced; <see langword="null"/> if the blob is absent.</param>
 /// <param name="IsEmpty">Whether it holds nothing of the deployment.</param>
 internal sealed record SurvivingStore(Region Region, StoreMarker? Marker, BlobVersion? MarkerVersion, bool IsEmpty);
 
-/// <summary>The service must not go on from what is left; nothing was changed. The message says why, and what to do.</summary>
+/// <summary>A recovery from the remaining data is not safe, and nothing was changed. The message says why, and what to do.</summary>
 internal sealed class RecoveryRefusedException(string message) : Exception(message);

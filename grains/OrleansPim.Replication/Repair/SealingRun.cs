@@ -4,7 +4,6 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Listing;
-using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Repair.Witness;
 using OrleansPim.Replication.Seals;
@@ -29,13 +28,13 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
 
     private long _done;
 
-    /// <summary>How many records were looked at.</summary>
+    /// <summary>The number of records that have been checked.</summary>
     public long Done => Interlocked.Read(ref _done);
 
     /// <summary>What the operator has asked for.</summary>
     public SealingOrder Order => order;
 
-    /// <summary>Does it, or goes on with it.</summary>
+    /// <summary>Runs or resumes the sealing.</summary>
     /// <exception cref="ReplicationException">A region does not answer now, or others write all the time.</exception>
     /// <exception cref="RegionUnavailableException">A region does not answer now.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -90,7 +89,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
             await configuration.LookAsync(cancellationToken);
             await configuration.ChangeAsync(before => change(before ?? throw new CorruptReplicasException("The configuration is missing.")), cancellationToken);
 
-            // In every single region, and under a seal: without one it would not count any more.
+            // Every region needs a sealed copy, because an unsealed one no longer counts.
             foreach (var region in regions.Regions)
                 await configuration.RefillAsync(region.Name, cancellationToken);
         },
@@ -160,7 +159,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
         }
         catch (CorruptReplicasException exception) when (!exception.IsTooNew)
         {
-            // Nobody can accept it again before a person has decided it, and all others must not wait for that.
+            // An operator must decide this register first, and the others must not wait for that.
             foreach (var region in regions.Regions)
                 await SealInPlaceAsync(region, name, cancellationToken);
         }
@@ -170,7 +169,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
         }
     }
 
-    // The same record, under the token of what was read: it says what it said, and whoever changed it meanwhile comes with the next pass.
+    // Rewrites the same record under the version that was read. The next pass checks a record that has changed meanwhile.
     private async Task SealInPlaceAsync(Region region, RegisterName name, CancellationToken cancellationToken)
     {
         var store = new TimedRegionStore(region.Store, context.Clock);
@@ -178,7 +177,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
             await store.TryWriteAsync(name.Key, RegisterRecordCodec.ToBytes(record!, region.Seals.Sealer), found.Version, cancellationToken);
     }
 
-    // What is no vote of the store's present incarnation is nobody's, sealed or not. Of one that does not answer nothing can be said.
+    // Only votes of the store's current incarnation need a seal. A store that does not respond cannot be judged.
     private async Task<bool> IsSealedAsync(RegisterName name, CancellationToken cancellationToken)
     {
         foreach (var region in regions.Regions)
@@ -193,7 +192,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
         return true;
     }
 
-    // As every raise, under the token of what was read; all regions vote, or it was not ordered.
+    // Like every raise, this one names the version that was read. A sealing starts only while all regions vote.
     private async Task<int> SealWitnessesAsync(CancellationToken cancellationToken)
     {
         var found = 0;

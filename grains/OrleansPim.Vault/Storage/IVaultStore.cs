@@ -2,11 +2,11 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Vault.Storage;
 
-/// <summary>Where a vault lies. It can be read and added to; nothing in it is ever changed.</summary>
+/// <summary>The storage of a vault. Files can be read and added, but never changed.</summary>
 /// <remarks>Thread-safe. Every call throws <see cref="VaultUnavailableException"/> if the storage fails.</remarks>
 internal interface IVaultStore
 {
-    /// <summary>What people call the place: a path or an address.</summary>
+    /// <summary>The path or address, for messages.</summary>
     string Place { get; }
 
     /// <summary>The files directly in a folder, in ordinal order of their names; none if there is no such folder.</summary>
@@ -20,15 +20,15 @@ internal interface IVaultStore
     /// <returns>Fewer bytes than asked where the file ends; <see langword="null"/> if there is no such file.</returns>
     Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken);
 
-    /// <summary>Makes a file that stays as it is for ever; it appears whole or not at all.</summary>
+    /// <summary>Creates an immutable file atomically.</summary>
     /// <param name="name">Its path inside the vault.</param>
-    /// <param name="content">What is in it, in parts that follow each other.</param>
+    /// <param name="content">The content, in consecutive parts.</param>
     /// <param name="cancellationToken">Stops the wait; the file may be there or not.</param>
     /// <returns><see langword="false"/> if there was a file of that name, which stays as it was.</returns>
     Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken);
 }
 
-/// <summary>A vault as its pruner sees it: the only one who may delete, by an identity of its own.</summary>
+/// <summary>A vault for the pruner, which alone has a credential that may delete.</summary>
 /// <inheritdoc cref="IVaultStore"/>
 internal interface IPrunableVault : IVaultStore
 {

@@ -3,7 +3,6 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Regions.Start;
@@ -27,7 +26,7 @@ internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
     /// <exception cref="UnavailableException">Too few regions answered.</exception>
     public async Task<SubscriberList> ListAsync(BlobKey? after, int limit, CancellationToken cancellationToken)
     {
-        // A page may hold nothing but what somebody left there: the next one follows at once, and a longer one. An id is always where it ends.
+        // A page may contain only strays. A longer page then follows at once, so that the result always ends with an id.
         for (var length = limit; ; length = IRegionStore.MaximumPageSize)
         {
             var (keys, next, _) = await ReadAsync(after, length, cancellationToken);

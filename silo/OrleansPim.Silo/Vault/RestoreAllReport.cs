@@ -9,7 +9,7 @@ using OrleansPim.Vault.Runs;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>What a person reads while everybody comes back from the vault.</summary>
+/// <summary>The console output of a full restore.</summary>
 internal sealed class RestoreAllReport(TextWriter console)
 {
     private const int MaximumNamed = 20;
@@ -48,7 +48,7 @@ internal sealed class RestoreAllReport(TextWriter console)
             + "Set Pim:Replication:RecordKeys:0 (a single node creates its own key), start the silos, and run pim region seal."]
         : [];
 
-    /// <summary>Why nobody would come back.</summary>
+    /// <summary>Explains why no subscriber would be restored.</summary>
     public static string DescribeEmpty(PackFindings findings, bool hasSubscribers) =>
         UnsealedFiles.Describe([.. findings.Unsealed.Select(pack => $"{PackName.Folder}/{pack.Pack}")])
         ?? (findings.Damaged is [var first, ..] damaged ? $"Unusable packs: {Count(damaged.Count)}. {first.Message}"
@@ -56,7 +56,7 @@ internal sealed class RestoreAllReport(TextWriter console)
             : "According to its packs, all accounts were deleted. If that is wrong, the newest packs were added by another writer: "
                 + "run this command on a copy of the vault without the packs that the vault process did not write.");
 
-    /// <summary>All that did not come back; empty if everything did.</summary>
+    /// <summary>The data that was not restored; empty if the restore is complete.</summary>
     public static string DescribeLacks(VaultAudit audit, RestoreState state, IReadOnlyList<string> lacks, NodeOptions node)
     {
         var lines = audit.Gaps.Union(lacks.Order(StringComparer.Ordinal).Take(MaximumNamed), StringComparer.Ordinal);

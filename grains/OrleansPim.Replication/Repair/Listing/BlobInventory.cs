@@ -4,22 +4,22 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Listing;
 
-/// <summary>Which keys a store holds.</summary>
+/// <summary>Lists the keys of a store.</summary>
 internal sealed class BlobInventory(RepairContext context)
 {
     private const int PageSize = 1_000;
 
     /// <summary>Every key that one store holds.</summary>
-    /// <exception cref="RegionUnavailableException">The store could not tell.</exception>
+    /// <exception cref="RegionUnavailableException">The listing failed.</exception>
     public async Task<List<BlobKey>> ListAsync(Region region, CancellationToken cancellationToken) =>
         [.. (await ListBlobsAsync(region, KeyStretch.Everything, pace: null, cancellationToken)).Select(blob => blob.Key)];
 
     /// <summary>Every blob that one store holds within a stretch, with its version and length.</summary>
-    /// <param name="region">Which store.</param>
-    /// <param name="stretch">From where to where.</param>
-    /// <param name="pace">How to list beside commits; all as quickly as it comes if there is none.</param>
+    /// <param name="region">The region to list.</param>
+    /// <param name="stretch">The range of keys.</param>
+    /// <param name="pace">Throttles the listing to protect commits; <see langword="null"/> for full speed.</param>
     /// <param name="cancellationToken">Stops the listing.</param>
-    /// <exception cref="RegionUnavailableException">The store could not tell.</exception>
+    /// <exception cref="RegionUnavailableException">The listing failed.</exception>
     public async Task<List<BlobInfo>> ListBlobsAsync(
         Region region, KeyStretch stretch, ListingPace? pace, CancellationToken cancellationToken)
     {
@@ -40,36 +40,35 @@ internal sealed class BlobInventory(RepairContext context)
     }
 }
 
-/// <summary>How many lines of a listing repair asks for at a time, and how long the store is left alone after that.</summary>
+/// <summary>Chooses the page size of a repair's listing, and the pause after each page.</summary>
 /// <remarks>
-/// A stretch of keys from one store takes a processor for 3 ms, and the next stores follow at once: of a rebuild's time that was a tenth, and of the slowest percent
-/// of commits beside it a half. So it comes in pieces, with rests in between. A store that is far away is asked for all at once: there a piece is on its
-/// way for most of the time, and takes nobody's processor. One caller at a time.
+/// Listing a whole stretch of a local store occupies a processor for about 3 ms, which delays commits. So local stores are listed in small pages with pauses. A
+/// distant store gets large pages, because its time is spent on the network. One caller at a time.
 /// </remarks>
-/// <param name="whole">Lines that are asked for at once of a store that is far away.</param>
+/// <param name="whole">The page size for a distant store.</param>
 internal sealed class ListingPace(int whole = ListingPace.Whole)
 {
-    /// <summary>Lines of a piece.</summary>
+    /// <summary>The page size for a local store.</summary>
     public const int Piece = 64;
 
-    /// <summary>The default number of lines for a store that is far away.</summary>
+    /// <summary>The default page size for a distant store.</summary>
     public const int Whole = KeyWalk.Length;
 
-    /// <summary>What takes longer than this is on its way, and not in the store.</summary>
+    /// <summary>A store whose page takes longer than this counts as distant.</summary>
     private static readonly TimeSpan FarAway = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>How many times as long as it worked the store rests.</summary>
-    /// <remarks>A piece takes a fraction of a millisecond, and a timer rests for whole ones and a little more, so what is owed adds up.</remarks>
+    /// <summary>The ratio of pause to work.</summary>
+    /// <remarks>A page takes a fraction of a millisecond, and a timer waits whole milliseconds, so the pauses are accumulated.</remarks>
     private const double RestShare = 0.5;
 
     private TimeSpan _owed;
 
-    /// <summary>How many lines to ask for next.</summary>
+    /// <summary>The size of the next page.</summary>
     public int Size { get; private set; } = Piece;
 
-    /// <summary>A piece is over.</summary>
+    /// <summary>Records a finished page.</summary>
     /// <param name="took">How long it took.</param>
-    /// <returns>How long to wait before the next one; whole milliseconds, since a timer knows no shorter rest.</returns>
+    /// <returns>The pause before the next page, in whole milliseconds.</returns>
     public TimeSpan Learn(TimeSpan took)
     {
         Size = took > FarAway ? whole : Piece;

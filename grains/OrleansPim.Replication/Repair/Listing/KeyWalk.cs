@@ -6,38 +6,37 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Listing;
 
-/// <summary>Goes over every key that any voting store holds, a stretch at a time and once.</summary>
+/// <summary>Visits every key of the voting stores once, in consecutive ranges (<i>stretches</i>).</summary>
 /// <param name="regions">All regions.</param>
-/// <param name="context">The clock, and how often a page is asked for.</param>
-/// <param name="farPageLength">How many lines are requested at once from a store that is far away.</param>
+/// <param name="context">The clock and the retry options.</param>
+/// <param name="farPageLength">The page size for a distant store.</param>
 /// <remarks>
-/// Listing everything at once takes all processors for as long as it lasts, and what it holds makes the collections of memory long: commits beside it took
-/// ten times their time. A stretch is little of either, the stores are listed one after the other, and what was listed is forgotten. What is
-/// made behind the walk is found by the next one. Strays are told apart here, so that nobody who repairs meets them. One call at a time.
+/// Listing everything at once would delay commits by its use of processors and memory. So the stores are listed in turn, and only one stretch is kept. The next
+/// walk finds keys that are created behind this one. Strays are separated here, so no repair sees them. One call at a time.
 /// </remarks>
 internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farPageLength = KeyWalk.Length)
 {
-    /// <summary>How many lines of each store are looked at together.</summary>
+    /// <summary>The most keys of each store in one stretch.</summary>
     public const int Length = 512;
 
-    /// <summary>The rest after a stretch in which there was nothing else to wait for.</summary>
+    /// <summary>The pause after a stretch that needed no other wait.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
 
     private readonly ListingPace _pace = new(farPageLength);
     private readonly StraySearch _strays = new(regions.Quorum, context);
 
-    // Not asked again by this walk, or each stretch would take another replica timeout.
+    // This walk skips regions that have failed, or each stretch would take another replica timeout.
     private readonly HashSet<Region> _silent = [];
     private BlobKey? _after;
     private bool _isOver;
 
-    /// <summary>Those to list, gone through anew for each stretch; without a vote none counts. By default all.</summary>
+    /// <summary>The regions to list, by default all. They are enumerated again for each stretch, and only voters count.</summary>
     public IEnumerable<Region> Stores { get; init; } = regions.Regions;
 
     /// <summary>The keys to walk over. The default is all of them.</summary>
     public KeyRange Range { get; init => (field, _after) = (value, value.After); }
 
-    /// <summary>What was met in a region so far that is left alone.</summary>
+    /// <summary>The strays that have been found in a region so far.</summary>
     public BlobSample StraysIn(Region region) => _strays.FoundIn(region);
 
     /// <summary>The next stretch.</summary>
@@ -58,7 +57,7 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farP
                 $"{regions.Quorum.Size} of {regions.Regions.Count} region stores must be listed, but only {pages.Count} could be.");
         }
 
-        // Beyond the end of the shortest page nothing is known of that store yet.
+        // Keys beyond the end of the shortest page have not been listed in every store yet.
         var ends = pages.Values.Where(page => !Range.EndsAt(page.After)).Select(page => page.After!.Value).ToList();
         var stretch = new KeyStretch(_after, [], ends.Count == 0 ? Range.Last : ends.Min());
         var listings = pages.ToDictionary(page => page.Key, page => page.Value.Blobs);
@@ -68,7 +67,7 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farP
         return stretch with { Keys = [.. holders.Select(holder => holder.Key).Where(key => !strays.Contains(key)).Order()], Strays = strays, Listings = listings };
     }
 
-    /// <summary>Lets others have their turn.</summary>
+    /// <summary>Pauses, so that other work can run.</summary>
     public Task RestAsync(CancellationToken cancellationToken) => context.Clock.DelayAsync(Pause, cancellationToken);
 
     private async Task<Dictionary<Region, BlobPage>> ListAsync(CancellationToken cancellationToken)
@@ -93,7 +92,7 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farP
         }
         catch (RegionUnavailableException)
         {
-            // Whether that is too many is judged by the quorum.
+            // The caller checks that a quorum remains.
             return null;
         }
     }
@@ -118,26 +117,26 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farP
     }
 }
 
-/// <summary>A stretch of all keys, in their order.</summary>
+/// <summary>A range of consecutive keys.</summary>
 /// <param name="After">Where it begins (exclusive); <see langword="null"/> for the first key.</param>
-/// <param name="Keys">Every key in it that any of the stores holds that were listed, in order, but for <see cref="Strays"/>.</param>
+/// <param name="Keys">The keys that any listed store has in the range, in order and without <see cref="Strays"/>.</param>
 /// <param name="Last">Where it ends (inclusive); <see langword="null"/> if nothing follows.</param>
 internal sealed record KeyStretch(BlobKey? After, IReadOnlyList<BlobKey> Keys, BlobKey? Last)
 {
-    /// <summary>All keys that there can be; nothing was listed.</summary>
+    /// <summary>The range of all possible keys, without a listing.</summary>
     public static KeyStretch Everything { get; } = new(null, [], null);
 
-    /// <summary>What else they hold: nobody's, and left alone.</summary>
+    /// <summary>The keys of unknown blobs, which are left alone.</summary>
     public IReadOnlySet<BlobKey> Strays { get; init; } = new HashSet<BlobKey>();
 
-    /// <summary>What each store holds that was listed, which may reach beyond the end.</summary>
-    /// <remarks>A store whose listing broke off is not in here: nobody knows what it lacks.</remarks>
+    /// <summary>The listing of each store, which may reach beyond the end.</summary>
+    /// <remarks>A store whose listing failed is left out, because its missing keys are unknown.</remarks>
     public IReadOnlyDictionary<Region, IReadOnlyList<BlobInfo>> Listings { get; init; } = new Dictionary<Region, IReadOnlyList<BlobInfo>>();
 
     /// <summary>Returns the keys of the stretch that each listed store has.</summary>
     public Dictionary<Region, HashSet<BlobKey>> KeysByRegion() =>
         Listings.ToDictionary(listing => listing.Key, listing => listing.Value.Select(blob => blob.Key).Where(Reaches).ToHashSet());
 
-    /// <summary>Whether a key above the beginning lies in it.</summary>
+    /// <summary>Whether a key after the start is within the range.</summary>
     public bool Reaches(BlobKey key) => Last is not { } last || key.CompareTo(last) <= 0;
 }

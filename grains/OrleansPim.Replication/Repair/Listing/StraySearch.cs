@@ -6,30 +6,30 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Listing;
 
-/// <summary>Tells among listed blobs what nobody has to repair: what somebody left in a region, under names that no release writes or for subscribers who never were.</summary>
+/// <summary>Finds <i>strays</i>, which need no repair: blobs with names that no release writes, or of subscribers that never existed.</summary>
 /// <remarks>
 /// <para>
-/// Copying whatever has a hash for its name would let whoever may write one region fill the disks of all. So an immutable blob that fewer than a quorum hold is
-/// anybody's only if a region records that its subscriber exists: that is written before a subscriber's first blob, and every other upload lies on a quorum.
+/// If every blob that is named by a hash were copied, a writer of one region could fill the disks of all. So an immutable blob on fewer than a quorum counts
+/// only if a region has its subscriber's existence record. That record precedes the first blob, and every other upload is on a quorum.
 /// </para>
 /// <para>
-/// A name that is not in the <see cref="BlobCatalog"/> may be a register of a newer release, or of an application that has some of its own. A whole record under
-/// this very name proves it. One call at a time.
+/// A name outside the <see cref="BlobCatalog"/> may be a register of a newer release or of an application. An intact record with that name proves this. One
+/// call at a time.
 /// </para>
 /// </remarks>
 internal sealed class StraySearch(Quorum quorum, RepairContext context)
 {
-    /// <summary>How many names are looked at together.</summary>
+    /// <summary>The number of names that are checked concurrently.</summary>
     private const int Lanes = 16;
 
     private readonly Dictionary<Region, BlobSample> _found = [];
 
-    /// <summary>What was found in a region so far.</summary>
+    /// <summary>The strays that have been found in a region so far.</summary>
     public BlobSample FoundIn(Region region) => _found.GetValueOrDefault(region, BlobSample.None);
 
     /// <summary>Finds the strays of a stretch.</summary>
     /// <param name="holders">How many of the stores hold each key.</param>
-    /// <param name="listings">What each of them holds; a quorum at least.</param>
+    /// <param name="listings">The listings of at least a quorum of stores.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task<IReadOnlySet<BlobKey>> FindAsync(
         IEnumerable<KeyValuePair<BlobKey, int>> holders, IReadOnlyDictionary<Region, IReadOnlyList<BlobInfo>> listings, CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ internal sealed class StraySearch(Quorum quorum, RepairContext context)
     private bool IsDoubtful(KeyValuePair<BlobKey, int> blob) =>
         !BlobCatalog.IsKnown(blob.Key) || (blob.Value < quorum.Size && BlobCatalog.MethodOf(blob.Key) == RepairMethod.Immutable);
 
-    // All blobs of a subscriber have the same proof; what is nobody's has to prove itself.
+    // All blobs of a subscriber share one proof. Any other blob must be its own proof.
     private static IEnumerable<Doubt> SplitByProof(IGrouping<LedgerId?, KeyValuePair<BlobKey, int>> blobs) => blobs.Key is { } owner
         ? [new Doubt([.. blobs.Select(static blob => blob.Key)], [new LedgerKeys(owner).Existence, new LedgerKeys(owner).Head])]
         : blobs.Select(static blob => new Doubt([blob.Key], [new RegisterName(blob.Key)]));
@@ -71,16 +71,16 @@ internal sealed class StraySearch(Quorum quorum, RepairContext context)
             }
             catch (RegionUnavailableException)
             {
-                // Whether that is too many is judged by the quorum.
+                // The quorum is checked below.
             }
         }
 
-        // Nobody is taken for a stranger because a region is silent.
+        // A silent region must not turn a blob into a stray.
         return answers < quorum.Size;
     }
 
-    // Under a name that is in no catalog, a record that is damaged or sealed with another key was a register as well: it must be undecided elsewhere, and never absent.
-    // Of a known one somebody would make up such a record for a subscriber who never was.
+    // Under an unknown name, a record that is damaged or sealed with another key also counts as a register, which must never be read as absent. Under a known
+    // name it does not count, because an attacker could invent it for a subscriber that never existed.
     private static bool IsRecord(Blob blob, RegisterName name, Region region) => RegisterRecordCodec.TryRead(blob.Content, name, region.Seals, out var record) switch
     {
         RecordDamage.None => !record!.IsBlank || record.IsUndecided,
@@ -98,6 +98,6 @@ internal sealed class StraySearch(Quorum quorum, RepairContext context)
         }
     }
 
-    /// <summary>Blobs that are no strays if a whole record lies under one of the names.</summary>
+    /// <summary>Blobs that are not strays if one of the names has an intact record.</summary>
     private sealed record Doubt(IReadOnlyList<BlobKey> Keys, IReadOnlyList<RegisterName> Proofs);
 }

@@ -11,8 +11,8 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// <summary>Puts single blobs into a store that is being rebuilt.</summary>
 /// <param name="target">The store, voting under its new incarnation.</param>
 /// <param name="regions">All regions, that one included.</param>
-/// <param name="context">What the parts of repair share.</param>
-/// <param name="reason">As what its work is counted.</param>
+/// <param name="context">The clock, ids and options.</param>
+/// <param name="reason">The reason under which the repairs are counted.</param>
 internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext context, RepairReason reason = RepairReason.Rebuild)
 {
     /// <summary>How often one blob is tried before the rebuild gives up.</summary>
@@ -24,17 +24,17 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>The acquisitions of a contested register between two checks whether another process has filled it.</summary>
     private const int ContestedRounds = 8;
 
-    // Of the registers: what the regions do not answer together, whoever of them fails.
+    // Decisions of registers fail for the quorum as a whole, so they do not share any region's silence.
     private readonly BoundedRetry _retry = new(context) { RetriesLostRaces = reason != RepairReason.Rebuild };
 
     private readonly RegisterOptions _options = reason == RepairReason.Rebuild ? context.Options.LimitAcquireAttempts(RebuildAcquireAttempts) : context.Options;
 
     private readonly UndecidableRegisters _undecidable = new(target, regions, context);
 
-    // Asked last, or each blob would take another replica timeout.
+    // Silent regions are asked last, or each blob would take another replica timeout.
     private readonly ConcurrentDictionary<Region, bool> _silent = [];
 
-    /// <summary>The store itself, for what no register asks of it.</summary>
+    /// <summary>The target's store, for requests outside the register protocol.</summary>
     public RetryingRegionStore Store { get; } = new(target, context) { ReturnsUnreadableAsDamaged = true };
 
     /// <summary>A region that leaves, and may have the last good copy of a blob; <see langword="null"/> if none does.</summary>
@@ -46,14 +46,14 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>Is told about the store's own blobs before they are rewritten; <see langword="null"/> outside a rebuild.</summary>
     public ConversionRestart? Restart { get; set; }
 
-    /// <summary>Puts what the other stores hold under one key into the store, and reads it back.</summary>
+    /// <summary>Copies one blob from the other stores to the target, and reads it back.</summary>
     /// <exception cref="ReplicationException">The other stores do not suffice now, or another proposer won the race for the register.</exception>
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
     public Task FillBlobAsync(BlobKey key, CancellationToken cancellationToken) => BlobCatalog.MethodOf(key) == RepairMethod.Immutable
         ? FillImmutableAsync(key, cancellationToken)
         : FillRegisterAsync(new RegisterName(key), cancellationToken);
 
-    /// <summary>The same for a store that votes already: the record comes as any laggard's does.</summary>
+    /// <summary>Repairs a blob in a store that already votes. A record is delivered as to any lagging replica.</summary>
     /// <exception cref="ReplicationException">The other stores do not suffice now.</exception>
     /// <returns>Whether every replica has it now.</returns>
     public async Task<bool> FillVotingAsync(BlobKey key, CancellationToken cancellationToken)
@@ -64,7 +64,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             return true;
         }
 
-        // Twice, since a hole that is found by the first is a blank then, and is filled by the second.
+        // A hole needs two rounds: the first makes it a blank, and the second fills it.
         await using var register = NewRegister(new RegisterName(key));
         return await _retry.RunAsync(() => register.HealAsync(context.Clock.ReplicaTimeout, cancellationToken), cancellationToken);
     }
@@ -82,12 +82,12 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     }
 
     /// <summary>
-    /// What is to be written over a blank that this incarnation of the store holds, after it was promised and found chosen under a fresh
-    /// ballot by a quorum of the others; what they have promised so far is worth nothing from then on.
+    /// Has a quorum of the other regions promise a fresh ballot, which supersedes their earlier promises. Returns the chosen value as the record to write over
+    /// a blank of this incarnation.
     /// </summary>
-    /// <param name="name">Which register.</param>
+    /// <param name="name">The register.</param>
     /// <param name="others">All regions, of which the store that is rebuilt has no vote.</param>
-    /// <param name="beforePromises">What it waits for between reading and promising, so that many promise together.</param>
+    /// <param name="beforePromises">Is awaited between the read and the promises, so that many registers promise together.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns><see langword="null"/> if nothing was ever chosen.</returns>
     /// <exception cref="ReplicationException">The others alone do not suffice now.</exception>
@@ -152,7 +152,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             if (Restart is not null && found is { } old && RegisterRecordCodec.TryRead(old.Content, name, target.Seals, out _) == RecordDamage.None)
                 await Restart.NoteAsync(name.Key, old, Incarnation, cancellationToken);
 
-            // One of the new incarnation is there already when a rebuild broke off, and when a lane was faster: at worst a laggard now.
+            // An interrupted rebuild or a lane may already have written a record of the new incarnation. That record at worst lags.
             if (there is { IsBlank: false })
             {
                 if (attempt > 1)
@@ -176,7 +176,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
                 if (there is { IsUndecided: true })
                     return;
 
-                // Whoever goes on without a register may do so only where it is marked: this one has to be asked for again.
+                // A rebuild may skip only a register that is marked as undecided, so this one must be tried again.
                 var undecided = await FindUndecidedAsync(name, observed, there, isRetry, cancellationToken);
                 if (undecided is null && isRetry)
                     throw new QuorumUnavailableException($"The value of register {name} cannot currently be determined: {exception.Message}", exception);
@@ -189,7 +189,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
 
             if (decided is not { } chosen)
             {
-                // Nothing was ever chosen. A record of a former incarnation, left there, would be foreign to everybody for ever.
+                // No value was ever chosen. A leftover record of a former incarnation would stay foreign to every proposer.
                 await RemoveRemnantAsync(name.Key, cancellationToken);
                 await DecideBlankAsync(name, cancellationToken);
                 return;
@@ -201,11 +201,11 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         throw new QuorumUnavailableException($"Register {name} could not be written to region {target.Name} in {MaximumAttempts} attempts.");
     }
 
-    // What the blank has promised stays promised.
+    // The blank's promise is kept.
     private Task<bool> WriteOverHoleAsync(RegisterRecord chosen, RegisterRecord? blank, BlobVersion hole, CancellationToken cancellationToken) => WriteAsync(
         chosen with { Incarnation = Incarnation, Promised = Ballot.Max(chosen.Promised, blank?.Promised ?? Ballot.Zero) }, hole, cancellationToken);
 
-    /// <summary>A record of the store's present incarnation that promises next to nothing.</summary>
+    /// <summary>Creates a blank of the store's current incarnation, with a minimal promise.</summary>
     public RegisterRecord NewBlank(RegisterName name) =>
         new(name, regions.ConfigurationId, Incarnation, Ballot.Zero.Next(new ProposerId(context.Ids.NextId())), AcceptedAt.Nothing, Guid.Empty, default);
 
@@ -242,10 +242,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
 
     private StoreIncarnation Incarnation => target.Standing.Incarnation;
 
-    /// <summary>Looks whether the store still has the incarnation that is rebuilt.</summary>
-    /// <remarks>A rebuild that slept may wake up beside a later one: what it takes for a record of a former incarnation may be of the next.</remarks>
-    /// <exception cref="QuorumUnavailableException">It begins another.</exception>
-    /// <exception cref="RegionUnavailableException">It does not answer.</exception>
+    /// <summary>Checks that the store still has the incarnation that is being rebuilt.</summary>
+    /// <remarks>A paused rebuild may resume during a later one, and mistake a record of the next incarnation for one of a former.</remarks>
+    /// <exception cref="QuorumUnavailableException">The store has started another incarnation.</exception>
+    /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
     public async Task ConfirmIncarnationAsync(CancellationToken cancellationToken)
     {
         var retry = new BoundedRetry(context, target.Silence);
@@ -306,10 +306,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         }
     }
 
-    /// <summary>An immutable blob as any voting region holds it intact, or the one that leaves: its name proves it.</summary>
-    /// <returns><see langword="null"/> if none holds it.</returns>
-    /// <exception cref="CorruptReplicasException">All that hold it hold it damaged.</exception>
-    /// <exception cref="QuorumUnavailableException">None that answered holds it intact; another may.</exception>
+    /// <summary>Reads an immutable blob from any voting or leaving region whose copy matches its hash.</summary>
+    /// <returns><see langword="null"/> if no region has the blob.</returns>
+    /// <exception cref="CorruptReplicasException">All copies are damaged.</exception>
+    /// <exception cref="QuorumUnavailableException">No region that responded has an intact copy, but another region may.</exception>
     /// <exception cref="ArchivedBlobException">No copy can be read, and a region that stays has an archived one.</exception>
     /// <exception cref="UndecryptableBlobException">All regions responded, and one that stays has a copy whose key is missing.</exception>
     public async Task<ReadOnlyMemory<byte>?> ReadIntactAsync(BlobKey key, CancellationToken cancellationToken)
@@ -360,15 +360,15 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         if (undecryptable is not null)
             throw new UndecryptableBlobException(undecryptable);
 
-        // Listed a moment ago and gone from all of them: it was collected. Damaged everywhere is not the same as gone.
+        // A listed blob that is now absent everywhere was collected. A blob that is damaged everywhere was not.
         return damaged == 0
             ? null
             : throw new CorruptReplicasException($"Blob {key} is damaged in every region that has it (copies: {damaged}).") { MayBeIntact = hasUnreadable };
     }
 
-    /// <summary>One blob was brought to the store.</summary>
+    /// <summary>Counts one blob that was copied to the store.</summary>
     public void CountRepair() => target.Figures.Repairs.Add(reason);
 
-    /// <summary>Whether an immutable blob is what its name says.</summary>
+    /// <summary>Whether an immutable blob matches the hash in its key.</summary>
     public static bool IsIntact(BlobKey key, ReadOnlySpan<byte> content) => key.IsHashOf(content);
 }

@@ -8,40 +8,39 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
 
-/// <summary>Puts blobs that a listing did not show into a store that is being rebuilt, many at a time, so that they share its commits.</summary>
+/// <summary>Copies missing blobs to a store that is being rebuilt, in batches that share the store's transactions.</summary>
 /// <param name="target">The region, voting under its new incarnation.</param>
 /// <param name="regions">All regions, that one included.</param>
-/// <param name="refill">Does one blob at a time, whatever the store holds: what goes wrong here is left to it.</param>
-/// <param name="time">Measures each blob, for the pace.</param>
+/// <param name="refill">Copies single blobs, and handles those that fail here.</param>
+/// <param name="time">The clock.</param>
 /// <param name="cancellationToken">Stops the work.</param>
 /// <remarks>
 /// <para>
-/// The same steps in the same order as for one register (see <see cref="BlobRefill"/>), each done for all of a batch before the next:
-/// a must-not-exist write leaves a blank, whose token nobody else ever has; the marker is read after it, so the blanks are of the incarnation
-/// that is rebuilt (rule V2c); then a quorum of the <em>others</em> promises a fresh ballot, which makes worthless whatever the store
-/// ever took part in and forgot, and shows what is chosen; then the record goes in under the blank's token (rule B4); and
-/// the marker is read once more, since a store that was wiped meanwhile is another.
+/// The steps are those of <see cref="BlobRefill"/>, and each is done for the whole batch before the next. A must-not-exist write creates a blank, whose token
+/// no other writer has. A read of the marker proves that the blanks belong to this incarnation (rule V2c). A quorum of the <em>other</em> regions promises a
+/// fresh ballot, which supersedes the store's lost promises and shows the chosen value. The record is written under the blank's token (rule B4). A second read
+/// of the marker proves that the store was not wiped meanwhile.
 /// </para>
 /// <para>
-/// What a quorum of the promising others holds already is not accepted by them again: they hold it apart from this store, so what the
-/// store accepts late makes nothing chosen that was not. Where they differ, the highest is accepted again under the fresh ballot.
+/// A value that a quorum of the other regions already has is not accepted again. It is chosen without this store, so a late write here chooses nothing new. If
+/// their records differ, the highest is accepted again under the fresh ballot.
 /// </para>
 /// <para>
-/// Each step has a pace of its own. Commits queue behind what the others are asked, so that comes in groups with rests between them, and all of a group are read before
-/// any of them is asked for its promise, so that the promises share one commit of each store. What goes into the store without a vote has rests as well:
-/// nobody waits in it, but its disk may be that of the others. A record waits for the others of its batch between the two: the store is a laggard then, at worst.
+/// Commits queue behind requests to the other regions, so these are sent in groups with pauses. A group finishes its reads before its promises, which then
+/// share one transaction of each store. Writes to the target have pauses too, because it may share a disk with the others. While a record waits for its batch,
+/// the target at worst lags.
 /// </para>
-/// <para>What lies there is known from the token of each write; <see cref="FindUnverified"/> compares a listing with it at the end.</para>
+/// <para>The version of each write is kept, and <see cref="FindUnverified"/> compares a listing with these versions.</para>
 /// </remarks>
 internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill refill, TimeProvider time, CancellationToken cancellationToken)
 {
     /// <summary>How many blobs go through one step together.</summary>
     public const int Size = KeyWalk.Length;
 
-    /// <summary>How much may wait for the rest of its batch; what is above that goes in at once.</summary>
+    /// <summary>The most bytes that wait for the rest of their batch. Further records are written at once.</summary>
     private const long MaximumHeldBytes = 8 * 1024 * 1024;
 
-    // A view in which the store says nothing: it is asked for nothing that its blank could answer.
+    // The target has no vote in this view, so its blanks are not read.
     private readonly RegionSet _others = regions.With(regions.Regions.Select(region => region == target ? region.NewView() : region));
 
     private readonly GroupPace _targetPace = new();
@@ -53,9 +52,9 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
     private readonly ConcurrentDictionary<BlobKey, bool> _vouchedFor = [];
     private long _heldBytes;
 
-    /// <summary>Fills them.</summary>
+    /// <summary>Copies one batch.</summary>
     /// <param name="keys">At most <see cref="Size"/>.</param>
-    /// <returns>Those that have to be done one at a time.</returns>
+    /// <returns>The keys that must be copied singly.</returns>
     /// <exception cref="ReplicationException">The store begins another incarnation.</exception>
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
     public async Task<IReadOnlyList<BlobKey>> FillBatchAsync(IReadOnlyList<BlobKey> keys)
@@ -78,10 +77,10 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
     /// <inheritdoc cref="BlobRefill.TryFillContestedAsync"/>
     public Task<bool> TryFillContestedAsync(BlobKey key) => refill.TryFillContestedAsync(new RegisterName(key), _others, cancellationToken);
 
-    /// <summary>A blob was done by itself, and read back: the next listing shows it as it is then.</summary>
+    /// <summary>Records that a blob was copied singly and read back, so its version in the next listing counts as verified.</summary>
     public void Vouch(BlobKey key) => _vouchedFor[key] = true;
 
-    /// <summary>Of what a listing shows, all that was neither vouched for nor is as it was written here: a blank that nobody filled, too.</summary>
+    /// <summary>Returns the listed blobs whose versions were neither written here nor vouched for, including unfilled blanks.</summary>
     public IReadOnlySet<BlobKey> FindUnverified(IEnumerable<BlobInfo> listing)
     {
         var unverified = new HashSet<BlobKey>();
@@ -107,7 +106,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
             _verified.Clear();
     }
 
-    // Neighbours in a group: they lie side by side in the stores, too, and share pages.
+    // A group has adjacent keys, which share pages in the stores.
     private async Task InGroupsAsync(GroupPace pace, List<BlobKey> keys, Func<BlobKey, AsyncBarrier, Task> work)
     {
         pace.Measure();
@@ -134,7 +133,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         }
         catch (ReplicationException)
         {
-            // One at a time says so, and whether the store itself has had it all along.
+            // The single copy reports the failure, unless the target already has the blob.
             left.Add(key);
             return;
         }
@@ -163,7 +162,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         }
         catch (ReplicationException)
         {
-            // One at a time says why, and may ask more than these.
+            // The single copy may ask more regions, and reports the failure.
         }
         finally
         {

@@ -6,20 +6,20 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Replacement;
 
-/// <summary>Makes an ordinary member of a store that took another region's place, once the configuration names it.</summary>
+/// <summary>Makes a replacement store (a <i>newcomer</i>) an ordinary member, once the configuration names it.</summary>
 /// <remarks>
-/// A newcomer has no vote on the configuration, since its own marker gives it one to whoever cannot know better, and until it is named
-/// the others decide without it. First it gets the configuration, as it is now, and then the marker of a member of the same incarnation. Whoever
-/// sees that this was left undone does it. So it is for a store that took part in a recovery. Not thread-safe.
+/// A newcomer's marker gives it no vote on the configuration, because the other regions decide without it until it is named. It first gets the current
+/// configuration, and then a member's marker of the same incarnation. Any process finishes an interrupted promotion. The same applies to a store that took part
+/// in a recovery. Not thread-safe.
 /// </remarks>
 internal sealed class NewcomerPromotion(RegionSet regions, ConfigurationRegister configuration, RepairContext context)
 {
-    /// <summary>Why the store of a newcomer has no vote before it is named, and what to do where a process asks it instead of the region that it is to replace.</summary>
+    /// <summary>Explains why a newcomer has no vote yet, and what to do if a process lists it instead of the region that it replaces.</summary>
     public const string NotNamed =
         "The store is meant to replace a region but is not a member yet. "
         + "If the settings already list it as a region, list the region that it is to replace instead, and restart.";
 
-    /// <summary>Looks whether there is one, and tries; what fails now is tried with the next look.</summary>
+    /// <summary>Promotes any newcomer that the configuration names. The next inspection repeats a promotion that fails.</summary>
     public async Task PromoteAsync(IReadOnlyList<MarkerFinding> findings, ClusterConfiguration known, CancellationToken cancellationToken)
     {
         for (var index = 0; index < findings.Count; index++)
@@ -37,12 +37,12 @@ internal sealed class NewcomerPromotion(RegionSet regions, ConfigurationRegister
         }
     }
 
-    /// <summary>Gives the store the configuration and the marker of a member; look at the markers first.</summary>
+    /// <summary>Gives the store the configuration and a member's marker. The caller must have inspected the markers.</summary>
     /// <exception cref="ReplicationException">The others do not suffice now, or the store did not take it.</exception>
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
     public async Task PromoteAsync(Region region, CancellationToken cancellationToken)
     {
-        // Once more, by somebody who knows that the store is named: only then it is asked for the configuration.
+        // The store takes part in the configuration only for a process that knows that it is named, so this step is repeated.
         await configuration.LookAsync(cancellationToken);
         await configuration.RefillAsync(region.Name, cancellationToken);
         var store = new RetryingRegionStore(region, context);
@@ -50,7 +50,7 @@ internal sealed class NewcomerPromotion(RegionSet regions, ConfigurationRegister
             && StoreMarker.TryRead(found.Content.Span, region.Seals) is { Role: MarkerRole.Newcomer or MarkerRole.Survivor } marker
             && configuration.Known is { } known && IsNamed(marker, known))
         {
-            // As of the version that names it: who slept, and knows an older one that does not, tells by it that this incarnation came later.
+            // The marker records the version that names it, so a process with an older configuration can tell that this incarnation is later.
             var member = marker with { Role = MarkerRole.Member, Since = known.Version };
             await store.TryWriteAsync(StoreMarker.Key, member.ToBytes(region.Seals.Sealer), found.Version, cancellationToken);
         }

@@ -3,35 +3,33 @@ using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
-using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Replacement;
 
-/// <summary>Gives every record of a region that leaves the label of an incarnation that no configuration ever names, so that nobody counts it again.</summary>
+/// <summary>Labels every record of a leaving region with an incarnation that no configuration names, so that it never votes again.</summary>
 /// <param name="old">The region that leaves; its marker is retired already, so a blob that is made from now on does not count.</param>
-/// <param name="newcomer">The region that takes its place, and says nothing yet.</param>
+/// <param name="newcomer">The replacement region, which has no vote yet.</param>
 /// <param name="next">The regions with the newcomer in the place of the one that leaves.</param>
 /// <param name="incarnation">The incarnation under which its records were votes.</param>
 /// <param name="retired">The incarnation of the retired marker.</param>
-/// <param name="context">What the parts of repair share.</param>
+/// <param name="context">The clock, ids and options.</param>
 /// <remarks>
 /// <para>
-/// A process that sleeps may hold the token of any blob here, also of a blank or a damaged one that it is about to fill (rule B4). So every
-/// blob of a register is written anew, each under the token of what was read: whatever a sleeper sends then loses its race, and what it reads is foreign
-/// to it. The configuration's own record is one of them.
+/// A paused process may have the token of any blob here, even of a blank or a damaged record that it is about to fill (rule B4). So every register's blob,
+/// including the configuration's, is rewritten under the version that was read. The paused process's writes then fail, and its reads find foreign records.
 /// </para>
 /// <para>
-/// A record that is a vote is relabelled only once a quorum of the others holds what it holds or something later, so that another loss on the way
-/// loses nothing. Anything but a record of the incarnation that ends is touched only after the marker was read once more: whoever slept here
-/// may wake up beside a rebuild that began after the replacement was given up, and what it takes for a blank of old may be of the next incarnation.
+/// A vote is relabelled only after a quorum of the other regions has the same or a later value, so that the loss of another region loses nothing. Before any
+/// other blob is changed, the marker is read again. The replacement may have been canceled while this process was paused, and a blank may then belong to the
+/// rebuild of the next incarnation.
 /// </para>
 /// </remarks>
 internal sealed class RecordRelabelling(
     Region old, Region newcomer, RegionSet next, StoreIncarnation incarnation, StoreIncarnation retired, RepairContext context)
 {
-    /// <summary>How often one record is tried that others write at the same time; they learn within a second that the region leaves.</summary>
+    /// <summary>The most attempts for a record that other processes write too. They learn within a second that the region leaves.</summary>
     private const int MaximumAttempts = 20;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
@@ -41,13 +39,13 @@ internal sealed class RecordRelabelling(
     private long _done;
     private long _total;
 
-    /// <summary>How many records were looked at.</summary>
+    /// <summary>The number of records that have been checked.</summary>
     public long Done => Interlocked.Read(ref _done);
 
-    /// <summary>How many there are, once they were listed.</summary>
+    /// <summary>The number of records, once they are listed.</summary>
     public long Total => Interlocked.Read(ref _total);
 
-    /// <summary>Relabels all that lie there. What is made later does not count, and needs no label.</summary>
+    /// <summary>Relabels all existing records. Records that are created later do not count, and need no label.</summary>
     /// <exception cref="ReplicationException">The others do not suffice now.</exception>
     /// <exception cref="RegionUnavailableException">The region that leaves does not answer.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -74,7 +72,7 @@ internal sealed class RecordRelabelling(
                 throw new CorruptReplicasException(
                     $"Register {name} was written by a newer software version. Run the region replacement on a silo of that version.");
 
-            // No proposer has the token of what is no register.
+            // A blob that is not a register has no proposer.
             if (damage != RecordDamage.None && !BlobCatalog.IsKnown(name.Key))
                 return;
             if (damage == RecordDamage.None && record!.Incarnation == retired)
@@ -91,7 +89,7 @@ internal sealed class RecordRelabelling(
 
     private byte[] Relabel(RegisterName name, RegisterRecord? record)
     {
-        // Damage is nobody's vote, and nothing of it can be kept. A blank in its place takes the token from who wants to fill it.
+        // A damaged record is no vote, and has nothing to keep. A blank invalidates the token of any process that is about to repair it.
         var kept = record ?? new RegisterRecord(
             name, next.ConfigurationId, retired, Ballot.Zero.Next(new ProposerId(context.Ids.NextId())), AcceptedAt.Nothing, Guid.Empty, default);
         return RegisterRecordCodec.ToBytes(kept with { Incarnation = retired }, old.Seals.Sealer);
@@ -118,7 +116,7 @@ internal sealed class RecordRelabelling(
         return answers.Count(answer => answer.Kind == AnswerKind.Record && answer.Record!.Accepted >= accepted) >= next.Quorum.Size;
     }
 
-    // Here alone the region that leaves still votes, by what it holds: as the sleeper that nobody can exclude does.
+    // Only here does the leaving region still vote with its records, as it would for a paused process.
     private async Task BringToOthersAsync(RegisterName name, CancellationToken cancellationToken)
     {
         var leaving = old.NewIncarnation(new TimedRegionStore(old.Store, context.Clock));

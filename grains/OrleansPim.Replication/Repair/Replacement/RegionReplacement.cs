@@ -8,21 +8,19 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Replacement;
 
-/// <summary>Puts another store in the place of a region's, while everybody goes on.</summary>
+/// <summary>Replaces a region's store while the service continues.</summary>
 /// <remarks>
 /// <para>
-/// The store that leaves is alive and holds everything: a process that sleeps through the change may still decide with it and one of those that
-/// stay, while others decide with the newcomer and another. So the order is the safety argument, and <c>tests/models/replace.pml</c> is
-/// its model. The newcomer is marked and all stores are compared first, for from then on one less may fail. The configuration says that the region leaves, and its marker is
-/// retired: whatever is made there from then on where nothing was does not count (rule V2c). Every record in it is relabelled
-/// (<see cref="RecordRelabelling"/>), so the store never again takes part in a decision, whoever asks it. What it took part in before
-/// lies on at least one of those that stay; a quorum of those promises a fresh ballot for every register, finds it, and holds
-/// it before the newcomer gets the record: that is a rebuild. Last, the configuration names the newcomer. So a decision
-/// in between needs a quorum of the old regions and of the new ones: of those that stay.
+/// The leaving store still has all data. A paused process could decide with it and one staying region, while others decide with the newcomer and another. The
+/// order of the steps prevents that (<c>tests/models/replace.pml</c>). First the newcomer is marked and all stores are compared, because one failure fewer is
+/// tolerated afterwards. The configuration then records that the region leaves, and its marker is retired, so its new blobs do not count (rule V2c).
+/// <see cref="RecordRelabelling"/> excludes its existing records from all further decisions. Each earlier decision is on at least one staying region, where the
+/// newcomer's rebuild finds it under a fresh ballot. Last, the configuration names the newcomer. In between, a decision needs a quorum among the staying
+/// regions, which is a quorum of both the old and the new regions.
 /// </para>
 /// <para>
-/// Nothing is destroyed: the store that leaves keeps every record, under another label. Resumable at every step by ordering it again, in any
-/// process that knows the newcomer; two processes that do it at once do the same. Once the newcomer is named there is no way back.
+/// The leaving store keeps every record, under another label. Any process that knows the newcomer can resume the replacement, and concurrent runs have the same
+/// result. Once the newcomer is named, the replacement cannot be canceled.
 /// </para>
 /// </remarks>
 internal sealed class RegionReplacement
@@ -41,11 +39,11 @@ internal sealed class RegionReplacement
     private RecordRelabelling? _relabelling;
     private volatile int _stage;
 
-    /// <summary>Prepares it; no store is called yet.</summary>
+    /// <summary>Prepares the replacement, without calling a store.</summary>
     /// <param name="change">Which region leaves, and which takes its place.</param>
     /// <param name="newcomer">The store that takes its place.</param>
     /// <param name="regions">The regions of this process, the one that leaves among them.</param>
-    /// <param name="context">What the parts of repair share.</param>
+    /// <param name="context">The clock, ids and options.</param>
     /// <param name="host">Lets other silos share the filling.</param>
     public RegionReplacement(RegionChange change, Region newcomer, RegionSet regions, RepairContext context, RebuildHost? host = null)
     {
@@ -56,7 +54,7 @@ internal sealed class RegionReplacement
         _rebuild = new RegionRebuild(newcomer, _next, _configuration, context, change.Old) { Leaving = _old, Host = host };
     }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The progress of the replacement.</summary>
     public ReplacementStatus Status
     {
         get
@@ -69,11 +67,11 @@ internal sealed class RegionReplacement
         }
     }
 
-    /// <summary>Whether the configuration may say that the region leaves, so that it has to be gone on with.</summary>
+    /// <summary>Whether the configuration may already say that the region leaves, so that the replacement must continue.</summary>
     public bool IsBegun { get; private set; }
 
-    /// <summary>Does it, or goes on with it.</summary>
-    /// <param name="cancellationToken">Stops it; a later call goes on from there.</param>
+    /// <summary>Runs or resumes the replacement.</summary>
+    /// <param name="cancellationToken">Stops the replacement. A later call resumes it.</param>
     /// <exception cref="ReplicationException">The regions do not suffice now, or the configuration does not allow it.</exception>
     /// <exception cref="RegionUnavailableException">A store that is needed does not answer.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -113,7 +111,7 @@ internal sealed class RegionReplacement
         await _rebuild.CatchUpAsync(cancellationToken);
     }
 
-    /// <summary>Gives it up: the region that was to leave votes again, or, if its marker is retired already, is rebuilt as any other.</summary>
+    /// <summary>Cancels the replacement. The leaving region votes again, after a rebuild if its marker is already retired.</summary>
     /// <exception cref="ReplicationException">It is done already, or too few regions answer now.</exception>
     public async Task GiveUpAsync(CancellationToken cancellationToken)
     {
@@ -173,14 +171,14 @@ internal sealed class RegionReplacement
                 throw new QuorumUnavailableException($"Region {_change.Old} is not, or is no longer, being replaced by {_change.New}.");
             }
 
-            // Pure, and only to refuse early. Then the newcomer is marked, which gives it no vote: a store that takes no writes must be found out
-            // before the other one is given away.
+            // This check changes nothing, and only refuses early. Marking the newcomer gives it no vote, but detects a store that refuses writes before the old
+            // store is retired.
             _ = Begin(before);
             await _rebuild.BeginAsync(before, cancellationToken);
             await CompareAsync(cancellationToken);
         }
 
-        // From here on it may have been begun, also where nobody hears of it. What was given up a moment ago is not begun once more.
+        // From here on, the replacement may have begun even if the response is lost. A replacement that was just canceled does not begin again.
         IsBegun = true;
         var wasUnderWay = before is not null && IsUnderWay(before);
         return await _configuration.ChangeAsync(
@@ -193,7 +191,7 @@ internal sealed class RegionReplacement
     private bool IsUnderWay(ClusterConfiguration known) =>
         known.Change == _change || (known.Incarnations.ContainsKey(_change.New) && !known.Incarnations.ContainsKey(_change.Old));
 
-    // One region leaves, and that is the one loss that is provided for: what lacks a replica now would be one loss from being lost.
+    // The leaving region is the one tolerated loss, so data that lacks a replica now would be left with a single copy.
     private async Task CompareAsync(CancellationToken cancellationToken)
     {
         if (_regions.Regions.FirstOrDefault(region => !region.Standing.HasVote) is { } missing)

@@ -3,7 +3,6 @@ using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
-using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;

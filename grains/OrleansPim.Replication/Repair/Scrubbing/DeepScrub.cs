@@ -10,7 +10,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>Reads the whole content of every immutable blob in a key range of one store, a few at a time, and replaces what its name does not prove.</summary>
+/// <summary>Reads every immutable blob in a key range of one store, and replaces those that do not match their hash.</summary>
 /// <remarks>
 /// A listing does not show a bit that flipped, and of three rotten copies none is left to repair the others from. Records of
 /// registers are checked by the comparison, and are read here only for a <see cref="BlobConversion"/>. One cycle goes over the keys once, and
@@ -18,7 +18,7 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// </remarks>
 internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext context, KeyRange range = default)
 {
-    /// <summary>How many blobs are read at a time: each waits for its store most of the time, and more would make others wait.</summary>
+    /// <summary>The number of concurrent reads. More would delay other requests to the store.</summary>
     public const int Lanes = 8;
 
     /// <summary>How many blobs in a row may time out, or stay unreadable although they were overwritten, before the store counts as failing.</summary>
@@ -27,7 +27,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     // A set, because a page may be read again. Beyond its limit the count is a lower bound.
     private readonly ConcurrentDictionary<BlobKey, bool> _skipped = [];
 
-    // Where in a page this process begins: all that are told to verify at once would otherwise repair each blob at the same moment.
+    // Each process starts at another place in a page, or processes that verify together would repair each blob at the same moment.
     private readonly byte _turn = context.Ids.NextId().ToByteArray()[^1];
 
     private readonly RetryingRegionStore _store = new(region, context) { ChecksTimeouts = true };
@@ -47,7 +47,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>Whether the cycle has come to its end.</summary>
     public bool IsOver { get; private set; }
 
-    /// <summary>Which store.</summary>
+    /// <summary>The region that is read.</summary>
     public Region Region => region;
 
     /// <summary>How many blobs were read.</summary>
@@ -109,7 +109,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         }
         catch
         {
-            // All of them are read again, and what could not be repaired is met again.
+            // The whole page is read again, including the blobs that could not be repaired.
             Interlocked.Add(ref _damaged, failures - _failures);
             Volatile.Write(ref _failures, failures);
             throw;
@@ -118,7 +118,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
 
     private async Task VerifyAsync(BlobKey key, CancellationToken cancellationToken)
     {
-        // Collected meanwhile, or a hole: that is for the comparison to tell.
+        // The blob was collected meanwhile, or is a hole. The comparison of the regions decides which.
         if (await ReadAsync(key, cancellationToken) is not { } blob)
             return;
         Volatile.Write(ref _unreadableInARow, 0);

@@ -8,27 +8,27 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>Finds registers whose newest record is not in every store, and brings it there.</summary>
+/// <summary>Finds and repairs registers whose newest record is missing in a store.</summary>
 /// <remarks>
-/// A register is never copied: its chosen value is accepted again at a fresh ballot, as protocol rules B3 and B4 have it. That
-/// fences a leader, so it is done only where the same laggard is seen twice, longer apart than a leader's own lane takes. What differs at the
-/// first look is remembered and looked at again together, or each stretch of keys would have to wait for its lanes. One call at a time.
+/// A register is never copied: its chosen value is accepted again under a fresh ballot (rules B3 and B4). That fences the leader, so it is done only if a
+/// replica still lags after the leader's lane has had time to deliver. The second checks are batched, so that not every stretch of keys waits for its lanes.
+/// One call at a time.
 /// </remarks>
 internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, RepairContext context)
 {
-    /// <summary>So many registers are remembered at most before they are looked at again.</summary>
+    /// <summary>The most registers that wait for their second check.</summary>
     private const int MaximumSuspects = 16_384;
 
     private readonly Dictionary<BlobKey, AcceptedValues> _suspects = [];
     private readonly ConcurrentDictionary<Region, BlobKey> _lastCopies = [];
 
-    /// <summary>How many registers were behind somewhere.</summary>
+    /// <summary>The number of registers that had a lagging replica.</summary>
     public long Found { get; private set; }
 
-    /// <summary>A register that cannot be decided, by each store that alone holds what is left of it.</summary>
+    /// <summary>For each store, an undecidable register whose only remains are in that store.</summary>
     public IReadOnlyDictionary<Region, BlobKey> LastCopies => _lastCopies;
 
-    /// <summary>Looks at registers for the first time.</summary>
+    /// <summary>Compares the replicas of registers for the first time.</summary>
     /// <returns>Those that have the same value in all stores that responded.</returns>
     public async Task<IReadOnlyList<BlobKey>> CompareAsync(IReadOnlyList<BlobKey> registers, CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         return [.. read.Where(register => register.Value is { HaveValue: true, AreEqual: true }).Select(register => register.Key)];
     }
 
-    /// <summary>Looks again at those that differed, and brings up to date what nobody else does.</summary>
+    /// <summary>Checks the registers that differed again, and repairs those that still lag.</summary>
     public async Task SettleAsync(CancellationToken cancellationToken)
     {
         if (_suspects.Count == 0)
@@ -63,7 +63,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         _suspects.Clear();
     }
 
-    // Damage that is all there is, is left there: blanks over it and beside it would take more room in all regions than whoever left it took in one.
+    // A register that consists only of damage is left alone. Otherwise a writer of one region could fill all regions with blanks.
     private void NoteWithoutValue(BlobKey key, AcceptedValues accepted)
     {
         foreach (var region in accepted.Undecided)
@@ -96,21 +96,20 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
             if (BlobCatalog.IsSaidAgain(key) && await TryDecideAsync(key, cancellationToken))
                 return;
 
-            // No comparison will ever complete it, so it makes none due: somebody has to decide.
+            // An operator must decide this register, so it schedules no further comparison.
             RepairLog.Undecided(context.Logger, key, exception.Message);
             NoteUndecided(key, before);
             return;
         }
         catch (ReplicationException exception)
         {
-            // One register that cannot be brought up to date now must not keep the others from it.
+            // One register that cannot be repaired now must not delay the others.
             RepairLog.NotCompleted(context.Logger, key, exception.Message);
         }
 
         foreach (var region in before.ByWhetherBehind[true])
         {
-            // A leader may have written since, so what counts is that the replica has what was newest before. Where nothing was
-            // ever chosen, there is nothing to bring.
+            // A leader may have written since, so the replica only needs the record that was newest before. A register without a value needs no repair.
             var isRepaired = before.Newest is not { Version: > 0 } newest || after.Has(region, newest);
             compared.Count(region, key, isRepaired);
             if (isRepaired)
@@ -118,7 +117,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         }
     }
 
-    // As a person would: the newest that is left may lack who came or went last.
+    // This is the decision that an operator would make. The newest remaining value may lack the latest members' changes.
     private async Task<bool> TryDecideAsync(BlobKey key, CancellationToken cancellationToken)
     {
         try
@@ -130,7 +129,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         }
         catch (ReplicationException)
         {
-            // Told as every other register that cannot be decided.
+            // The register is reported like any other undecidable one.
             return false;
         }
     }
@@ -218,6 +217,6 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         return new Answer(region, damage == RecordDamage.None ? record!.Accepted : null, isDamaged, record is { IsUndecided: true });
     }
 
-    /// <summary>What one store holds of a register.</summary>
+    /// <summary>One store's replica of a register.</summary>
     private sealed record Answer(Region Region, AcceptedAt? Accepted, bool IsDamaged, bool IsUndecided, bool IsSkipped = false, bool IsUnreadable = false);
 }

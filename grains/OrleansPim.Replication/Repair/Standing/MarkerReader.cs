@@ -6,10 +6,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
-/// <summary>Looks at the marker of a region store.</summary>
+/// <summary>Reads the marker of a region store.</summary>
 internal static class MarkerReader
 {
-    /// <summary>Looks, within the replica timeout; a store's failure comes back as a finding.</summary>
+    /// <summary>Reads within the replica timeout, and returns a store's failure as a finding.</summary>
     /// <exception cref="OperationCanceledException">The caller stopped the wait.</exception>
     public static async Task<MarkerFinding> ReadAsync(Region region, ReplicaClock clock, CancellationToken cancellationToken)
     {
@@ -48,13 +48,13 @@ internal static class MarkerReader
     };
 }
 
-/// <summary>What was found in the place of a store's marker.</summary>
+/// <summary>The result of reading a store's marker.</summary>
 /// <param name="State">What kind of finding it is.</param>
-/// <param name="Marker">The marker, where there is a whole one.</param>
-/// <param name="Reason">For people.</param>
+/// <param name="Marker">The marker, if it is intact.</param>
+/// <param name="Reason">The explanation for operators.</param>
 internal sealed record MarkerFinding(MarkerState State, StoreMarker? Marker, string Reason)
 {
-    /// <summary>What the store says of how far it and the others had come.</summary>
+    /// <summary>The store's rollback counter, and its records of the other stores' counters.</summary>
     public WitnessReading Witness { get; init; } = WitnessReading.Unavailable;
 
     /// <summary>The same from the blob <see cref="Stores.IRegionStore.Pulse"/>; <see langword="null"/> of a store that has none.</summary>
@@ -86,16 +86,16 @@ internal sealed record MarkerFinding(MarkerState State, StoreMarker? Marker, str
         && known.Incarnations.TryGetValue(marker.Region, out var listed) && marker.Incarnation == listed;
 }
 
-/// <summary>What was found in the place of a store's marker.</summary>
+/// <summary>The state of a store's marker.</summary>
 internal enum MarkerState
 {
-    /// <summary>A whole marker.</summary>
+    /// <summary>The marker is intact.</summary>
     Found,
 
-    /// <summary>A whole marker, of a store that shows less than was witnessed of it: it went back in time.</summary>
+    /// <summary>The marker is intact, but the store's counter is below a recorded value: the store was rolled back.</summary>
     Behind,
 
-    /// <summary>A whole marker, of a store whose place another one takes: it has no vote.</summary>
+    /// <summary>The marker is intact, but the store is being replaced and has no vote.</summary>
     Retired,
 
     /// <summary>The store works and has no marker: it was wiped, or never joined.</summary>

@@ -5,15 +5,15 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Witness;
 
-/// <summary>Looks at the witness record of a region store.</summary>
+/// <summary>Reads the witness record of a region store.</summary>
 internal static class WitnessReader
 {
-    /// <summary>Looks, within the replica timeout; a store's failure comes back as a reading.</summary>
+    /// <summary>Reads within the replica timeout, and returns a store's failure as a reading.</summary>
     /// <exception cref="OperationCanceledException">The caller stopped the wait.</exception>
     public static Task<WitnessReading> ReadAsync(Region region, ReplicaClock clock, CancellationToken cancellationToken) =>
         ReadAsync(region, WitnessRecord.Key, region.Name, clock, cancellationToken);
 
-    /// <summary>The same for the store's pulse.</summary>
+    /// <summary>Reads the store's pulse in the same way.</summary>
     /// <returns><see langword="null"/> if the store has none.</returns>
     /// <exception cref="OperationCanceledException">The caller stopped the wait.</exception>
     public static async Task<WitnessReading?> ReadPulseAsync(Region region, ReplicaClock clock, CancellationToken cancellationToken) =>
@@ -56,9 +56,9 @@ internal static class WitnessReader
     }
 }
 
-/// <summary>What was found in the place of a store's witness record.</summary>
+/// <summary>The result of reading a store's witness record.</summary>
 /// <param name="State">What kind of finding it is.</param>
-/// <param name="Record">The record, where there is a whole one.</param>
+/// <param name="Record">The record, if it is intact.</param>
 /// <param name="Blob">The version of the blob; <see langword="null"/> if there is none.</param>
 internal sealed record WitnessReading(WitnessState State, WitnessRecord? Record, BlobVersion? Blob)
 {
@@ -76,21 +76,21 @@ internal sealed record WitnessReading(WitnessState State, WitnessRecord? Record,
         Claim is { } claim && claim.Incarnation != incarnation ? new WitnessReading(WitnessState.Damaged, null, Blob) : this;
 }
 
-/// <summary>What was found in the place of a store's witness record.</summary>
+/// <summary>The state of a store's witness record.</summary>
 internal enum WitnessState
 {
-    /// <summary>The store did not answer, or only a newer release may read what it holds: nothing is known.</summary>
+    /// <summary>The store did not respond, or only a newer release can read the record.</summary>
     Unavailable,
 
-    /// <summary>The store works and holds none: nothing was counted there, or it was forgotten.</summary>
+    /// <summary>The store works and has no record: its counter was never raised, or is lost.</summary>
     Absent,
 
-    /// <summary>The store holds something else there: what it counted cannot be told.</summary>
+    /// <summary>The record is damaged, so the counter is unknown.</summary>
     Damaged,
 
-    /// <summary>A whole record, sealed with a key that this process does not have.</summary>
+    /// <summary>The record is intact, but sealed with a key that this process does not have.</summary>
     UnknownKey,
 
-    /// <summary>A whole record.</summary>
+    /// <summary>The record is intact.</summary>
     Found,
 }

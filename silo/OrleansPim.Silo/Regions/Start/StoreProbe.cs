@@ -4,7 +4,7 @@ using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>Looks into one region store, without changing it.</summary>
+/// <summary>Finds out whether a region store has data, without changing it.</summary>
 internal static class StoreProbe
 {
     /// <summary>The prefix under which every provisioned subscriber is recorded, apart from its data.</summary>
@@ -13,10 +13,10 @@ internal static class StoreProbe
     /// <summary>How long a store may take before it counts as unreadable.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Looks.</summary>
+    /// <summary>Examines a store.</summary>
     /// <param name="store">The store.</param>
     /// <param name="time">Measures <see cref="Timeout"/>.</param>
-    /// <param name="cancellationToken">Stops the look.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>What was found; a store's failure is never thrown.</returns>
     public static async Task<StoreFinding> LookAsync(IRegionStore store, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -43,10 +43,10 @@ internal static class StoreProbe
         store.ListAllAsync(prefix, pageSize: 1, cancellationToken).AnyAsync(cancellationToken);
 }
 
-/// <summary>What a start found in the place of one region store.</summary>
+/// <summary>The state of a region store at the start of a process.</summary>
 internal enum StoreFinding
 {
-    /// <summary>Nothing: neither folder nor file, or no container.</summary>
+    /// <summary>The folder, file or container does not exist.</summary>
     Missing,
 
     /// <summary>A store that works and holds nothing at all.</summary>
