@@ -155,7 +155,7 @@ internal sealed record DevicesModel(string Current, IReadOnlyList<DeviceModel> D
 /// <param name="OwnsAccount">Whether its password may delete the account.</param>
 /// <param name="ByStaff">Whether staff made its password, and so may know it.</param>
 /// <param name="CreatedAt">When its password was made.</param>
-/// <param name="LastUsedAt">When it was used last, to within an hour; null if that is not known.</param>
+/// <param name="LastUsedAt">Its last use, to within an hour, or a day if it only reads; null if that is not known.</param>
 /// <param name="SignedOutAt">When it was signed out, or null.</param>
 internal sealed record DeviceModel(
     string Label, string? Name, bool OwnsAccount, bool ByStaff, DateTimeOffset CreatedAt, DateTimeOffset? LastUsedAt, DateTimeOffset? SignedOutAt);

@@ -28,7 +28,7 @@ internal sealed record AccountModel(
 /// <summary>One device of the subscriber.</summary>
 /// <param name="Name">Its label.</param>
 /// <param name="CreatedAt">When its password was made.</param>
-/// <param name="LastUsedAt">When it was used last, to within an hour; <see langword="null"/> if that is not known.</param>
+/// <param name="LastUsedAt">Its last use, to within an hour, or a day if it only reads; <see langword="null"/> if that is not known.</param>
 /// <param name="ByStaff">Whether an operator created its password for an existing account, and so may know it.</param>
 internal sealed record AccountDeviceModel(string Name, DateTimeOffset CreatedAt, DateTimeOffset? LastUsedAt, bool ByStaff);
 

@@ -3,7 +3,6 @@ using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
-using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;
 

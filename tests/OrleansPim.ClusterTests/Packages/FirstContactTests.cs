@@ -4,7 +4,10 @@ using OrleansPim.ClusterTests.Programs;
 
 namespace OrleansPim.ClusterTests.Packages;
 
-/// <summary>Goal: another team stores its first contact by what docs/build/library.md says. Method: its commands and its first sample, against a node.</summary>
+/// <summary>
+/// Goal: another team stores its first contact by what docs/build/library.md says.
+/// Method: its commands and its first sample, against a node.
+/// </summary>
 [Trait("Category", "Slow"), Collection(nameof(PackedFolder))]
 public sealed class FirstContactTests(PackedFolder packed)
 {

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace OrleansPim.Tests.Tidy.Rules;
 
-/// <summary>In all product projects, timers, file replacements, register updates, rate limits, paging and request bodies use their shared class.</summary>
+/// <summary>All product projects use the shared class for each common job, such as a retry, a register update or a rate limit.</summary>
 /// <remarks>And no code searches the message of an exception.</remarks>
 internal sealed class EachJobHasOneMechanism : ISourceRule
 {
@@ -36,6 +36,13 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
         // These list a range of keys: they rest between pages, skip ahead, resume later, or keep several regions in step.
         new(IsPagingLoop, "Use Paging or RegionListing.",
             ["RegionListing", "HeadListing", "BlobInventory", "KeySurvey", "KeyWalk", "LossSearch", "QuickLossCheck", "RegionRecovery"]),
+
+        // The first two probe other files to tell an unreadable file from an outage. The others restart a whole job, and not a request.
+        new(RetriesStoreRequest, "Use RetryingRegionStore or Retry.", ["CheckedReads", "PacedVault", "RegionReplacement", "RestoreFailures"]),
+        new(IsReportingJob, "Add a part to ProcessReport.", []),
+
+        // NoticeOutbox cannot reference the client library.
+        new(AbandonsCall, "Use WaitOrAbandonAsync.", ["CallTimeouts", "NoticeOutbox"]),
         new(ReadsRequestBody, "Use BodyReader, which reserves the memory first.", ["BodyReader", "Guest", "RequestCredentials"]),
         new(SearchesMessage, "Add a reason or a flag to the exception.", []),
     ];
@@ -61,6 +68,10 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
         new(Path, "class One { KeyedCounter<IPAddress> _counts; }"),
         new(Path, "class One { void Go() { do { after = Read(after).After; } while (after is not null); } }"),
         new(Path, "class One { void Go() { while (true) { request = request with { After = page.After }; } } }"),
+        new(Path, "class One { void Go() { for (var attempt = 1; ; attempt++) try { Read(); } catch (RegionUnavailableException) { } } }"),
+        new(Path, "class One { void Go() { while (true) try { Read(); } catch (VaultUnavailableException) { Task.Delay(pause); } } }"),
+        new(Path, "class One : IPeriodicJob { Task RunAsync() => grains.GetGrain<IOneGrain>(0).ReportAsync(counts); }"),
+        new(Path, "class One { async Task Go() { call.Ignore(); await call.WaitAsync(timeout, time, stop); } }"),
         new("client/OrleansPim.Gateway/One.cs", "class One { Stream Go() => http.Request.Body; }"),
         new("client/OrleansPim.Portal/One.cs", "class One { void Go() => request.ReadFormAsync(); }"),
         new(Path, """class One { bool Go() => failure.Message.Contains("clock"); }"""),
@@ -124,6 +135,30 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
             or MemberBindingExpressionSyntax { Name.Identifier.Text: "After" } && part.Parent is not InvocationExpressionSyntax)
         && (!file.Path.StartsWith("grains/", StringComparison.Ordinal) || Mentions(assignment.Right, "page", "ListAsync", "ReadPageAsync"))
         && IsInLoop(node);
+
+    // A loop that catches a store's failure, and either counts attempts or pauses in the handler.
+    private static bool RetriesStoreRequest(SyntaxNode node, SourceFile file) =>
+        node is CatchClauseSyntax handler
+        && HasText($"{handler.Declaration}{handler.Filter}", "RegionUnavailableException", "VaultUnavailableException", "IsTransient")
+        && handler.Ancestors().FirstOrDefault(outer => outer is DoStatementSyntax or WhileStatementSyntax or ForStatementSyntax) is { } loop
+        && (HasText($"{handler.Block}", "Delay(", "DelayAsync(")
+            || HasText($"{(loop as ForStatementSyntax)?.Declaration}{handler.Filter}", "attempt", "failures", "tries", "retry"));
+
+    private static bool HasText(string code, params string[] words) => words.Any(word => code.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    // A periodic job that sends a report to a grain.
+    private static bool IsReportingJob(SyntaxNode node, SourceFile file) =>
+        node is MemberAccessExpressionSyntax { Name.Identifier.Text: "ReportAsync" or "ExchangeAsync" or "NoteAsync" }
+        && node.FirstAncestorOrSelf<TypeDeclarationSyntax>() is { } type
+        && $"{type.BaseList}".Contains("IPeriodicJob", StringComparison.Ordinal) && $"{type}".Contains("GetGrain<", StringComparison.Ordinal);
+
+    // A wait with a timeout for a task that the same block ignores.
+    private static bool AbandonsCall(SyntaxNode node, SourceFile file) =>
+        node is InvocationExpressionSyntax
+        {
+            Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "WaitAsync" } wait, ArgumentList.Arguments.Count: > 1,
+        }
+        && $"{node.FirstAncestorOrSelf<BlockSyntax>()}".Contains($"{wait.Expression}.Ignore()", StringComparison.Ordinal);
 
     private static bool ReadsRequestBody(SyntaxNode node, SourceFile file) =>
         node is MemberAccessExpressionSyntax { Name.Identifier.Text: "Body" or "BodyReader" or "Form" or "ReadFormAsync" or "ReadFromJsonAsync" } access
