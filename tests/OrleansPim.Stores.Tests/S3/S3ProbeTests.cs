@@ -71,6 +71,20 @@ public sealed class S3ProbeTests(S3Fixture s3)
     }
 
     [Fact]
+    public async Task Shared_probe_does_not_depend_on_the_scheduler_of_its_first_caller()
+    {
+        using var store = Open(await s3.NewBucketAsync());
+        var (caller, previous) = (new RecordingContext(), SynchronizationContext.Current);
+        SynchronizationContext.SetSynchronizationContext(caller);
+        var probing = store.ProbeAsync(Stop);
+        SynchronizationContext.SetSynchronizationContext(previous);
+
+        await probing;
+
+        Assert.False(caller.IsUsed);
+    }
+
+    [Fact]
     public async Task Server_whose_listing_ends_early_is_refused()
     {
         var server = new Tampering { RewriteListing = body => body.Replace("<IsTruncated>true", "<IsTruncated>false", StringComparison.Ordinal) };
@@ -276,5 +290,16 @@ public sealed class S3ProbeTests(S3Fixture s3)
         Assert.Equal(failure.Message, (await FailureOfAsync(() => store.ListAsync("", null, 1, Stop).AsTask())).Message);
         Assert.Equal(failure.Message, (await FailureOfAsync(() => store.CreateAsync(Stop).AsTask())).Message);
         return failure.Message;
+    }
+
+    private sealed class RecordingContext : SynchronizationContext
+    {
+        public bool IsUsed { get; private set; }
+
+        public override void Post(SendOrPostCallback d, object? state)
+        {
+            IsUsed = true;
+            base.Post(d, state);
+        }
     }
 }
