@@ -61,6 +61,9 @@ internal sealed class S3Admission(S3Probe probe)
     // Returns its failure, because all callers may have stopped waiting. Each request has a timeout, and fails once the store is disposed.
     private async Task<RegionUnavailableException?> RunAsync()
     {
+        // All writers wait for the probe, so it must not run on the scheduler of the grain that starts it.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
         // Another probe may have finished since the caller checked.
         if (_isAdmitted || _defect is not null)
             return null;
