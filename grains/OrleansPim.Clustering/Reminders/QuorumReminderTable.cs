@@ -46,7 +46,7 @@ internal sealed class QuorumReminderTable(string service, DocumentPool documents
 
     /// <inheritdoc/>
     public async Task<ReminderEntry?> ReadRow(GrainId grainId, string reminderName) =>
-        Find((await ReadAsync(ShareOf(grainId.GetUniformHashCode()))), grainId, reminderName) is { } row ? Read(row) : null;
+        Find(await ReadAsync(ShareOf(grainId.GetUniformHashCode())), grainId, reminderName) is { } row ? Read(row) : null;
 
     /// <inheritdoc/>
     /// <exception cref="ReplicationException">The change may or may not be stored; repeat the call.</exception>
