@@ -32,6 +32,22 @@ public sealed class TriageTests
     public void Intact_quorum_never_gets_advice_that_loses_data() =>
         Assert.All(Disaster.All.Where(row => row.Count(Fate.Intact) >= 2), row => Assert.Equal(StepLoss.Nothing, row.PredictVerdict().Loses));
 
+    // The lost changes are in the vault's valid history. The fork is the history of the remaining regions, which lacks them.
+    [Theory]
+    [InlineData(nameof(VerdictKind.ForceRecovery)), InlineData(nameof(VerdictKind.LiftHolds)), InlineData(nameof(VerdictKind.Quarantine))]
+    public void Items_that_the_regions_lack_are_restored_from_the_valid_history_if_there_is_a_vault(string kind)
+    {
+        var rows = Disaster.All.Where(row => row.PredictVerdict().Kind == Enum.Parse<VerdictKind>(kind)).ToList();
+
+        Assert.Contains(rows, row => row.Vault != Fate.Lost);
+        Assert.All(rows, row =>
+        {
+            var loss = row.PredictVerdict().Loss;
+            Assert.Equal(row.Vault != Fate.Lost, loss.Contains("`pim vault restore ID --only-missing`", StringComparison.Ordinal));
+            Assert.DoesNotContain("--from-fork", loss, StringComparison.Ordinal);
+        });
+    }
+
     [Fact]
     public void Missing_key_is_named_and_sought_in_the_vault() => Assert.All(Disaster.All.Where(row => row.Predict().MissingKey is not null), row =>
     {
