@@ -87,8 +87,9 @@ internal static class ColumnWords
     }
 
     /// <summary>A column that names nothing but a place, as a number's in a table that has other columns of numbers; <see langword="null"/> for any other.</summary>
-    public static TableColumn? FindPlace(string name) =>
-        PlainWords.Split(name) is [var place] && Places.Contains(place) ? new TableColumn(TableField.Phone, $"{TableField.Phone} ", LabelWords.TypesOf([place])) : null;
+    public static TableColumn? FindPlace(string name) => PlainWords.Split(name) is [var place] && Places.Contains(place)
+        ? new TableColumn(TableField.Phone, $"{TableField.Phone} ", LabelWords.TypesOf([place]))
+        : null;
 
     /// <summary>The group of the columns that are parts of one address.</summary>
     /// <param name="number">Which of several; <see langword="null"/> if their names have none.</param>
