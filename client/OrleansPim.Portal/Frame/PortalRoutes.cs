@@ -99,7 +99,7 @@ internal sealed class PortalRoutes(
         {
             if (checksOrigin && FormOrigin.IsForeign(http.Request))
                 return guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-site");
-            await guest.ReadFormAsync(() => gate.FindSubscriberAsync(guest));
+            await guest.ReadFormAsync(async () => await gate.FindSubscriberAsync(guest));
             return await answer(guest);
         });
         await result.ExecuteAsync(http);

@@ -6,7 +6,6 @@ using OrleansPim.Portal.Calendars;
 using OrleansPim.Portal.Contacts;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
-using OrleansPim.Portal.Invitations;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.Photos;
 
