@@ -12,11 +12,11 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>Has every store that takes part in a recovery hold the newest record of a register that any of them holds, under its new incarnation.</summary>
+/// <summary>In a forced recovery, copies the newest remaining record of a register to every participating store, under that store's new incarnation.</summary>
 /// <param name="members">Those stores, each voting under its new incarnation.</param>
-/// <param name="configurationId">Records of another are no votes.</param>
-/// <param name="version">The version of the configuration that follows.</param>
-/// <param name="context">What the parts of repair share.</param>
+/// <param name="configurationId">The current configuration id. A record with a later id is not a vote.</param>
+/// <param name="version">The configuration's version after the recovery, which sets the floor of the ballots.</param>
+/// <param name="context">The clock, the ids and the logger.</param>
 /// <remarks>
 /// <para>
 /// The highest accepted record is what a leader would continue from: nothing that a quorum had acknowledged is above it, as far as any of the stores
@@ -38,15 +38,15 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
     private const int MaximumAttempts = 20;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Those that are left as they are, until all were seen.</summary>
+    /// <summary>The registers that have a record under an unknown key. They stay unchanged until all registers were examined.</summary>
     public UnprovenRegisters Unproven { get; } = new();
 
-    /// <summary>Does it for one register, or adds it to <see cref="Unproven"/>.</summary>
-    /// <exception cref="ReplicationException">Others write it all the time, or only a newer release may read it.</exception>
+    /// <summary>Copies one register's newest record to all stores, or adds the register to <see cref="Unproven"/>.</summary>
+    /// <exception cref="ReplicationException">Other processes keep writing the register, or only a newer software version can read it.</exception>
     /// <exception cref="RegionUnavailableException">A store does not answer.</exception>
     public Task UniteAsync(RegisterName name, CancellationToken cancellationToken) => UniteAsync(name, isKeyRight: false, cancellationToken);
 
-    /// <summary>Does it for one of <see cref="Unproven"/>, whose records of other keys are kept aside: most registers prove that the key of this process is the right one.</summary>
+    /// <summary>Copies one of <see cref="Unproven"/>, once the other registers prove this process's key right. Unverifiable records are set aside.</summary>
     /// <inheritdoc cref="UniteAsync(RegisterName, CancellationToken)"/>
     public Task UniteProvenAsync(RegisterName name, CancellationToken cancellationToken) => UniteAsync(name, isKeyRight: true, cancellationToken);
 
@@ -56,13 +56,13 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
         {
             var replicas = ConfirmRetired(await Task.WhenAll(members.Select(member => ReadAsync(member, name, cancellationToken))));
 
-            // A stray, unless a record proves itself under this very name.
+            // A blob with an unknown name is a stray and is left alone, unless a store has a valid record under that name.
             if (!BlobCatalog.IsKnown(name.Key) && Array.TrueForAll(replicas, static replica => replica.Record is null))
                 return;
             var isProven = Array.Exists(replicas, static replica => replica.Record is not null);
             if (Array.FindAll(replicas, replica => replica.OtherKey is { } other && !(isProven && other.IsOldCopy)) is [{ OtherKey: { } key }, ..] others)
             {
-                // Somebody who may write one region makes up a record there. In several it is honest, and perhaps the newest.
+                // An attacker can forge such a record in one region. In several regions it is genuine, and may be the newest.
                 if (others.Length > 1)
                     throw new CorruptReplicasException(
                         $"Register {name} is authenticated with integrity key {key.Id} in {others.Length} regions, and this process cannot verify it. "
@@ -173,7 +173,8 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
     private static byte[] BlankOf(RegisterRecord newest, StoreIncarnation incarnation, RecordSealer? sealer) =>
         RegisterRecordCodec.ToBytes(newest with { Incarnation = incarnation, Accepted = AcceptedAt.Nothing, WriteId = Guid.Empty, Payload = default }, sealer);
 
-    // The bytes are kept in every region, since comparisons copy nobody's blobs, and under their hash: perhaps only the key is missing that they were signed with.
+    // Keeps an unreadable record under its hash, because only its integrity key may be missing. It is written to every store, because the scrub does not
+    // copy blobs that belong to no subscriber.
     private async Task SetAsideAsync(RegisterName name, Replica replica, CancellationToken cancellationToken)
     {
         if (replica.Blob is not { } unreadable)
@@ -186,8 +187,8 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
             RecoveryLog.SetAside(context.Logger, name, replica.Member.Name, aside);
     }
 
-    // Left there, what nobody can read would keep every other store from being rebuilt. That a subscriber exists is recorded apart, so one whose head is gone is
-    // lost, and not new; and where it is that record which is gone, somebody had made it.
+    // Replaces a register without any readable record, which would block the rebuild of the other stores. A head becomes a blank: the separate existence
+    // record still shows that its subscriber is lost, not new. An unreadable existence record shows that the subscriber existed, so it is written again.
     private RegisterRecord Begin(RegisterName name, Ballot promised)
     {
         var blank = new RegisterRecord(name, configurationId, default, promised, AcceptedAt.Nothing, Guid.Empty, default);
@@ -201,7 +202,7 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
             : blank;
     }
 
-    /// <summary>What one store holds: nothing, a record, or what is none.</summary>
+    /// <summary>One store's replica. Blob is null if it is absent; Record is also null if the blob is no usable record.</summary>
     private sealed record Replica(Region Member, Blob? Blob, RegisterRecord? Record)
     {
         /// <summary>The record key that sealed it, where this process cannot verify with it.</summary>
@@ -212,24 +213,24 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
     }
 }
 
-/// <summary>Registers that a recovery leaves as they are at first, since a record key sealed them that this process does not have.</summary>
+/// <summary>Registers that a recovery postpones, because one of their records is sealed with an integrity key that this process lacks.</summary>
 /// <remarks>
-/// One of them may be anybody's work who may write a region, and must not hold up everybody else. When most of them are such, it is this process that has the wrong
-/// key. Which it is can be told only when all were seen. Thread-safe.
+/// A few such records may be forged by an attacker in one region, and must not block the recovery. If most registers have one, this process has the wrong
+/// key. The two cases can be distinguished only after all registers were examined. Thread-safe.
 /// </remarks>
 internal sealed class UnprovenRegisters
 {
     private readonly ConcurrentDictionary<RegisterName, (UnknownKey Key, RegionName Region)> _unproven = new();
     private long _proven;
 
-    /// <summary>A register was found to be sealed as it should.</summary>
+    /// <summary>Counts a register that has a record which this process could verify.</summary>
     public void Prove() => Interlocked.Increment(ref _proven);
 
     /// <summary>A store holds a record of this register that another key sealed.</summary>
     public void Add(RegisterName name, UnknownKey key, RegionName region) => _unproven[name] = (key, region);
 
-    /// <summary>Those that may be set aside.</summary>
-    /// <exception cref="CorruptReplicasException">They are most of all: the key of this process is the wrong one.</exception>
+    /// <summary>Returns the postponed registers, whose unverifiable records may now be set aside.</summary>
+    /// <exception cref="CorruptReplicasException">They outnumber the verified registers, so this process has the wrong key.</exception>
     public IReadOnlyList<RegisterName> Judge()
     {
         var proven = Interlocked.Read(ref _proven);

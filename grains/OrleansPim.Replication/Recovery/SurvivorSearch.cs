@@ -32,7 +32,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         // Another recovery may have finished meanwhile. Its incarnations would then look like the lost ones, and this one would end them.
         await RequireNoQuorumAsync(register, cancellationToken);
 
-        // A recovery needs only the deployment and its regions from the configuration, and each store's witness names them too.
+        // A recovery needs only the deployment's id and regions from the configuration. Each store's witness (rollback detection record) has them too.
         if (configurations.Count == 0)
             configurations.AddRange(findings.Select(finding => finding.Witness.Record).OfType<WitnessRecord>().Select(Describe));
         if (configurations.Count == 0 && findings.Select(finding => finding.Unknown).OfType<UnknownKey>().FirstOrDefault() is { } retired)
@@ -48,7 +48,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         return new Survivors(stores, newest, version);
     }
 
-    // An old copy has no marker that counts, so only its claim keeps the store of another deployment from being overwritten.
+    // A marker under a retired key is not authentic. Only its unverified content (Claim) keeps the store of another deployment from being overwritten.
     private static void RefuseForeignCopies(IReadOnlyList<MarkerFinding> findings, IEnumerable<Guid> deployments)
     {
         if (findings.FirstOrDefault(finding => finding is { Unknown.IsOldCopy: true, Claim: { } claim } && !deployments.Contains(claim.Deployment)) is { } copy)

@@ -20,6 +20,7 @@ public sealed record ClusterConfiguration(
     /// <summary>The <see cref="ConfigurationId"/> of a deployment whose number of regions has never changed.</summary>
     internal const long FirstId = 1;
 
+    // The reader version of this build, followed by the minimum reader version that a configuration requires when it uses each feature.
     private const uint Reader = 6;
     private const uint ReaderOfTermsAndPlans = 6;
     private const uint ReaderOfResizeAndKeyRing = 5;
@@ -75,7 +76,7 @@ public sealed record ClusterConfiguration(
     /// <summary>The part that <see cref="DataKeys"/> needs.</summary>
     internal DeploymentKeys Keys => new(Deployment, Version, KeyRing);
 
-    /// <summary>Whether every marker is to have a secret. Without seals, one region could forge the ring, so encryption waits for them.</summary>
+    /// <summary>Whether each marker needs a secret for the key ring. Encryption waits for mandatory seals, or one region could forge the ring.</summary>
     internal bool NeedsSecrets => KeyRing is not null && SealStage == SealStage.Demanded;
 
     /// <summary>The change of the number of regions in progress; <see langword="null"/> if there is none.</summary>
@@ -105,11 +106,11 @@ public sealed record ClusterConfiguration(
     internal bool LacksContent(RegionName region) =>
         LackingContent.TryGetValue(region, out var incarnation) && Incarnations.TryGetValue(region, out var named) && incarnation == named;
 
-    /// <summary>The same with the region's present incarnation marked as lacking content.</summary>
+    /// <summary>Returns a copy in which the region's present incarnation is marked as lacking content.</summary>
     internal ClusterConfiguration WithoutContent(RegionName region) =>
         this with { LackingContent = new Dictionary<RegionName, StoreIncarnation>(LackingContent) { [region] = Incarnations[region] } };
 
-    /// <summary>The same without the mark of one incarnation; this instance if it has none.</summary>
+    /// <summary>Returns a copy in which the incarnation is no longer marked as lacking content; this instance if it is not marked.</summary>
     internal ClusterConfiguration WithContent(RegionName region, StoreIncarnation incarnation) =>
         LacksContent(region) && Incarnations[region] == incarnation
             ? this with { LackingContent = LackingContent.Where(line => line.Key != region).ToDictionary() }
@@ -118,10 +119,10 @@ public sealed record ClusterConfiguration(
     /// <summary>The recovery and the full restore together.</summary>
     internal Recoveries Recoveries => new(Recovery, DisplacedRestore);
 
-    /// <summary>The same with a new recovery. An unfinished full restore continues beside it.</summary>
+    /// <summary>Returns a copy with a new recovery. An unfinished full restore continues beside it.</summary>
     internal ClusterConfiguration Recovering(ClusterRecovery recovery) => this with { Recovery = recovery, DisplacedRestore = Recoveries.Restore };
 
-    /// <summary>The same with a changed record of the latest full restore.</summary>
+    /// <summary>Returns a copy with a changed record of the latest full restore.</summary>
     internal ClusterConfiguration WithRestore(ClusterRecovery restore) =>
         Recovery is { IsFromVault: true } ? this with { Recovery = restore } : this with { DisplacedRestore = restore };
 
@@ -129,21 +130,21 @@ public sealed record ClusterConfiguration(
     internal bool Withholds(RegionName region) =>
         Withheld.TryGetValue(region, out var incarnation) && Incarnations.TryGetValue(region, out var named) && incarnation == named;
 
-    /// <summary>The same without the vote of one region's present incarnation.</summary>
+    /// <summary>Returns a copy in which the vote of the region's present incarnation is suspended.</summary>
     internal ClusterConfiguration Withholding(RegionName region) =>
         this with { Withheld = new Dictionary<RegionName, StoreIncarnation>(Withheld) { [region] = Incarnations[region] } };
 
-    /// <summary>The same with the votes that were taken away from these regions.</summary>
+    /// <summary>Returns a copy in which the votes of these regions are no longer suspended.</summary>
     internal ClusterConfiguration Releasing(IReadOnlyCollection<RegionName> regions) =>
         this with { Withheld = Withheld.Where(line => !regions.Contains(line.Key)).ToDictionary() };
 
-    /// <summary>Whether a region's store may get a vote at all: it is named, and not on its way out.</summary>
+    /// <summary>Whether a region's store may get a vote at all: the region is listed, and is not being replaced.</summary>
     internal bool MayVote(RegionName region) => Incarnations.ContainsKey(region) && Change?.Old != region;
 
     /// <summary>Whether a listed region is outside all quorums, because a resize has not added it yet or has removed it. Its store is still rebuilt.</summary>
     internal bool IsSpare(RegionName region) => Resize is { } resize && !resize.Voters.Contains(region) && resize.Step?.Region != region;
 
-    /// <summary>The same with the newcomer in the place of the region that it replaces.</summary>
+    /// <summary>Returns a copy in which the replacement is finished: the new region is listed instead of the old one.</summary>
     internal ClusterConfiguration Replaced(RegionChange change, StoreIncarnation incarnation)
     {
         var incarnations = new Dictionary<RegionName, StoreIncarnation>(Incarnations);
@@ -152,7 +153,7 @@ public sealed record ClusterConfiguration(
         return this with { Incarnations = incarnations, Change = null, Former = [.. Former.Where(name => name != change.New && name != change.Old).TakeLast(MaximumFormer - 1), change.Old] };
     }
 
-    /// <summary>The same with another incarnation of one store.</summary>
+    /// <summary>Returns a copy with another incarnation of one store.</summary>
     internal ClusterConfiguration With(RegionName region, StoreIncarnation incarnation) =>
         this with { Incarnations = new Dictionary<RegionName, StoreIncarnation>(Incarnations) { [region] = incarnation } };
 

@@ -6,8 +6,8 @@ namespace OrleansPim.Replication.Regions;
 
 /// <summary>Encrypts what is written to a region's store, and decrypts what is read. Every <see cref="Region"/> has one.</summary>
 /// <remarks>
-/// Plaintext is returned as it is (rule K1), and so is a damaged envelope. Readers then find it damaged by its checksum, seal or hash, so integrity does not
-/// depend on this layer. The blobs that lead to the keys are never encrypted.
+/// Plaintext is returned as it is (rule K1), and so is a damaged envelope (encrypted blob). Readers then detect the damage by checksum, seal or hash, so
+/// integrity does not depend on this layer. The blobs that are needed to obtain the keys (StoreBlobs) are never encrypted.
 /// </remarks>
 internal sealed class EncryptedRegionStore(IRegionStore store, Region region) : IRegionStore
 {
@@ -50,7 +50,7 @@ internal sealed class EncryptedRegionStore(IRegionStore store, Region region) : 
         return new Blob(content, stored.Version) { EncryptedWith = id.Value };
     }
 
-    // A photo in plaintext may begin with anything, and its name proves it.
+    // A plaintext photo may happen to begin like an envelope. If the stored bytes match the hash in the blob's name, they are plaintext and need no key.
     private async Task<DataKey?> ObtainAsync(BlobKey key, RecordKeyId id, Blob stored, CancellationToken cancellationToken) =>
         key.IsHashOf(stored.Content.Span) ? null : await Keys.ObtainAsync(id, stored, cancellationToken);
 

@@ -5,12 +5,12 @@ namespace OrleansPim.Replication.Regions;
 
 /// <summary>The keys that the scrubber must check in one region, and whether it must compare everything instead.</summary>
 /// <remarks>
-/// Every request has a ticket, and an entry leaves the queue only with a ticket at least as new. So a write that is missed again during its repair stays
-/// queued. This type is thread-safe.
+/// Every request gets a ticket, a growing number. A repair removes only requests up to the ticket with which it began, so a write that is missed again
+/// during its repair stays queued. This type is thread-safe.
 /// </remarks>
 internal sealed class RepairQueue
 {
-    /// <summary>The maximum number of keys. One more requests a comparison.</summary>
+    /// <summary>The maximum number of keys. If the queue overflows, a comparison of the whole region is requested instead.</summary>
     public const int Capacity = MissedWrites.MaximumCount;
 
     private readonly Lock _gate = new();

@@ -6,7 +6,7 @@ namespace OrleansPim.Replication.Register;
 /// <remarks>Source: Lamport, "Paxos Made Simple" (2001), section 2.2.</remarks>
 internal readonly record struct Ballot(long Round, ProposerId Proposer) : IComparable<Ballot>
 {
-    // More rounds than a new leader in every second for a hundred years would use.
+    // The rounds that are skipped after a data loss: more than one new leader per second would use in a hundred years.
     private const long LossMargin = 1L << 32;
 
     // A loss raises the configuration's version by 1,000, which raises the floor by about four times LossMargin.

@@ -7,13 +7,13 @@ namespace OrleansPim.Replication.Register;
 /// <summary>The retry policy of background work, such as a rebuild or a scrub: a few attempts with growing pauses.</summary>
 /// <remarks>
 /// When nothing has succeeded for more than a replica timeout, retries stop until a request succeeds. All users of a region share its
-/// <paramref name="silence"/>, so a lost region delays them once, and not for every blob. Thread-safe.
+/// <paramref name="silence"/>, which tracks how long requests have been failing. So a lost region delays them once, and not for every blob. Thread-safe.
 /// </remarks>
 internal sealed class BoundedRetry(RepairContext context, Silence? silence = null) : IRetryPolicy
 {
     public const int MaximumAttempts = 8;
 
-    /// <summary>In replica timeouts. It is above one, so that a request that has timed out gets a second attempt.</summary>
+    /// <summary>How long requests may keep failing, in replica timeouts. It is above one, so that a request that timed out gets a second attempt.</summary>
     private const double LongestSilence = 1.25;
 
     private readonly Silence _silence = silence ?? new();
@@ -44,6 +44,7 @@ internal sealed class BoundedRetry(RepairContext context, Silence? silence = nul
         return result;
     }
 
+    // Returns the pause before the next attempt, or null to give up.
     private TimeSpan? PauseAfter(Exception exception, int failures, long sentAt)
     {
         if (exception is QuorumUnavailableException { IsLostRace: true } && !RetriesLostRaces)

@@ -32,7 +32,7 @@ public sealed class QuorumRegister : IAsyncDisposable
     private RegisterContext _context;
     private Leadership? _leadership;
 
-    // Exists only while a region has no vote.
+    // Pauses continuous writes, so that a rebuild can acquire the register. Null while all regions vote.
     private LeaderPauses? _pauses;
 
     // When the last write started, if it failed. The next acquisition counts its timeout from then, because the caller has already waited for the stores.
@@ -85,7 +85,7 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <summary>The newest read of this register, by this instance or another one. Only kept while <see cref="Uncontested"/> is set.</summary>
     internal RecentRead? LastRead { get; set; }
 
-    /// <summary>Where the ballot rests when this instance is disposed, and where an acquisition looks for one (rule T1).</summary>
+    /// <summary>Keeps the ballot after this instance is disposed, so that a later acquisition can reuse it without promises (rule T1).</summary>
     internal RestingBallots? Ballots { get; init; }
 
     /// <summary>If the last acquisition sent no request, the timestamp at which its <see cref="LastRead"/> began. Its value may miss later writes.</summary>

@@ -11,7 +11,7 @@ internal sealed class RegisterUpdate(QuorumRegister register, IIdSource ids, Upd
     /// <summary>How often this instance has tried to become the leader.</summary>
     public int Acquisitions { get; private set; }
 
-    /// <summary>Reads the value linearizably, or its remains if the loss is accepted.</summary>
+    /// <summary>Reads the value linearizably. If that fails and the loss is accepted, continues from the newest remaining record.</summary>
     /// <exception cref="ReplicationException">The value cannot be determined now.</exception>
     public async Task<CurrentValue> ReadAsync(CancellationToken cancellationToken)
     {
@@ -37,7 +37,7 @@ internal sealed class RegisterUpdate(QuorumRegister register, IIdSource ids, Upd
         },
         cancellationToken);
 
-    // A leadership may have rested for days. It continues only after a read of all regions has shown no higher promise (rules V2d and B5).
+    // A leader may have been idle for days. It continues only after a read of all regions has shown no higher promise (rules V2d and B5).
     private async Task<CurrentValue> LeadAsync(CancellationToken cancellationToken) =>
         register.IsLeader && await ReadAsync(cancellationToken) is var current && register.IsLeader ? current : await AcquireAsync(cancellationToken);
 

@@ -40,7 +40,7 @@ internal sealed class RetryingRegionStore(IRegionStore store, IRetryPolicy polic
     public bool ReturnsUnreadableAsDamaged { get; init; }
 
     /// <inheritdoc/>
-    /// <remarks>A blob that alone cannot be read fails with <see cref="RegionFailure.Unreadable"/>.</remarks>
+    /// <remarks>If the store works but cannot return this one blob, the read fails with <see cref="RegionFailure.Unreadable"/>.</remarks>
     public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
     {
         try

@@ -10,7 +10,7 @@ namespace OrleansPim.Replication.Register;
 /// </remarks>
 internal static class UnreadableBlobs
 {
-    /// <summary>The reads after the listing. They are concurrent, so that the whole check fits into a replica timeout.</summary>
+    /// <summary>The number of reads after the listing. They are concurrent, so that the whole check fits into a replica timeout.</summary>
     private const int LastReads = 3;
 
     /// <summary>Reads a blob again after a failed read.</summary>
@@ -34,7 +34,7 @@ internal static class UnreadableBlobs
         if (Array.Find(last, read => read.Failure is null) is { } success)
             return success.Blob;
 
-        // A timeout may be due to the blob's length on a slow connection.
+        // DamagedVersion permits an overwrite. It stays null after a timeout, which may only mean a long blob on a slow connection.
         throw new RegionUnavailableException(RegionFailure.Unreadable, $"The store answers other requests, but not for this blob. {failure.Message}", failure)
         {
             DamagedVersion = last.All(read => read.Failure!.MayConcernOneBlob) ? listed.Version : null,

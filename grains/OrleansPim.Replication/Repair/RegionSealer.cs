@@ -41,7 +41,7 @@ public sealed class RegionSealer
         {
             var (run, isRunning, failure) = _order.State;
 
-            // The supervisor reads the configuration that a run has left only with its next inspection.
+            // A successful run has stored the stage Demanded, but the supervisor sees that only at its next inspection.
             var stage = run is not null && !isRunning && failure is null ? SealStage.Demanded : _supervisor.Configuration?.SealStage ?? _regions.Seals.Stage;
             return new SealingStatus(stage, isRunning, run?.Done ?? 0, failure);
         }
@@ -79,7 +79,7 @@ public sealed class RegionSealer
     private static string DescribeRunning(SealingOrder running) =>
         $"The records are being sealed with integrity key {running.Key}, and no rotation can begin before that has finished. {RotationCheck.Again}";
 
-    // Returns the run that is in progress instead.
+    // Returns null if a new run has started, and otherwise the run that is already in progress.
     private SealingRun? Begin(SealingOrder order) => _order.Begin(
         () => new SealingRun(_regions, new ConfigurationRegister(_regions, _context.Ids, _context.Time, _context.Options, _context.Logger), _context, order),
         RunAsync,

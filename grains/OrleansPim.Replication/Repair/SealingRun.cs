@@ -23,7 +23,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
     private const int MaximumPasses = 10;
     private static readonly BlobKey[] Witnesses = [WitnessRecord.Key, IRegionStore.Pulse];
 
-    /// <summary>Long enough for every process to look at the markers, and for each witness to be raised.</summary>
+    /// <summary>Long enough for every process to inspect the markers, and for each rollback detection counter (witness) to be raised.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
     private long _done;
@@ -192,7 +192,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
         return true;
     }
 
-    // Like every raise, this one names the version that was read. A sealing starts only while all regions vote.
+    // Seals each witness by raising its counter, conditional on the version that was read, like every raise. A sealing starts only while all regions vote.
     private async Task<int> SealWitnessesAsync(CancellationToken cancellationToken)
     {
         var found = 0;

@@ -42,7 +42,7 @@ internal sealed class ProcessKeys
     /// <summary>The key that seals; <see langword="null"/> if there is none.</summary>
     public RecordKeyId? Sealing => _state.Sealing;
 
-    /// <summary>Its sealers, without and with the demand for seals; empty if there is no such key.</summary>
+    /// <summary>The sealing key's two sealers: [0] while seals are optional, [1] once they are required. Empty if no key seals.</summary>
     public IReadOnlyList<RecordSealer> Sealers => _state.Sealers;
 
     /// <summary>The keys whose seals were seen.</summary>

@@ -13,7 +13,7 @@ public interface IRegionStore
     /// <summary>The maximum number of entries that can be requested for one page of a listing.</summary>
     const int MaximumPageSize = 5_000;
 
-    /// <summary>Gets the key of the only blob that is rewritten every few seconds indefinitely.</summary>
+    /// <summary>Gets the key of a rollback detection counter, the only blob that is rewritten every few seconds indefinitely.</summary>
     /// <remarks>
     /// It is used only if <see cref="KeepsVersions"/> is true. Such a store keeps this blob where it leaves no old versions, and omits it from listings.
     /// </remarks>

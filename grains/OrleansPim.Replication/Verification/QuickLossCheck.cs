@@ -19,7 +19,7 @@ internal sealed class QuickLossCheck(LedgerSettings settings)
     /// <summary>How many ledgers are read together.</summary>
     private const int Lanes = 8;
 
-    /// <summary>How many lines are listed for each blob that is sought. Older history and garbage lie between them.</summary>
+    /// <summary>How many listing entries are requested for each blob that is sought, because older history and garbage are listed between them.</summary>
     private const int LinesPerBlob = 4;
 
     private readonly ReplicaClock _clock = new(settings.Time, settings.RegisterOptions.ReplicaTimeout);
@@ -51,6 +51,7 @@ internal sealed class QuickLossCheck(LedgerSettings settings)
         return suspects;
     }
 
+    // Returns the keys of the blobs that the ledger needs, or null if its head or newest snapshot is missing or unreadable.
     private async Task<List<BlobKey>?> TryReadNamesAsync(Region region, LedgerKeys keys, CancellationToken cancellationToken)
     {
         var answer = await ReplicaReader.ReadAsync(region, keys.Head, settings.Regions.ConfigurationId, _clock, cancellationToken);

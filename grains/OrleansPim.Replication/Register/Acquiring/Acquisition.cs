@@ -29,7 +29,7 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
     /// <summary>Whether the caller accepts that an undecided register may lose its last value (rule V2e).</summary>
     public bool AcceptsLoss { get; init; }
 
-    /// <summary>The promise that ended the previous leadership, or zero. Its replica may respond too late for step 1, and would end this one too.</summary>
+    /// <summary>The promise that ended the previous leadership, or zero. The new ballot must exceed it, even if its replica is too slow for step 1.</summary>
     public Ballot KnownPromise { get; init; }
 
     /// <summary>Whether nothing indicates another proposer. Only true for the first attempt.</summary>
@@ -95,7 +95,7 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         return leadership.IsFenced ? false : throw new QuorumUnavailableException(description);
     }
 
-    // A region that is silent may be the only honest one that knows a higher ballot.
+    // Rule T1: all N replicas must show the resting ballot's last write, because a silent region may be the only honest one that knows a higher ballot.
     private bool IsUntouched(RestingBallot resting, Ballot highest, ReplicaAnswer[] answers) =>
         resting.ConfigurationId == context.Regions.ConfigurationId
         && highest == resting.Last.Ballot

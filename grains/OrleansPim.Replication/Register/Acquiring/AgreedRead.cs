@@ -17,7 +17,7 @@ internal readonly record struct AgreedRead(AnswerCollector Requests, ReplicaAnsw
     /// <remarks>
     /// <para>
     /// A value on which a quorum agrees may still be stale, because one store may be rolled back and another may lag (rule V2d). So the result must be at
-    /// least as new as the newest record of the first attempt. The cases:
+    /// least as new as the newest record of the first attempt. To settle is to acquire the register, so that a value becomes chosen. The cases:
     /// </para>
     /// <para>1. A quorum agrees on such a value, or the result is "absent" or a failure: return it.</para>
     /// <para>2. A quorum agrees on an older value: read again, because the newer record is usually a write in flight. After five attempts, settle.</para>

@@ -18,7 +18,7 @@ internal sealed class RecentRead(ReplicaClock clock, long beganAt, AnswerCollect
     /// <summary>The voters that were read. The responses are in their order, and mean nothing for other voters (rule V4).</summary>
     public required RegionSet Voters { get; init; }
 
-    /// <summary>The memory that the responses can take, in bytes.</summary>
+    /// <summary>An estimate of the responses' memory, in bytes: the payload and 1 KiB of overhead for each replica.</summary>
     public long Size { get; } = (value.Payload.Length + 1024L) * answers.Snapshot().Length;
 
     /// <summary>The result; <see langword="null"/> once it is too old, or was dropped.</summary>

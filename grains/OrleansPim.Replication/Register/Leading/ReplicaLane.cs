@@ -188,6 +188,7 @@ internal sealed class ReplicaLane
         }
     }
 
+    // Reports a delivery's result to the leadership. Returns true if the replica accepted the target and showed no higher ballot.
     private bool Report(LaneStep step, LaneTarget target)
     {
         if (step is LaneStep.Accepted or LaneStep.AcceptedThenFenced)

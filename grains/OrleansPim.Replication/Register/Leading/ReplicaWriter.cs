@@ -80,6 +80,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         return Fail($"changed {MaximumRaces} times during the write");
     }
 
+    // Here and below, a null LaneStep means that the delivery has no result yet, and DeliverAsync continues.
     private async ValueTask<LaneStep?> RefreshViewAsync(LaneTarget target)
     {
         var isFirst = _firstAnswer is not null;

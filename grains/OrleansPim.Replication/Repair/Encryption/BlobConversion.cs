@@ -6,14 +6,14 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Encryption;
 
-/// <summary>Rewrites one store's blobs that are in plaintext or under an earlier key, except the photos that the ring keeps.</summary>
+/// <summary>Encrypts one store's plaintext and old-key blobs with the active key. If the key ring sets KeepsPhotos, encrypted photos are skipped.</summary>
 /// <remarks>
 /// The write has the content that was read, and is conditional on its version. So no reader sees a change, and a deleted blob never returns. The new version
 /// makes one conditional write or delete of another process fail: a leader reads the replica again (rule B2), and the next garbage collection finds the blob.
 /// </remarks>
 internal sealed class BlobConversion(Region region, IRegionStore store, RepairContext context)
 {
-    /// <summary>Content above this length counts as a photo. Nearly all long contacts and events are shorter, and so are always rewritten.</summary>
+    /// <summary>Content above this many bytes counts as a photo. Nearly all contacts and events are shorter, and so are always rewritten.</summary>
     public const int PhotoLength = 64 * 1024;
 
     private int _refusals;
@@ -52,7 +52,7 @@ internal sealed class BlobConversion(Region region, IRegionStore store, RepairCo
         }
         catch (RegionUnavailableException exception) when (exception.Answer is not (StoreAnswer.Silent or StoreAnswer.Throttled or StoreAnswer.ServerTimeout))
         {
-            // A store that cannot be written must still be verified.
+            // The refusal is not thrown, because the caller must still verify a store that cannot be written.
             if (Interlocked.Increment(ref _refusals) == 1)
                 EncryptionLog.NotConverted(context.Logger, key, region.Name, exception.Message);
             return false;

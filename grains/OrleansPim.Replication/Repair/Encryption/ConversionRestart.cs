@@ -7,7 +7,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Encryption;
 
-/// <summary>Restarts the conversion if a store that is being rebuilt has data in plaintext or under an earlier key.</summary>
+/// <summary>Restarts the conversion (encryption of all blobs with the active key) if a store that is being rebuilt has unconverted data.</summary>
 /// <remarks>
 /// The store may be an old copy, for which the conversion's results do not hold. Its rebuild cannot convert everything: the store may refuse a write, and
 /// blobs that no other region has are not read. The ring records the incarnation, so further attempts and other silos do not restart again. The conversion

@@ -10,7 +10,7 @@ namespace OrleansPim.Replication.Repair.Encryption;
 /// <param name="markers">The stores' authentic markers, from the latest inspection.</param>
 internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarker> markers)
 {
-    /// <summary>Brings the wraps up to date with the regions. Every change of the configuration includes this.</summary>
+    /// <summary>Updates the wraps (encrypted copies of the active key) for the current regions. Every change of the configuration includes this.</summary>
     /// <param name="after">The new configuration.</param>
     /// <param name="before">The one that it replaces. A region with another incarnation may have another secret.</param>
     public ClusterConfiguration Rewrap(ClusterConfiguration after, ClusterConfiguration? before = null)
@@ -51,7 +51,7 @@ internal sealed class KeyRingChanges(RecordSeals seals, IReadOnlyList<StoreMarke
         if (before.Active == key)
             return rewritesPhotos && before.KeepsPhotos ? With(configuration, before.RewritingPhotos()) : configuration;
 
-        // A process that was paused may have checked these against an outdated ring.
+        // Refuses a new key during a rotation, and a retired key. The caller may have checked both against an outdated ring, if its process was paused.
         if ((before.IsRotating && !before.HasUsed(key)) || before.Retired.Any(retired => retired.Id == key))
             return configuration;
         return Activate(configuration, key).KeyRing is { } after && after.Active == key

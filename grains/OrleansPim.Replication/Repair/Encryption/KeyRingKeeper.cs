@@ -15,7 +15,7 @@ namespace OrleansPim.Replication.Repair.Encryption;
 /// </remarks>
 internal sealed class KeyRingKeeper(RegionSet regions, ConfigurationRegister configuration, RepairContext context)
 {
-    /// <summary>The limit for one minute. Without it, a store that keeps changing its marker would keep the configuration busy.</summary>
+    /// <summary>The most ring updates per minute. Without a limit, a store that keeps changing its marker would keep the configuration busy.</summary>
     private const int MaximumUpdates = 6;
 
     private readonly Queue<long> _updatedAt = new();
@@ -31,7 +31,7 @@ internal sealed class KeyRingKeeper(RegionSet regions, ConfigurationRegister con
             return;
         try
         {
-            // A rebuild or a resize brings the configuration to its own stores.
+            // While a region has no vote, the rebuild or the resize copies the configuration to its store, so it is not healed here.
             if (regions.AllVote)
                 await configuration.HealIfDueAsync(cancellationToken);
             var changes = configuration.KeyChanges;

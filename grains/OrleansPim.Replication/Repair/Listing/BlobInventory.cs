@@ -42,7 +42,7 @@ internal sealed class BlobInventory(RepairContext context)
 
 /// <summary>Chooses the page size of a repair's listing, and the pause after each page.</summary>
 /// <remarks>
-/// Listing a whole stretch of a local store occupies a processor for about 3 ms, which delays commits. So local stores are listed in small pages with pauses. A
+/// Listing 512 keys of a local store occupies a processor for about 3 ms, which delays commits. So local stores are listed in small pages with pauses. A
 /// distant store gets large pages, because its time is spent on the network. One caller at a time.
 /// </remarks>
 /// <param name="whole">The page size for a distant store.</param>

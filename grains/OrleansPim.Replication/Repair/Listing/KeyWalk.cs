@@ -12,7 +12,7 @@ namespace OrleansPim.Replication.Repair.Listing;
 /// <param name="farPageLength">The page size for a distant store.</param>
 /// <remarks>
 /// Listing everything at once would delay commits by its use of processors and memory. So the stores are listed in turn, and only one stretch is kept. The next
-/// walk finds keys that are created behind this one. Strays are separated here, so no repair sees them. One call at a time.
+/// walk finds keys that are created behind this one. Strays (unknown blobs) are separated here, so no repair sees them. One call at a time.
 /// </remarks>
 internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farPageLength = KeyWalk.Length)
 {

@@ -5,7 +5,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Listing;
 
-/// <summary>Recognizes the garbage that a weak region kept after the others deleted it, so that no scrub or rebuild copies erased data back.</summary>
+/// <summary>Recognizes garbage that the collector could delete in only some regions, so that no scrub or rebuild copies erased data back.</summary>
 /// <remarks>
 /// A blob on a quorum is never leftover: the collector deletes in a quorum of regions or in none. A blob on fewer regions is leftover only if its ledger
 /// is known not to need it, so any doubt lets it be copied. A writer that references it later first puts it on a quorum (rule G4). One call at a time.
@@ -15,7 +15,7 @@ internal sealed class LeftoverGarbage(RegionSet regions, RepairContext context)
     /// <summary>The number of ledgers that are read at once. After as many timeouts in a row, this instance reads no further ledger.</summary>
     public const int Lanes = 8;
 
-    /// <summary>How long one ledger is waited for, and how long its result serves the following stretches.</summary>
+    /// <summary>How long one ledger is waited for, and how long its result is reused by later calls.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private Answer? _last;
@@ -55,7 +55,7 @@ internal sealed class LeftoverGarbage(RegionSet regions, RepairContext context)
             var began = context.Clock.Timestamp;
             var live = await regions.FindLiveBlobsAsync!(question.Ledger.Value, question.IsOfContent, deadline.Token);
 
-            // A call to a grain gives up by itself, before this deadline.
+            // A grain call times out by itself before this deadline, so a null result after 10 seconds or more counts as a timeout too.
             return new Answer(question, live, context.Clock.Timestamp, HasTimedOut: live is null && context.Clock.ElapsedSince(began) >= Timeout / 6);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -66,5 +66,6 @@ internal sealed class LeftoverGarbage(RegionSet regions, RepairContext context)
 
     private readonly record struct Question(LedgerId Ledger, bool IsOfContent);
 
+    // Live has the blobs that the ledger needs, or is null if they are unknown. At is the timestamp of the answer.
     private sealed record Answer(Question Question, IReadOnlySet<BlobKey>? Live, long At, bool HasTimedOut);
 }

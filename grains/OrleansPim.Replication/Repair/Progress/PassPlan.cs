@@ -14,7 +14,7 @@ internal readonly struct PassPlan(PassState state)
     /// <summary>The maximum number of bounds that a survey may supply.</summary>
     public const int MaximumBounds = 128;
 
-    /// <summary>The number of postponed registers from which a silo must fill its own before it records a step.</summary>
+    /// <summary>The limit of the shared list of postponed registers. A silo whose step would exceed it must fill that step's registers first.</summary>
     public const int MaximumPostponed = 128;
 
     /// <summary>The ranges in key order, each with the keys that remain of it.</summary>

@@ -38,7 +38,7 @@ internal sealed class ProgressRegister<TState>(
         IsLagging = !await register.FlushAsync(AreAllRegionsUsable ? context.Clock.ReplicaTimeout : context.Clock.Patience);
         return stored;
 
-        // What remains after a loss may be old, and would hide a crash. Starting again makes everything due.
+        // A value that remains after a loss may be old, and would hide a silo's crash. It is discarded, which makes all work due again.
         (byte[]?, TState) Apply(CurrentValue current)
         {
             var state = change(current.IsAfterLoss ? null : Parse(current.Value));

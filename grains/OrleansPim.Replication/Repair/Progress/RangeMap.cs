@@ -6,10 +6,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Progress;
 
-/// <summary>The ranges of one pass, which always cover the whole key space.</summary>
+/// <summary>The key ranges of one scrub pass with their results. They always cover the whole key space. Times are Unix milliseconds; 0 means never.</summary>
 /// <remarks>
 /// A step that ends inside a range splits it there, so a boundary is also the durable cursor, and ranges follow the real distribution of keys. Merging keeps
-/// the weaker result, so it can only make work due earlier.
+/// the older time and any failure of the two ranges, so it can only make work due earlier.
 /// </remarks>
 internal readonly struct RangeMap(RepeatedField<ScrubRange> ranges)
 {

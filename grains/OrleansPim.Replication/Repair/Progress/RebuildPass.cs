@@ -4,7 +4,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Progress;
 
-/// <summary>One pass of a rebuild over a part of the keys. The numbers are stored.</summary>
+/// <summary>One pass of a rebuild over a part of the keys, before or after the store regains its vote. The numeric values are persisted.</summary>
 internal enum RebuildPass
 {
     /// <summary>Before the vote: fills and verifies everything, content included.</summary>

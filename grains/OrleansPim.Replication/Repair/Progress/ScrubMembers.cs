@@ -47,7 +47,7 @@ internal sealed class ScrubMembers(ClusterView cluster, ReplicaClock clock)
         return gone;
     }
 
-    /// <summary>Whether no comparison was scheduled for it yet. A live process that is mistaken for gone returns, and causes only one.</summary>
+    /// <summary>Whether this member's end has caused no comparison yet. So a live process that is repeatedly mistaken for gone causes only one.</summary>
     public bool IsNew((string Member, bool IsDead) gone) => !_handled.Contains(gone);
 
     /// <summary>Remembers that a comparison was scheduled for these members.</summary>

@@ -26,7 +26,7 @@ internal sealed class SharedProgress
     /// <summary>How often a silo reads the register while it is not waiting for a comparison.</summary>
     public static readonly TimeSpan IdlePoll = TimeSpan.FromMinutes(1);
 
-    /// <summary>How far the clocks of silos may differ. A later time counts as never.</summary>
+    /// <summary>How far the clocks of silos may differ. A result that is dated further in the future is discarded, so its work is due again.</summary>
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromMinutes(1);
 
     /// <summary>How often a write is repeated that failed or missed a region.</summary>
@@ -69,7 +69,7 @@ internal sealed class SharedProgress
     /// <summary>Whether the work that produced a result must be repeated now, so that it is done once in every interval.</summary>
     public bool IsDue(RangeResult? result, TimeSpan interval) => AgeOf(result) >= interval * DueShare;
 
-    /// <summary>Returns a salt that invalidates all earlier comparisons.</summary>
+    /// <summary>Returns a random salt. A comparison's result is valid only under the salt that it was made with, so a new one makes all due.</summary>
     public ulong NewSalt() => Fold(_context.Ids.NextId());
 
     /// <summary>Reduces an id to 64 bits.</summary>
@@ -219,7 +219,7 @@ internal sealed class SharedProgress
         return !_isDetached;
     }
 
-    // While detached, the state in memory has changes that the register lacks, and only a write may replace it.
+    // Detached means that the last access to the register failed. The state in memory may then have unsaved changes, so only a write may replace it.
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         if (_members is null || _isDetached)

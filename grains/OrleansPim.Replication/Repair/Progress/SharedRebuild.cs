@@ -12,7 +12,7 @@ namespace OrleansPim.Replication.Repair.Progress;
 
 /// <summary>Runs the passes that fill one incarnation of a store. The silos share their key ranges through one register.</summary>
 /// <remarks>
-/// <para>Unlike the scrub's progress, this one decides a vote. So it records only facts, and no fault of the register can add one:</para>
+/// <para>Unlike the scrub's progress, this one decides when a store may vote. So it records only facts, and no fault of the register can add one:</para>
 /// <para>1. A value counts only for the incarnation that it names. A step is recorded after the store has shown that marker again.</para>
 /// <para>2. A claim proves nothing. When its owner dies or its lease ends, another silo repeats the step.</para>
 /// <para>3. A value that is lost, damaged, malformed or rolled back lacks facts, so work is repeated. Running silos write back the facts that they know.</para>
@@ -35,7 +35,7 @@ internal sealed class SharedRebuild(RegionName region, StoreIncarnation incarnat
     /// <summary>The incarnation that is being filled.</summary>
     public StoreIncarnation Incarnation => incarnation;
 
-    /// <summary>The keys of the latest pass that fills, and how many of them all silos have recorded as done.</summary>
+    /// <summary>The number of keys in the latest filling pass, and how many of them the silos have recorded as done.</summary>
     public (long Total, long Done) Counts => Find(_state, _counted) is { } pass
         ? (Math.Max(pass.Keys, 0), pass.IsFinished ? Math.Max(pass.Keys, new PassPlan(pass).Done) : new PassPlan(pass).Done)
         : default;

@@ -24,7 +24,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>The acquisitions of a contested register between two checks whether another process has filled it.</summary>
     private const int ContestedRounds = 8;
 
-    // Decisions of registers fail for the quorum as a whole, so they do not share any region's silence.
+    // A register operation fails for the quorum as a whole, so this policy tracks its own failures instead of sharing one region's Silence.
     private readonly BoundedRetry _retry = new(context) { RetriesLostRaces = reason != RepairReason.Rebuild };
 
     private readonly RegisterOptions _options = reason == RepairReason.Rebuild ? context.Options.LimitAcquireAttempts(RebuildAcquireAttempts) : context.Options;
@@ -43,7 +43,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>The regions that are asked for an immutable blob, if they vote. By default all.</summary>
     public IReadOnlyList<Region> Sources { get; init; } = regions.Regions;
 
-    /// <summary>Is told about the store's own blobs before they are rewritten; <see langword="null"/> outside a rebuild.</summary>
+    /// <summary>Checks the encryption of the store's own blobs before they are rewritten; <see langword="null"/> outside a rebuild.</summary>
     public ConversionRestart? Restart { get; set; }
 
     /// <summary>Copies one blob from the other stores to the target, and reads it back.</summary>
@@ -221,7 +221,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         return RegisterRemains.Keep(there ?? NewBlank(name), RegisterRemains.FindNewest(answers.Select(answer => answer.Record).Append(former)));
     }
 
-    // The others have just said that nothing was ever chosen, so the place was empty after all.
+    // The other regions have just shown that no value was ever chosen, so a record that is marked as undecided becomes a plain blank.
     private async Task DecideBlankAsync(RegisterName name, CancellationToken cancellationToken)
     {
         if (await Store.ReadAsync(name.Key, cancellationToken) is { } found && ReadOfThisIncarnation(found, name) is { IsUndecided: true } undecided)
@@ -356,7 +356,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         if (failure is not null)
             throw new QuorumUnavailableException($"No region that responded has an intact copy of blob {key}. {failure}");
 
-        // Nobody can verify such a copy, so it is no reason to go on without a region that is silent or leaves (rule K3).
+        // Checked after the failures above: a copy without its key cannot be verified, so it does not justify skipping a silent region (rule K3).
         if (undecryptable is not null)
             throw new UndecryptableBlobException(undecryptable);
 

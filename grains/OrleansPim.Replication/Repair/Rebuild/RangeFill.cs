@@ -16,7 +16,7 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// <remarks>One call at a time; <see cref="Unrecorded"/> from any thread.</remarks>
 internal sealed class RangeFill
 {
-    /// <summary>How often a stretch is listed in the store. The second listing verifies what was written after the first.</summary>
+    /// <summary>How often a stretch (a run of consecutive keys) is listed in the store. The second listing verifies the writes after the first.</summary>
     private const int ChecksPerStretch = 2;
 
     /// <summary>The number of ledgers that are open at once while their bodies are copied.</summary>
@@ -162,7 +162,7 @@ internal sealed class RangeFill
         return missing.Count > 0;
     }
 
-    // A silent region is no sign of a deletion, or its outage would make the pass read every ledger.
+    // Only a blob that another listed region lacks may be garbage. A silent region does not count, or its outage would make the pass read every ledger.
     // A writer may reference a skipped blob later. The filling pass fences that writer, and the checking pass asks the ledger again.
     private Task<HashSet<BlobKey>> FindLeftoversAsync(KeyStretch stretch, IEnumerable<BlobKey> absent, CancellationToken cancellationToken)
     {
@@ -318,7 +318,7 @@ internal sealed class RangeFill
         }
         catch (QuorumUnavailableException exception) when (Pass is RebuildPass.CopyBodies or RebuildPass.FillContent)
         {
-            // The rest may have only one copy now, and must not wait for a silent region. The last pass insists on this blob.
+            // The remaining content may have only one copy now, and must not wait for a silent region. The CheckContent pass retries this blob.
             RepairLog.NotCompleted(_context.Logger, key, exception.Message);
         }
 

@@ -133,7 +133,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         }
         catch (ReplicationException)
         {
-            // The single copy reports the failure, unless the target already has the blob.
+            // The caller retries this blob singly. That attempt reports the failure, unless the target already has the blob.
             left.Add(key);
             return;
         }
@@ -162,7 +162,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         }
         catch (ReplicationException)
         {
-            // The single copy may ask more regions, and reports the failure.
+            // The caller retries this register singly. That attempt may ask more regions, and reports the failure.
         }
         finally
         {

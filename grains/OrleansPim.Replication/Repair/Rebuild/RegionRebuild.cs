@@ -75,7 +75,7 @@ internal sealed class RegionRebuild(
     /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
     public async Task<ClusterConfiguration> RunAsync(ClusterConfiguration known, CancellationToken cancellationToken)
     {
-        // A region that is to join restores no lost redundancy by an early vote, so it gets its content first.
+        // A region that joins in a resize replaces no lost replica, so an early vote gains nothing. It gets its content before its admission.
         if (known.IsSpare(target.Name))
             return await _renewal.AdmitAsync(await FillStoreAsync(known, cancellationToken), lacksContent: false, known, cancellationToken);
         var incarnation = await FillStoreAsync(known, [RebuildPass.FillLedgers, RebuildPass.CheckLedgers], cancellationToken);

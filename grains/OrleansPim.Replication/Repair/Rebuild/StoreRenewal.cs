@@ -42,7 +42,7 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         StoreIncarnation incarnation, bool lacksContent, ClusterConfiguration known, CancellationToken cancellationToken) =>
         await new BoundedRetry(context).RunAsync(async () => await AdmitOnceAsync(incarnation, lacksContent, known, cancellationToken), cancellationToken);
 
-    /// <summary>Records in the configuration that this incarnation of the target has all its content. A later incarnation keeps its mark.</summary>
+    /// <summary>Records in the configuration that this incarnation of the target has all its content. A later incarnation is not affected.</summary>
     public async Task CompleteAsync(StoreIncarnation incarnation, CancellationToken cancellationToken) => await new BoundedRetry(context).RunAsync(
         async () =>
         {

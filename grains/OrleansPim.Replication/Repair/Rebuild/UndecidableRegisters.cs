@@ -14,7 +14,7 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// </remarks>
 internal sealed class UndecidableRegisters(Region target, RegionSet regions, RepairContext context)
 {
-    /// <summary>The sum of the pauses in which one rebuild waits for regions whose responses would make a register decidable.</summary>
+    /// <summary>The longest total time that one rebuild waits for regions whose responses would make a register decidable.</summary>
     public static readonly TimeSpan MaximumWait = TimeSpan.FromMinutes(5);
 
     private readonly Region[] _others = [.. regions.Regions.Where(region => region != target)];
@@ -41,7 +41,7 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
             if (!IsDefective(answers) || answers.Count(answer => answer.IsForOthers) > 1)
                 return null;
 
-            // After a pause, the outage explains the failures.
+            // The replicas suffice now. Mark the register only if its repair failed twice despite a quorum of records, and no outage (a pause) explains that.
             if (IsDecidable(answers))
                 return isRetry && !hasPaused && Decide(answers) == AcquireDecision.Promise ? answers : null;
             var expected = answers.Zip(_others, ExpectedResponse).ToArray();

@@ -42,7 +42,7 @@ internal sealed class NewcomerPromotion(RegionSet regions, ConfigurationRegister
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
     public async Task PromoteAsync(Region region, CancellationToken cancellationToken)
     {
-        // The store takes part in the configuration only for a process that knows that it is named, so this step is repeated.
+        // The store votes on the configuration only once this process knows that the configuration lists it, so the markers are inspected again.
         await configuration.LookAsync(cancellationToken);
         await configuration.RefillAsync(region.Name, cancellationToken);
         var store = new RetryingRegionStore(region, context);

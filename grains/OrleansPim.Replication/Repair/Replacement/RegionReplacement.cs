@@ -115,8 +115,8 @@ internal sealed class RegionReplacement
     /// <exception cref="ReplicationException">It is done already, or too few regions answer now.</exception>
     public async Task GiveUpAsync(CancellationToken cancellationToken)
     {
-        // The region that is to leave is asked as well. While its marker is not retired it counts as before, and with another lost nothing is decided
-        // without it; afterwards it has no vote here, nor has the newcomer before it is named.
+        // This uses the old set of regions: until its marker is retired, the leaving region still votes on the configuration, and a quorum needs it if
+        // another region is lost. Afterwards it has no vote. Neither has the newcomer, until the configuration lists it.
         var configuration = new ConfigurationRegister(_regions, _context.Ids, _context.Time, _context.Options, _context.Logger);
         await configuration.LookAsync(cancellationToken);
         await configuration.ChangeAsync(
@@ -126,8 +126,8 @@ internal sealed class RegionReplacement
             cancellationToken);
     }
 
-    // It is done once the configuration names the newcomer, and that has all content. Anything else that fails now is left to the processes whose settings
-    // list the newcomer, as with any store.
+    // The replacement is done once the configuration lists the newcomer, and the newcomer has all content. Any other failure here is left to the processes
+    // whose settings list the newcomer, which repair it like any store.
     private async Task SettleAsync(CancellationToken cancellationToken)
     {
         var promotion = new NewcomerPromotion(_next, _configuration, _context);

@@ -43,7 +43,7 @@ internal sealed class RegisterMove
             await _context.Clock.DelayAsync(_context.Options.LaneDelay, cancellationToken);
     }
 
-    // The id alone proves too little: the records might be from failed attempts, around a value that the old voters chose.
+    // A quorum must agree on one value under the new id. The id alone proves too little, because the records might be from different failed attempts.
     private async Task<bool> IsMovedAsync(RegisterName name, CancellationToken cancellationToken)
     {
         var answers = await Task.WhenAll(_next.Regions.Select(

@@ -41,14 +41,14 @@ internal sealed class ResizeCoordinator(RegionSet regions, RegionSupervisor supe
             var known = await _configuration.ReadAsync(cancellationToken) ?? throw new CorruptReplicasException("The configuration is missing.");
             if (known.Resize is not { } resize)
             {
-                // It has ended for the operator once this process's status shows that.
+                // The resize counts as ended only once this process's supervisor has seen the end too, so that the operator's status shows it.
                 Report(known.Incarnations.Count, "finished");
                 return supervisor.Configuration?.Version >= known.Version && regions.ConfigurationId >= known.ConfigurationId;
             }
 
             Resize = resize;
 
-            // Only a store with a vote receives the content that it lacks.
+            // Missing content does not make a spare region unready, because a store receives that content only once it votes.
             var unready = regions.Regions.Where((region, index) => region.Standing.IsQuarantined || !findings[index].IsListedIn(known)
                 || (known.LacksContent(region.Name) && !known.IsSpare(region.Name))).ToList();
             if (resize is { Step: null, Remaining.Count: 0 })

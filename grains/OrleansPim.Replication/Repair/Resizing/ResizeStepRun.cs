@@ -76,6 +76,7 @@ internal sealed class ResizeStepRun(RegionSet regions, ConfigurationRegister con
             : [.. voters.Regions.Where((_, index) => failures[index] is null)];
     }
 
+    // Writes the step's id into the store's marker. Returns the reason for a failure, or null on success.
     private async Task<string?> TryMarkAsync(Region region, CancellationToken cancellationToken)
     {
         if (region.Standing is { HasVote: false } standing)

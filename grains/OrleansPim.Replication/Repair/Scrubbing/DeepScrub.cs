@@ -12,9 +12,9 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 
 /// <summary>Reads every immutable blob in a key range of one store, and replaces those that do not match their hash.</summary>
 /// <remarks>
-/// A listing does not show a bit that flipped, and of three rotten copies none is left to repair the others from. Records of
-/// registers are checked by the comparison, and are read here only for a <see cref="BlobConversion"/>. One cycle goes over the keys once, and
-/// remembers only where the last one ended; what is written meanwhile behind it belongs to the next cycle. One call at a time.
+/// A listing does not show a flipped bit, and damage must be found while an intact copy is left. Records of registers are checked by the comparison of
+/// the regions, and are read here only for a <see cref="BlobConversion"/>. One cycle visits the keys once, and remembers only its cursor. A blob that is
+/// written behind the cursor belongs to the next cycle. One call at a time.
 /// </remarks>
 internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext context, KeyRange range = default)
 {
@@ -56,10 +56,10 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>How many of them were damaged.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
-    /// <summary>How many of those still are, plus the blobs that were skipped because they are archived, time out or cannot be converted.</summary>
+    /// <summary>The blobs that are still damaged, plus those that were skipped because they are archived, time out or cannot be converted.</summary>
     public long Failed => Volatile.Read(ref _failures) + _skipped.Count;
 
-    /// <summary>Whether photos are left unread, because the cycle only converts.</summary>
+    /// <summary>Whether photos are left unread, because the cycle only re-encrypts the other blobs.</summary>
     public bool SkipsPhotos { get; init; }
 
     private BlobConversion Conversion => field ??= new BlobConversion(region, _store, context);

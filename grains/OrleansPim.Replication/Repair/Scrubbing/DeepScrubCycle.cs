@@ -39,7 +39,7 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     /// <summary>How many of them were damaged.</summary>
     public long Damaged => _requested.Sum(store => store.Damaged);
 
-    /// <summary>How many of those still are.</summary>
+    /// <summary>How many of them are still damaged, or were skipped.</summary>
     public long Failed => _requested.Sum(store => store.Failed);
 
     /// <summary>The time within which every blob is read.</summary>
@@ -149,7 +149,7 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
         }
     }
 
-    // The pace covers a store in half of the interval, which leaves time to catch up after a pause.
+    // Refills the token buckets for blobs and bytes. The rate covers a store in half of the interval, which leaves time to catch up after a pause.
     private void Earn(long blobs)
     {
         var now = context.Clock.Timestamp;

@@ -12,7 +12,7 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// <remarks>
 /// A process remembers the listed versions of each register. For its successor and the other silos, the shared progress has one digest for each <em>block</em>
 /// of neighbouring registers. Keys decide where a block ends, so a new register changes only its own block. A version does not show a flipped bit, so every
-/// hash includes the number of the period, and matches nothing in the next one. One call at a time.
+/// hash includes the number of the current period (SupervisorOptions.SkipPeriod), and all registers are read again in the next. One call at a time.
 /// </remarks>
 /// <param name="regions">All regions.</param>
 /// <param name="memory">What this process remembers.</param>
@@ -20,7 +20,7 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// <param name="allRegisters">The number of registers in the deployment, as far as it is known.</param>
 internal sealed class EqualRegisters(RegionSet regions, RegisterMemory memory, IReadOnlySet<ulong> knownBlocks, long allRegisters)
 {
-    /// <summary>Blocks are long enough that all registers make at most about this many.</summary>
+    /// <summary>The target for the number of blocks. The block length is chosen so that all registers form at most about this many.</summary>
     private const int Blocks = RangeMap.MaximumBlocks / 2;
 
     /// <summary>The maximum number of registers in a block, which limits how long a step can overrun its time.</summary>

@@ -117,7 +117,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         }
     }
 
-    // This is the decision that an operator would make. The newest remaining value may lack the latest members' changes.
+    // For a register that the silos rewrite by themselves: continues from the newest remaining value without an operator, which may lose the latest changes.
     private async Task<bool> TryDecideAsync(BlobKey key, CancellationToken cancellationToken)
     {
         try

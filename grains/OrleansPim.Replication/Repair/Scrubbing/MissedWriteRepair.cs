@@ -9,7 +9,7 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// <remarks>One call at a time.</remarks>
 internal sealed class MissedWriteRepair(RegionSet regions, RepairContext context)
 {
-    /// <summary>How long a key may be missing before it is repaired although no writer has given up on it. A lane may rest at a hole indefinitely.</summary>
+    /// <summary>How long a missing key is left to its leader's lane before it is repaired here. A lane may wait indefinitely to fill a hole.</summary>
     private static readonly TimeSpan LaneTime = TimeSpan.FromMinutes(1);
 
     private readonly RetryGap _gap = new(context.Clock, afterSuccess: TimeSpan.Zero);

@@ -144,7 +144,7 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
 
     private static RangeResult? ResultOf(ScrubRange range, Region region) => range.Results.TryGetValue(region.Name.Value, out var result) ? result : null;
 
-    // Never 0, which marks a comparison that left something missing.
+    // A result is valid only while it has this stamp, which changes with the salts and the incarnation. Never 0, which marks an incomplete comparison.
     private static ulong StampOf(ScrubState state, Region region)
     {
         var regionSalt = state.RegionSalts.TryGetValue(region.Name.Value, out var salt) ? salt : 0;

@@ -16,7 +16,7 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
 
     private const string ResultName = "ledgers";
 
-    /// <summary>The result whose time tells up to when every ledger that had its turn was opened.</summary>
+    /// <summary>Each ledger is opened once per skip period, at its <i>turn</i>. This result has the time up to which all turns were served.</summary>
     private const string TurnsName = "turns";
 
     private readonly HashSet<LedgerId> _toRecheck = [];
@@ -82,7 +82,7 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
         _step = null;
     }
 
-    // Returns null to open every ledger. A full list of losses calls for that: further losses are not stored, and only opening finds them again.
+    // Selects the ledgers to open; null means all. All are opened if the shared list is full, because further losses are found again only by opening.
     private Func<LedgerId, bool>? TurnsOf(ScrubRange range, long began)
     {
         if (options.SkipPeriod is not { } period || !range.Results.TryGetValue(TurnsName, out var turns) || progress.State.LostLedgers.Count >= MaximumShared)

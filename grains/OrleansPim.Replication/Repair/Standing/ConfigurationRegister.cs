@@ -181,7 +181,7 @@ internal sealed class ConfigurationRegister
         Func<ClusterConfiguration?, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken) =>
         ChangeAsync(change, outranked, fillsAll: true, cancellationToken);
 
-    /// <summary>Changes the configuration, and waits only for a quorum. For a change that admits no store, beside one that cannot take the record.</summary>
+    /// <summary>Changes the configuration, and waits only for a quorum. Use it if one store cannot take the record, and no store is admitted.</summary>
     /// <inheritdoc cref="ChangeAsync(Func{ClusterConfiguration?, ClusterConfiguration}, long, CancellationToken)"/>
     public Task<ClusterConfiguration> ChangeOnQuorumAsync(
         Func<ClusterConfiguration?, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken) =>
@@ -201,7 +201,7 @@ internal sealed class ConfigurationRegister
             // configuration that requires them.
             _voters.Seals.Raise(after.SealStage);
 
-            // So the write that admits a store also lets its secret open the key ring.
+            // The key is wrapped again in the same write, so that a newly admitted store's secret can open the key ring at once.
             after = KeyChanges.Rewrap(after, before);
             after = KeyRingChanges.ReconvertForNewVoters(after, before);
             var bytes = after.ToBytes();

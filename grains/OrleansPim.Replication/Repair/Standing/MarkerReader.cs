@@ -60,16 +60,16 @@ internal sealed record MarkerFinding(MarkerState State, StoreMarker? Marker, str
     /// <summary>The same from the blob <see cref="Stores.IRegionStore.Pulse"/>; <see langword="null"/> of a store that has none.</summary>
     public WitnessReading? Pulse { get; init; }
 
-    /// <summary>Whether enough stores were compared with each other for this one to get a vote that it does not have.</summary>
+    /// <summary>Whether enough stores were compared to check this one for a rollback. A store without a vote gets one only if this is true.</summary>
     public bool IsProven { get; init; } = true;
 
     /// <summary>The integrity key of the store's marker or counters, if this process does not have it or it is retired.</summary>
     public RecordKeyId? OtherKey { get; init; }
 
-    /// <summary>What <see cref="OtherKey"/> is. Only a finding of a whole inspection has it.</summary>
+    /// <summary>The classification of <see cref="OtherKey"/>. Only an inspection of all stores sets it.</summary>
     public UnknownKey? Unknown { get; init; }
 
-    /// <summary>With <see cref="OtherKey"/>, the marker if it names this region. Anyone who can write the store may have written it.</summary>
+    /// <summary>With <see cref="OtherKey"/>, the unverified marker if it names this region. Anyone who can write the store may have forged it.</summary>
     public StoreMarker? Claim { get; init; }
 
     /// <summary>The finding for a store under a key that this process lacks. It is unproven, because the process may be at fault and not the store.</summary>

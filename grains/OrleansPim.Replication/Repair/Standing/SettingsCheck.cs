@@ -2,7 +2,7 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
-/// <summary>Whether the settings of this process name the regions that the deployment has: with others it must serve nothing.</summary>
+/// <summary>Checks that this process's settings list the deployment's regions. A process with other regions must serve nothing.</summary>
 /// <remarks>
 /// Settings do not change while a process lives, and processes with the former settings survive a replacement. So settings that were right once stay right,
 /// until a resize adds a region that they lack. They may list five regions of which only three vote. Not thread-safe.
@@ -19,7 +19,7 @@ internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister con
 
     /// <summary>What is wrong with the settings, and what to do; <see langword="null"/> if nothing is known to be.</summary>
     /// <param name="known">The configuration, if it could be read.</param>
-    /// <param name="findings">From the last look.</param>
+    /// <param name="findings">The results of the last inspection.</param>
     public string? FindFault(ClusterConfiguration? known, IReadOnlyList<MarkerFinding> findings)
     {
         var newest = configuration.Later ?? known;
@@ -46,8 +46,8 @@ internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister con
         + "Using other regions would lose changes, so no requests are served. Configure the correct regions, and restart."
         + (named.Count > regions.Regions.Count ? $" {OtherNumber}" : "");
 
-    // A single one whose store is nobody else's may be about to take another's place, or left long ago. It has no vote, and the others decide by as many as
-    // the configuration asks for.
+    // Whether the settings list wrong regions. One region that the deployment lacks is tolerated unless its marker is unusable: it may be about to replace
+    // another, or have left long ago. It has no vote, and the others still need the quorum that the configuration requires.
     private bool AreOthers(IReadOnlyCollection<RegionName> named, IReadOnlyList<MarkerFinding> findings, ClusterConfiguration? known)
     {
         var strangers = findings.Where((finding, index) => !named.Contains(regions.Regions[index].Name) && !IsReplaced(regions.Regions[index].Name, finding, known)).ToList();
@@ -58,7 +58,7 @@ internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister con
         known?.Change?.New == region || known?.Former.Contains(region) == true
         || finding is { State: MarkerState.Retired } or { Marker.Role: MarkerRole.Newcomer };
 
-    // One blob has one version: two stores that show the same one under two names are one store. A copy of a store has others.
+    // Two regions that show the same marker, and the same version of the witness blob, are one store. A copy of a store has other blob versions.
     private string? FindSameStore(IReadOnlyList<MarkerFinding> findings)
     {
         for (var index = 0; index < findings.Count; index++)

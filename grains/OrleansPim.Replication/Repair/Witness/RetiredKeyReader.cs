@@ -42,12 +42,12 @@ internal static class RetiredKeyReader
         }
         catch (CorruptReplicasException)
         {
-            // The read of the register reports it.
+            // The quorum read of the configuration reports the damage.
             return (true, null);
         }
         catch (RegionUnavailableException exception)
         {
-            // A copy that stays unreadable is repaired only while its store votes.
+            // A failure of only this blob counts as a response, because the store must keep its vote for the unreadable copy to be repaired.
             return (exception.MayConcernOneBlob, null);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

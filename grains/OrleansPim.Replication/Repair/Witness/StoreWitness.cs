@@ -37,7 +37,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
     /// <summary>How often a suspect store is read again while the evidence against it keeps being newer than its response.</summary>
     private const int MaximumRechecks = 3;
 
-    /// <summary>The intervals between raises of the main counter while the pulse advances: ten minutes.</summary>
+    /// <summary>The number of intervals between raises of the main counter while the pulse advances: ten minutes at the default interval.</summary>
     private const int IntervalsPerRaiseWithPulse = 300;
 
     /// <summary>The intervals without a change after which a pulse counts as stopped.</summary>

@@ -5,7 +5,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Witness;
 
-/// <summary>Reads the witness record of a region store.</summary>
+/// <summary>Reads a region store's witness record: its rollback detection counter, and the other stores' counters as it recorded them.</summary>
 internal static class WitnessReader
 {
     /// <summary>Reads within the replica timeout, and returns a store's failure as a reading.</summary>
@@ -13,7 +13,7 @@ internal static class WitnessReader
     public static Task<WitnessReading> ReadAsync(Region region, ReplicaClock clock, CancellationToken cancellationToken) =>
         ReadAsync(region, WitnessRecord.Key, region.Name, clock, cancellationToken);
 
-    /// <summary>Reads the store's pulse in the same way.</summary>
+    /// <summary>Reads the pulse in the same way: the second counter of a store that keeps blob versions.</summary>
     /// <returns><see langword="null"/> if the store has none.</returns>
     /// <exception cref="OperationCanceledException">The caller stopped the wait.</exception>
     public static async Task<WitnessReading?> ReadPulseAsync(Region region, ReplicaClock clock, CancellationToken cancellationToken) =>

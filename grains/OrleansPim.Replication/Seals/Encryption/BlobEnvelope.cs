@@ -31,7 +31,7 @@ internal static class BlobEnvelope
         return envelope;
     }
 
-    /// <summary>Like <see cref="Of"/>, for an immutable blob. The regions share its envelope, so it is encrypted once, and in memory only twice.</summary>
+    /// <summary>Like <see cref="Of"/>, for an immutable blob. The last envelope is cached, so the writes to all regions share one encryption.</summary>
     /// <returns>An array that nobody may modify.</returns>
     public static byte[] Share(DataKey key, BlobKey name, ReadOnlyMemory<byte> content)
     {
@@ -58,7 +58,7 @@ internal static class BlobEnvelope
     }
 
     /// <summary>Returns the key that the bytes name, or <see langword="null"/> if they do not begin with an intact header.</summary>
-    /// <remarks>An unknown format names the default id, which no process has. It is thus not taken for damage before the configuration was read.</remarks>
+    /// <remarks>An unknown format yields key id 0, which no process has. So it counts as a missing key, not as damage, until the ring is read.</remarks>
     public static RecordKeyId? KeyOf(ReadOnlySpan<byte> bytes) =>
         bytes.Length < Overhead || !bytes.StartsWith(Magic)
         || BinaryPrimitives.ReadUInt32BigEndian(bytes[ChecksumAt..]) != Crc32.HashToUInt32(bytes[..ChecksumAt])

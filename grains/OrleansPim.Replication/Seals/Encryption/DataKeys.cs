@@ -131,7 +131,7 @@ internal sealed class DataKeys(IReadOnlyList<RecordKey> integrityKeys, IReadOnly
         }
         catch (ReplicationException)
         {
-            // The caller reports the blob as unavailable, and the supervisor logs why the configuration is.
+            // The caller reports the blob as unavailable, and the supervisor logs why the configuration cannot be read.
             return null;
         }
     }

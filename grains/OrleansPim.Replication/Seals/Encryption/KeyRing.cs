@@ -24,7 +24,7 @@ internal sealed record KeyRing(RecordKeyId? Active, IReadOnlyList<KeyWrap> Wraps
     /// <summary>Whether blobs may be under keys that the ring does not name, because it replaces a lost one.</summary>
     public bool MayLackKeys { get; init; }
 
-    /// <summary>Grows whenever a conversion begins, as at each change of the active key.</summary>
+    /// <summary>Grows whenever a conversion (the rewrite of stored blobs under the active key) begins, as at each change of that key.</summary>
     public long Generation { get; init; }
 
     /// <summary>Whether all blobs were found or rewritten under the active key, except the photos of <see cref="KeepsPhotos"/>.</summary>
