@@ -7,7 +7,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Bases;
 
-/// <summary>Finds the newest <em>base</em> of each subscriber. A base file has what all packs up to a time add up to, for a range of subscribers.</summary>
+/// <summary>Finds each subscriber's newest <em>base</em>: the state that results from all packs up to a time. One file covers a range of subscribers.</summary>
 /// <remarks>
 /// A file lists every subscriber of its range that those packs contain, so a subscriber that it lacks has only later pieces. Files are chosen by
 /// name, and authenticated when they are read; a reader rejects an unusable one and gets the next older. Not thread-safe.
@@ -33,7 +33,7 @@ internal sealed class BaseCatalog
     /// <summary>All files that had valid names when the folder was listed, oldest first.</summary>
     public IReadOnlyList<BaseFile> Files { get; }
 
-    /// <summary>The newest file for each position that has one.</summary>
+    /// <summary>The newest usable file for each range of subscribers that has one.</summary>
     public SortedFiles Newest => _newest ??= new SortedFiles(_store, Choose(), _seals);
 
     /// <summary>Lists the base files.</summary>
@@ -70,7 +70,7 @@ internal sealed class BaseCatalog
         _newest = null;
     }
 
-    /// <summary>Never chooses a file again.</summary>
+    /// <summary>Excludes an unusable file, so that the next older one is chosen for its range.</summary>
     public void Reject(SortedFile file)
     {
         _usable.Remove(file.Name);

@@ -15,9 +15,9 @@ using OrleansPim.Vault.Sorted.Format;
 namespace OrleansPim.Vault.Bases;
 
 /// <summary>The decrypted state of a base: a packed snapshot that a restore copies to the regions as it is.</summary>
-/// <param name="Reference">What a head says of the snapshot.</param>
+/// <param name="Reference">The reference by which a ledger's head names the snapshot.</param>
 /// <param name="Blobs">The snapshot and its chunks, by their hashes.</param>
-/// <param name="Memory">The state, and after which entry.</param>
+/// <param name="Memory">The state, with the sequence and hash of its last entry.</param>
 internal sealed record BaseImage(SnapshotReference Reference, IReadOnlyDictionary<BlobHash, ReadOnlyMemory<byte>> Blobs, LedgerMemory<SubscriberState> Memory)
 {
     /// <summary>The record of a subscriber who has no verified state, and is restored from all runs.</summary>
@@ -64,7 +64,7 @@ internal sealed record BaseImage(SnapshotReference Reference, IReadOnlyDictionar
 
     /// <summary>Creates the record of a subscriber whose state was compared with the regions.</summary>
     /// <param name="history">What the state was replayed from.</param>
-    /// <param name="verified">The state, and after which entry.</param>
+    /// <param name="verified">The state, with the sequence and hash of its last entry.</param>
     /// <param name="time">The time of that entry.</param>
     /// <param name="keys">The subscribers' keys.</param>
     /// <param name="cancellationToken">Stops the wait.</param>

@@ -10,9 +10,9 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Checkpoints;
 
-/// <summary>A stored copy of the <see cref="VaultTips"/> that result from the oldest packs, so that a start reads only the pieces of newer ones.</summary>
+/// <summary>Stores how far each subscriber's backup reaches (<see cref="VaultTips"/>) as of one pack, so that a start reads only newer packs.</summary>
 /// <remarks>
-/// It is a cache, whose key is the digest of those packs' names and lengths. If a pack was lost, pruned, found damaged or added among them, the digest
+/// It is a cache, keyed by the digest of the covered packs' names and lengths. If a pack was lost, pruned, found damaged or added among them, the digest
 /// differs and the checkpoint is ignored. The list of packs never comes from a checkpoint, and restores never read one.
 /// </remarks>
 internal sealed class Checkpoint
@@ -23,13 +23,13 @@ internal sealed class Checkpoint
     private const string Suffix = ".checkpoint";
     private const string VolumeSuffix = ".volume";
 
-    /// <summary>A checkpoint with volumes has the second format, so that older versions ignore it.</summary>
+    /// <summary>A checkpoint that needs further files (volumes) has the second format, so that older versions ignore it.</summary>
     private const int SingleFormat = 1, VolumesFormat = 2;
 
-    /// <summary>The parts in one file, which is in memory as a whole: about 12 MB.</summary>
+    /// <summary>The number of parts in one file, which is in memory as a whole: about 12 MB.</summary>
     private const int VolumeParts = 32;
 
-    /// <summary>The subscribers and content chunks in one part. Only one part is uncompressed at a time.</summary>
+    /// <summary>The number of subscribers plus content chunks in one part. Only one part is uncompressed at a time.</summary>
     private const int PartSize = 10_000;
 
     private readonly VaultFile _file;

@@ -23,7 +23,7 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
 
     private DateTimeOffset _writtenAt = DateTimeOffset.MinValue;
 
-    /// <summary>Takes the names of the packs and chunks.</summary>
+    /// <summary>The temporary storage for the names of the packs and chunks.</summary>
     public ScratchSpace Scratch => scratch;
 
     /// <summary>Reads the index at a start. Packs whose keys are lost count as damaged, so that their data is backed up again.</summary>
@@ -45,7 +45,7 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
         }
     }
 
-    /// <summary>Reads the index, with exact tips.</summary>
+    /// <summary>Reads the index, with exact tips. A subscriber's tip says how far that subscriber's backup reaches.</summary>
     /// <param name="known">Packs that are known to be damaged.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultRefusedException">There is no vault, or this version cannot read it.</exception>
@@ -97,7 +97,8 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
         return null;
     }
 
-    // Each repetition knows more cuts, of which there are at most as many as pieces. Usually none is needed, or one after an interrupted pruning.
+    // Reads again until the tips are exact (VaultTips.IsExact). Each repetition knows more places at which entries must not be merged, and there is at most
+    // one for each piece. Usually no repetition is needed, or one after an interrupted pruning.
     private async Task<VaultIndex> ReadAllAsync(IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
     {
         for (var tips = new VaultTips(scratch: scratch); ; tips = new VaultTips(tips, scratch))

@@ -15,7 +15,7 @@ internal sealed class TableFile
     /// <summary>A table is read before its MAC can be checked, so a forged length must not exhaust the memory.</summary>
     private const int MaximumTableLength = 16 * 1024 * 1024;
 
-    /// <summary>Most tables are read together with their length.</summary>
+    /// <summary>The number of bytes that are read first from a file's end, so that one request usually returns both the table and its length.</summary>
     private const int FirstReadLength = 64 * 1024;
 
     private readonly List<ReadOnlyMemory<byte>> _content = [];

@@ -9,7 +9,7 @@ using OrleansPim.Vault.Reading;
 
 namespace OrleansPim.Vault.Forks;
 
-/// <summary>Computes a fork's state, and the state from which it diverged. Their difference is what the fork changed.</summary>
+/// <summary>Computes the state of a fork (a history that contradicts the vault's), and the state from which it diverged, to show what it changed.</summary>
 /// <remarks>
 /// If the fork's beginning or one of its pieces is missing, its remaining entries are applied to the nearest valid state. An entry that stores an item
 /// contains the whole item, so it needs no earlier entry. Not thread-safe.

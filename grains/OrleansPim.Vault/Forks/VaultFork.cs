@@ -7,7 +7,7 @@ namespace OrleansPim.Vault.Forks;
 
 /// <summary>One branch of a subscriber's history that was backed up as a fork, and has changes that the valid history lacks.</summary>
 /// <param name="Pieces">Its pieces, oldest first. Each continues the one before.</param>
-/// <param name="Common">The newest entry that it shares with the valid history. If none is known, the entry before its first piece.</param>
+/// <param name="Common">The sequence of the newest entry that it shares with the valid history. If none is known, of the entry before its first piece.</param>
 /// <param name="Changes">Its changes after that entry, without those that a newer fork has too.</param>
 internal sealed record VaultFork(IReadOnlyList<StoredPiece> Pieces, long Common, ForkSide Changes)
 {

@@ -5,10 +5,10 @@ namespace OrleansPim.Vault.History;
 
 /// <summary>Where one subscriber's history ends, and the rules by which a piece changes that. Restores and the vault process share them.</summary>
 /// <remarks>
-/// <para>Pieces are applied in the order of their packs.</para>
+/// <para>Pieces are applied in the order of their packs. The <i>tip</i> is the newest entry so far; an <i>end</i> records a permanent account deletion.</para>
 /// <para>1. Entries count if they continue the tip exactly. Of two pieces that do, the earlier one counts. The others wait until the tip reaches them.</para>
 /// <para>2. A state counts if it is beyond the tip, or if the account has ended.</para>
-/// <para>3. A fork never counts. An acceptance always does, and overrules the history before it.</para>
+/// <para>3. A fork never counts. An operator's acceptance of a fork always does, and overrules the history before it.</para>
 /// <para>4. An end counts unless the tip is beyond it. It discards all earlier pieces, and its key will be erased.</para>
 /// <para>5. The newest copy of a chunk counts, unless its key has ended. Not thread-safe.</para>
 /// </remarks>
@@ -87,7 +87,7 @@ internal abstract class HistoryEnd(LedgerId subscriber)
     private void MoveTo(EntryChain tip, DateTimeOffset? deletedAt) => (Tip, DeletedAt, IsEnded) = (tip, deletedAt, false);
 }
 
-/// <summary>What a piece is to the history before it.</summary>
+/// <summary>The effect that a piece has on the history before it.</summary>
 internal enum PieceEffect
 {
     /// <summary>Entries or a state that moved the tip.</summary>

@@ -7,8 +7,8 @@ namespace OrleansPim.Vault.History;
 
 /// <summary>What the vault process needs to continue one subscriber's backup: where the history ends, but not where its pieces are stored.</summary>
 /// <param name="subscriber">The subscriber.</param>
-/// <param name="chunks">The chunks of all subscribers, of which this tip keeps only the index of its newest.</param>
-/// <remarks>It merges waiting entries, unlike <see cref="VaultHistory"/>; a test compares the two. Not thread-safe.</remarks>
+/// <param name="chunks">The content chunks of all subscribers, as linked lists. This instance keeps only the index of its own newest chunk.</param>
+/// <remarks>Unlike <see cref="VaultHistory"/>, it merges consecutive entries behind a gap to save memory; a test compares the two. Not thread-safe.</remarks>
 internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> chunks) : HistoryEnd(subscriber)
 {
     private int _newestChunk = -1;
@@ -84,7 +84,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
         var (effect, end) = (Apply(piece, writtenAt), new EntryChain(piece.Last, piece.LastHash ?? default));
         Pieces++;
 
-        // A chunk whose key will be erased must be taken again.
+        // A chunk whose key will be erased is not recorded, so that it is backed up again.
         if (piece is { Kind: PieceKind.Content, Key: { } used } && EndedKeys.Contains(used))
             return;
         if (piece is { Key: { } key, Kind: not PieceKind.Ended } && !Keys.Contains(key))

@@ -5,7 +5,7 @@ using OrleansPim.Vault.Sorted.Format;
 
 namespace OrleansPim.Vault.History;
 
-/// <summary>The pieces of one subscriber, sorted by what they are to the history. Not thread-safe.</summary>
+/// <summary>One subscriber's pieces in the vault, grouped by their role: valid history, forks, content chunks and others. Not thread-safe.</summary>
 internal sealed class VaultHistory(LedgerId subscriber) : HistoryEnd(subscriber)
 {
     private List<StoredPiece> _pieces = [];
@@ -29,7 +29,7 @@ internal sealed class VaultHistory(LedgerId subscriber) : HistoryEnd(subscriber)
     /// <summary>The history that the newest acceptance overruled; <see langword="null"/> without an acceptance.</summary>
     public VaultHistory? Former { get; private set; }
 
-    /// <summary>Whether an end did not count because the tip was beyond it. Without the earlier pieces it would count, and discard later ones.</summary>
+    /// <summary>Whether an account's end was ignored because later entries exist. Without the earlier pieces it would count, and discard later ones.</summary>
     public bool HasIgnoredEnd { get; private set; }
 
     /// <summary>Content chunks by their names.</summary>

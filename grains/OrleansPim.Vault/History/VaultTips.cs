@@ -4,7 +4,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.History;
 
-/// <summary>The tips of all subscribers. Its memory grows with subscribers, but not with changes or content chunks.</summary>
+/// <summary>Each subscriber's <i>tip</i>: how far the backup reaches. The memory grows with subscribers, but not with changes or content chunks.</summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class VaultTips : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class VaultTips : IDisposable
 
     /// <summary>Creates empty tips.</summary>
     /// <param name="inexact">An earlier attempt on the same packs that was not <see cref="IsExact"/>, or <see langword="null"/>.</param>
-    /// <param name="scratch">Takes the names of the chunks. By default they stay in memory.</param>
+    /// <param name="scratch">Temporary storage for the names of the chunks. By default they stay in memory.</param>
     public VaultTips(VaultTips? inexact = null, ScratchSpace? scratch = null)
     {
         _chunks = new ScratchList<ChunkLink>(scratch ?? ScratchSpace.None());
@@ -27,8 +27,8 @@ internal sealed class VaultTips : IDisposable
     public IReadOnlyDictionary<string, SubscriberTip> Subscribers => _subscribers;
 
     /// <summary>
-    /// Whether the tips are those that a restore finds. They may not be if a tip landed inside merged entries, because one of the merged pieces could
-    /// begin there. The packs must then be added again, to new tips that know those places.
+    /// Whether the tips are those that a restore finds. Consecutive pieces behind a gap are merged, which forgets their boundaries. If a tip later lands
+    /// inside them, it is unknown whether a piece continues it. The packs must then be added again, to new tips that do not merge at those places (cuts).
     /// </summary>
     public bool IsExact => _cuts.Count == _knownCuts;
 

@@ -74,6 +74,7 @@ internal sealed class PackTable(ScratchSpace scratch) : IReadOnlyList<Pack>, IDi
         return low;
     }
 
+    // Ticks and Hash are the pack's name. Before is the total length of all earlier packs, in bytes.
     private readonly record struct Row(long Ticks, BlobHash Hash, long Length, long Before)
     {
         public Pack ToPack() => new(new PackName(new DateTimeOffset(Ticks, TimeSpan.Zero), Hash), Length, PackFooter.Omitted);

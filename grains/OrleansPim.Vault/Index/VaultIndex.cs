@@ -6,7 +6,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Index;
 
-/// <summary>What the vault process counts on: the names of the usable packs, and the tips that their pieces add up to.</summary>
+/// <summary>The vault process's index: the names of the usable packs, and how far each subscriber's backup reaches in them (the tips).</summary>
 /// <remarks>It is read one day at a time, and keeps no footer. <see cref="PackFindings"/> says which packs are usable. Not thread-safe.</remarks>
 internal sealed class VaultIndex : IDisposable
 {
@@ -135,7 +135,7 @@ internal sealed class VaultIndex : IDisposable
         Missing = [.. _findings.Needed.Where(text => ParseOrDefault(text) is var name && !unusable.Contains(name) && Packs.Find(name) is null)];
     }
 
-    // Backups must go on beside a pruning. Its mark has the index read again.
+    // Backups must continue during a pruning, so deleted packs are tolerated. The pruning then writes a mark (PruningMarks), and the index is read again.
     private PackScan NewScan(PackReader reader, PackLists lists) => new(reader, Seals, Identity.Deployment, _findings)
     {
         Selects = static _ => false,

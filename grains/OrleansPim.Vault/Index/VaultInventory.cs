@@ -24,7 +24,7 @@ internal static class VaultInventory
         AddOthersAsync(store, new CheckedReads(store), seals, packs, new SortedDictionary<string, string>(StringComparer.Ordinal), cancellationToken);
 
     /// <summary>Adds the trusted files other than packs to an inventory, and returns all unsealed ones.</summary>
-    /// <remarks>Only a report may pass over an unreadable file. New seals would stop trusting it.</remarks>
+    /// <remarks>Only a caller that merely reports may skip an unreadable file. An inventory for new seals would omit it, and so end the trust in it.</remarks>
     public static async Task<IReadOnlyList<string>> AddOthersAsync(
         IVaultStore store, IVaultStore reads, VaultSeals seals, IEnumerable<string> packs, SortedDictionary<string, string> files,
         CancellationToken cancellationToken)

@@ -7,13 +7,14 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Lists the regions to find the ledgers that have changed since their last backup.</summary>
 /// <remarks>
-/// An acknowledged head is in at least one of any N - Q + 1 stores, so their listings together miss no change. Not thread-safe.
+/// An acknowledged head is on a quorum Q of the N stores, so the listings of any N - Q + 1 stores together miss no change. Not thread-safe.
 /// </remarks>
 internal sealed class HeadWatch
 {
     private readonly Dictionary<RegionName, Dictionary<string, BlobVersion>> _taken = [];
 
-    // Found and not taken yet. A run that fails halfway leaves the vault ahead of _taken, so a rollback to those versions must count as a change.
+    // The changed ledgers whose backup has not finished. A run that fails halfway leaves the vault ahead of _taken, the head versions of the last finished
+    // backup. So these ledgers count as changed even if a rollback restores those versions.
     private readonly HashSet<string> _open = new(StringComparer.Ordinal);
 
     /// <summary>Lists all heads.</summary>

@@ -54,8 +54,8 @@ internal sealed class PruningMarks(IVaultStore store)
         return hasNew;
     }
 
-    /// <summary>Whether no vault process may have looked for deleted content since the last pruning. Call it after <see cref="HasNewAsync"/>.</summary>
-    /// <remarks>A restore test follows a complete backup, so a later note of one shows that a process has looked.</remarks>
+    /// <summary>Whether the search for content that the last pruning deleted may still be outstanding. Call it after <see cref="HasNewAsync"/>.</summary>
+    /// <remarks>A restore test follows a complete backup, so a test's note from well after the pruning shows that a vault process has searched.</remarks>
     /// <param name="replacedAt">When packs were last replaced. A pruning that was killed leaves no mark.</param>
     /// <param name="seals">The vault's seals.</param>
     /// <param name="now">The current time.</param>

@@ -8,7 +8,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Notes;
 
-/// <summary>Records when the packs were last verified. Immutable.</summary>
+/// <summary>Records when the packs were last verified. A <i>round</i> reads all packs once, oldest first. Immutable.</summary>
 /// <param name="Format">The version of the format.</param>
 /// <param name="WrittenAt">When the note was stored.</param>
 /// <param name="RoundBegan">When the current round began.</param>
@@ -62,7 +62,7 @@ internal sealed record VerificationNote(
         return null;
     }
 
-    /// <summary>The time at or after which a pack was last verified, or else the time when it was written.</summary>
+    /// <summary>A lower bound for the time of a pack's last verification; the time when it was written if no round has read it.</summary>
     public DateTimeOffset VerifiedAt(Pack pack) => Current.Concat(Previous).FirstOrDefault(span => span.Through >= pack.Name.Time)?.At ?? pack.Name.Time;
 
     /// <summary>Whether the clock has gone back since the note last changed.</summary>

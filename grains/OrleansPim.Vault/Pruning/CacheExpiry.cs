@@ -17,7 +17,7 @@ internal static class CacheExpiry
     /// <param name="vault">The vault.</param>
     /// <param name="seals">Its seals.</param>
     /// <param name="isUsable">Whether a pack is usable.</param>
-    /// <param name="hasPruned">Whether packs were deleted. A checkpoint goes with its packs, because it repeats their ids and hashes.</param>
+    /// <param name="hasPruned">Whether packs were deleted. The checkpoint is then deleted too, because it repeats their ids and hashes.</param>
     /// <param name="now">The current time.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
@@ -45,7 +45,7 @@ internal static class CacheExpiry
             lastPacks.AddRange(day.Where(pack => times.Contains(pack.Name.Time)));
         }
 
-        // A base that is newer than the newest pack shows that packs were lost.
+        // A base that is newer than the newest pack is kept, because it is evidence that packs were lost.
         var used = await FindUsedAsync(vault, seals, lastPacks, cancellationToken);
         var covered = bases.Where(file => !used.Contains(file.File.Name) && file.Through <= newest).Select(file => file.File.Name);
         foreach (var names in hints.Concat(runs.Where(name => !keys.Contains(RunManifest.KeyOf(name)))).Concat(covered).Chunk(DeleteConcurrency))
@@ -55,7 +55,7 @@ internal static class CacheExpiry
     private static async Task<List<string>> ListAsync(IVaultStore vault, string first, string second, CancellationToken cancellationToken) =>
         [.. (await vault.ListAsync(first, cancellationToken)).Concat(await vault.ListAsync(second, cancellationToken)).Select(file => file.Name)];
 
-    // The newest authentic base of each position.
+    // Returns the names of the newest authentic base file for each range of subscribers.
     private static async Task<HashSet<string>> FindUsedAsync(IVaultStore vault, VaultSeals seals, List<Pack> lastPacks, CancellationToken cancellationToken)
     {
         var (bases, authentic) = (await BaseCatalog.ReadAsync(vault, seals, cancellationToken), new HashSet<string>(StringComparer.Ordinal));

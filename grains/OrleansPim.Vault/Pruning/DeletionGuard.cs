@@ -15,9 +15,9 @@ namespace OrleansPim.Vault.Pruning;
 
 /// <summary>The view of the vault through which a pruning deletes. It deletes only caches, and files whose deletion it has checked (P8).</summary>
 /// <remarks>
-/// It must use none of the pruning's decisions. It reads the packs that the survey listed, because a later backup may name content that the pruning gives
-/// up (P5). A failed check throws a <see cref="VaultRefusedException"/> with <see cref="VaultRefusedException.IsFailedCheck"/>. Deletions may run
-/// concurrently, but not beside a check.
+/// As an independent check, it must use none of the pruning's decisions. It reads the packs that the survey listed, because a later backup may name content
+/// that the pruning gives up (P5). A failed check throws a <see cref="VaultRefusedException"/> with <see cref="VaultRefusedException.IsFailedCheck"/>.
+/// Deletions may run concurrently, but not during a check.
 /// </remarks>
 /// <param name="vault">The vault.</param>
 /// <param name="horizon">The start of the retention.</param>
@@ -45,7 +45,7 @@ internal sealed class DeletionGuard(IPrunableVault vault, DateTimeOffset horizon
         IsFailedCheck = true,
     };
 
-    /// <summary>Permits the deletion of key files, if a reader without them finds each of their keys that no deleted account's end names.</summary>
+    /// <summary>Permits the deletion of key files, if each of their keys is also in a remaining file, or belongs to a permanently deleted account.</summary>
     /// <exception cref="VaultRefusedException">The check failed, or a pack is damaged.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task ApproveKeysAsync(PackSurvey survey, IReadOnlyList<string> files, CancellationToken cancellationToken)

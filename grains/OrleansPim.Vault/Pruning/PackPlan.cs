@@ -15,7 +15,7 @@ internal sealed class PackPlan
         Going = [.. candidates.Where(pack => OverruledBy(pack).All(_names.Contains) && _names.Add(pack.Name))];
     }
 
-    /// <summary>The packs, in the order of their names.</summary>
+    /// <summary>The packs to delete, in the order of their names.</summary>
     public IReadOnlyList<Pack> Going { get; }
 
     /// <summary>Chooses among the old packs, from their footers alone.</summary>
@@ -56,11 +56,12 @@ internal sealed class PackPlan
         if (!subscriber.IsCertain)
             return static _ => true;
 
-        // P6: only its end marks a key for erasure, and no end is written again for an id that has a new life.
+        // P6: only the piece that ends an account marks its key for erasure. It is not written again once a new account has the id, so its pack stays.
         return stored => stored.Piece is { Kind: PieceKind.Ended, Key: { } key } && subscriber.History.EndedKeys.Contains(key) && source.IsLive(key);
     }
 
-    // A state after an end begins a new life. Without that state, the earlier end would outrank the end of the new life, whose sequence may be lower.
+    // A state after an end begins a new account with the same id. Without that state, the earlier end would outrank the new account's end, whose sequence
+    // may be lower.
     private static bool Overrules(PackPiece later, PackPiece earlier) =>
         later.Kind == PieceKind.State ? earlier.Kind == PieceKind.Ended : earlier.Kind != PieceKind.Content;
 }

@@ -7,7 +7,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Pruning;
 
-/// <summary>Writes the subscribers' plans to new packs and reads each pack back (P2), and then names the going packs (P3). Not thread-safe.</summary>
+/// <summary>Writes the subscribers' plans to new packs, reads each back (P2), and marks the packs to delete as replaced (P3). Not thread-safe.</summary>
 /// <param name="survey">The vault's packs.</param>
 /// <param name="packs">Reads them.</param>
 /// <param name="keys">Encrypts and seals the new packs.</param>
@@ -57,11 +57,11 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
         return staying;
     }
 
-    /// <summary>Writes the rest, and the names of the going packs in footers of a limited length.</summary>
+    /// <summary>Writes the remaining data, and lists the packs to delete as replaced, in footers of a limited length.</summary>
     /// <inheritdoc cref="WriteAsync"/>
     public async Task CompleteAsync(IReadOnlyList<Pack> going, int footerNames, CancellationToken cancellationToken)
     {
-        // A going pack may hold the only mark of a pack that was replaced earlier, so those marks are repeated first.
+        // A pack that will be deleted may hold the only record that an earlier pack was replaced, so those records are repeated first.
         var fresh = going.Where(pack => !survey.IsReplaced(pack)).Select(pack => pack.Name).ToList();
         foreach (var names in isDryRun || fresh.Count == 0 ? [] : survey.Replaced.Order().Concat(fresh).Chunk(footerNames))
         {
@@ -121,7 +121,7 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
         Written.Add(_previous with { Footer = PackFooter.Omitted });
     }
 
-    // Case 6 of VaultPruner. The next pack must not undo an end, an acceptance or a new life that another process has stored since the survey.
+    // Case 6 of VaultPruner. The next pack must not undo an account's end or re-creation, or an accepted fork, that was stored since the survey.
     private async Task CheckOrderAsync(CancellationToken cancellationToken)
     {
         var next = _previous.Name.Time.AddMilliseconds(1) is var earliest && earliest > now ? earliest : now;

@@ -12,7 +12,7 @@ namespace OrleansPim.Vault.Pruning;
 /// <remarks>Of a later pack it keeps only the <see cref="PackScan.IsMilestone">milestones</see>, in scratch space. Not thread-safe.</remarks>
 internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
 {
-    /// <summary>About how many bytes a piece takes in scratch space, apart from its copy.</summary>
+    /// <summary>About how many bytes a piece's metadata takes in scratch space. A short piece's content is copied there too.</summary>
     public const int PieceLength = 200;
 
     private readonly VaultView _view = reader.View;
@@ -37,7 +37,7 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
     /// <summary>The newest usable pack, with its footer; <see langword="null"/> if there is none.</summary>
     public Pack? Newest { get; private set; }
 
-    /// <summary>The milestones of all packs.</summary>
+    /// <summary>The milestones of all packs: their states, forks, accepted forks and ends of accounts.</summary>
     public ExternalSort Milestones { get; } = PackScan.NewSort(reader.Scratch);
 
     /// <summary>The keys that the end of an account names.</summary>
@@ -94,7 +94,7 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
         }
     }
 
-    /// <summary>Keeps P1. Garbage that no pack names is no reason to stop, since anyone who may add files can add it.</summary>
+    /// <summary>Refuses to prune beside a damaged pack (P1). A damaged file that nothing authentic names is ignored: any writer could add one.</summary>
     /// <remarks>An unreadable pack may be intact. Even if it was replaced, it may hold history that counts again once an acceptance is deleted.</remarks>
     /// <exception cref="VaultRefusedException">A pack is damaged or unreadable.</exception>
     public async Task RefuseDamageAsync(CancellationToken cancellationToken)
@@ -156,7 +156,7 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
     private static IEnumerable<PackName> Parse(IEnumerable<string> names) =>
         names.Select(text => PackName.TryParse(text, out var name) ? name : (PackName?)null).OfType<PackName>();
 
-    // A pack and its successor precede the pack that replaces it, so the other names are of no use.
+    // Keeps only the names that were seen so far. That suffices, because a pack and its successor precede the pack that replaces it.
     private void AddReplaced(IEnumerable<string> names) =>
         _replaced.UnionWith(Parse(names).Where(name => _oldNames.Contains(name) || _unusable.Contains(name) || _named.Contains(name)));
 

@@ -46,10 +46,10 @@ internal sealed record PruningResult(DateTimeOffset Horizon)
 /// <summary>Bounds the memory and the scratch space of a pruning. docs/operate/capacity-planning.md derives its sizes from the defaults.</summary>
 internal sealed record PruningLimits
 {
-    /// <summary>The old packs that one step takes, apart from those for each subscriber. The names of a step's packs are in memory.</summary>
+    /// <summary>The number of old packs in one step, before StepPacksPerSubscriber is added. The names of a step's packs are in memory.</summary>
     public int StepPacks { get; init; } = 50_000;
 
-    /// <summary>Each step writes the states of all active subscribers, so steps grow with their number. Three packs are over a month's photos.</summary>
+    /// <summary>Further packs per step and subscriber, because a step writes all active subscribers' states. Three hold over a month's photos.</summary>
     public int StepPacksPerSubscriber { get; init; } = 3;
 
     /// <summary>The bytes that are sorted at once. If the packs without a run need more, they are read again for each of several id ranges.</summary>

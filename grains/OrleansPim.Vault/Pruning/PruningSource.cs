@@ -9,9 +9,9 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Pruning;
 
-/// <summary>Reads the subscribers of the old packs, one id range at a time: their old pieces, and of the later ones only the milestones.</summary>
+/// <summary>Reads the subscribers of the old packs by id range: their old pieces, and later milestones (states, forks, acceptances and ends).</summary>
 /// <param name="survey">The vault's old packs and milestones.</param>
-/// <param name="liveKeys">The keys that an end names, and that a key file still has.</param>
+/// <param name="liveKeys">The keys of permanently deleted (ended) accounts that a key file still has.</param>
 /// <param name="sortLength">About how many bytes are sorted at once. Packs without a run are read again for each further <em>scope</em> of ids.</param>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class PruningSource(PackSurvey survey, IReadOnlySet<string> liveKeys, long sortLength) : IAsyncDisposable
@@ -86,7 +86,7 @@ internal sealed class PruningSource(PackSurvey survey, IReadOnlySet<string> live
 
     private bool IsOld(StoredPiece stored) => stored.Pack.Name.Time < survey.Horizon;
 
-    // The milestones of a day whose run failed halfway were added twice.
+    // Removes duplicates: if the read of a day's run failed halfway, the survey has added that day's milestones twice.
     private List<StoredPiece> Parse(SubscriberBackup backup) =>
     [
         .. PieceCodec.Read(backup.Subscriber.Value, backup.Runs, backup.Packs.Find)

@@ -11,7 +11,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Pruning;
 
-/// <summary>Computes what each subscriber needs in place of the going packs (P2). It only reads. Not thread-safe.</summary>
+/// <summary>Computes what each subscriber needs in place of the <i>going</i> packs, which will be deleted (P2). It only reads. Not thread-safe.</summary>
 internal sealed class RangePlanner(PackSurvey survey, PruningSource source, KeyRing keys, PackPlan going)
 {
     /// <summary>Versions before 0.4.0 restore a former state as a content chunk, so it must be short. With a longer one, the subscriber's packs stay.</summary>

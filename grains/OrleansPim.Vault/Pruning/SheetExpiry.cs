@@ -9,7 +9,7 @@ namespace OrleansPim.Vault.Pruning;
 /// <summary>The key files and secrets that newer files have superseded for long enough (P6). The keys of erased accounts go with them.</summary>
 /// <param name="KeyFiles">The key files to delete.</param>
 /// <param name="SecretFiles">The copies of the service's secrets to delete.</param>
-/// <param name="EndedKeys">For each readable key file, its keys that an end names.</param>
+/// <param name="EndedKeys">For each readable key file, the ids of its keys that belong to permanently deleted (ended) accounts.</param>
 internal sealed record SheetExpiry(IReadOnlyList<string> KeyFiles, IReadOnlyList<string> SecretFiles, IReadOnlyDictionary<string, string[]> EndedKeys)
 {
     /// <summary>How long a file stays after a newer one superseded it.</summary>
@@ -54,7 +54,7 @@ internal sealed record SheetExpiry(IReadOnlyList<string> KeyFiles, IReadOnlyList
                 renewedAt = sheet.WrittenAt;
         }
 
-        // A process without a former recovery key cannot name its files, and the file that did may be pruned already.
+        // Files under a former recovery key are superseded by date: a process without that key cannot name them, and a file that did may be pruned already.
         superseded.UnionWith(outdated.Where(file => file.Value <= renewedAt).Select(file => file.Key));
 
         // The claim of a newer file is not enough: each key must be in an intact file that stays.

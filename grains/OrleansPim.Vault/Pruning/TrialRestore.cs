@@ -21,7 +21,7 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
 {
     private readonly PackReader _packs = new(new StrictReads(vault), new KeyRing(vault));
 
-    /// <summary>Adds up a subscriber's pieces.</summary>
+    /// <summary>Builds a subscriber's history from the selected pieces.</summary>
     /// <exception cref="VaultRefusedException">An end follows directly on a history in which the account was never deleted.</exception>
     public static VaultHistory HistoryOf(IReadOnlyList<StoredPiece> pieces, Func<StoredPiece, bool>? selects = null)
     {
@@ -76,8 +76,8 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
     private (VaultHistory Before, VaultHistory After) HistoriesOf(List<StoredPiece> pieces) =>
         (HistoryOf(pieces, stored => !IsWritten(stored)), HistoryOf(pieces, stored => !IsGoing(stored)));
 
-    // Equal states stay equal under the same entries, which may be those of a year. The first of them stays, to show that it continues both histories.
-    // Only the later entries tell whether a chunk that is given up is needed, and what a fork, an acceptance or an end does.
+    // Drops the later entries that both histories share, up to a year's: equal states stay equal under them. The first piece stays, to show that it continues
+    // both. Nothing is dropped if a chunk is given up, or beside a fork, an acceptance or an end, because only the later entries show their effect.
     private List<StoredPiece> WithoutCommonEnd(List<StoredPiece> pieces)
     {
         if (pieces.Exists(stored => stored.Piece.Kind is not (PieceKind.Entries or PieceKind.State or PieceKind.Content)))

@@ -72,7 +72,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     // The packs that this step has written, until the guard approves the deletion of those that they replace.
     private List<Pack> _unapproved = [];
 
-    /// <summary>Takes the names of the packs, the milestones, and the pieces of the packs that have no run.</summary>
+    /// <summary>Temporary storage for the names of the packs, the milestones, and the pieces of the packs that have no sorted run.</summary>
     public ScratchSpace Scratch { get; init; } = ScratchSpace.In();
 
     /// <summary>Bounds the memory and the scratch space.</summary>
@@ -110,7 +110,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         }
     }
 
-    // The note makes the vault process report the failure, because a pruner ends with its job.
+    // Stores a note from which the vault process reports the failure, because the pruner's own process exits with its job.
     private async Task<VaultRefusedException> RecordAsync(VaultRefusedException failure, CancellationToken cancellationToken)
     {
         var message = _unapproved.Count == 0

@@ -73,7 +73,7 @@ internal sealed class VaultReader : IAsyncDisposable
 
     /// <summary>Lists the days of a vault that follow the bases. No pack, run or base is read yet.</summary>
     /// <param name="store">The vault.</param>
-    /// <param name="scratch">Takes the packs that have no run.</param>
+    /// <param name="scratch">Temporary storage for sorting the packs that have no sorted run.</param>
     /// <param name="scope">The only subscribers that will be read.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultRefusedException">There is no vault, or this version cannot read it.</exception>
@@ -189,7 +189,7 @@ internal sealed class VaultReader : IAsyncDisposable
         }
     }
 
-    // Returns null if a cache was dropped, or more days were listed.
+    // Returns null if the caller must try again, because an unusable run or base was dropped, or more days were listed.
     private async Task<BackupRange?> TryReadAsync(IdRange range, ReadDepth depth, DateOnly lastDay, CancellationToken cancellationToken)
     {
         await (depth == ReadDepth.Current ? View.ListAfterBasesAsync(_scope, cancellationToken) : View.ListFromAsync(DateOnly.MinValue, cancellationToken));
@@ -287,7 +287,7 @@ internal sealed class VaultReader : IAsyncDisposable
         if (_failure is not null)
             throw new VaultUnavailableException(_failure);
 
-        // The sort cannot forget a day whose packs have changed.
+        // A day cannot be removed from the sort, so the sort starts again if a new listing has other packs for a day that is open.
         if (_listing != View.Listing && _days.Keys.Except(View.Listing.Days).Any())
         {
             await _sort.DisposeAsync();

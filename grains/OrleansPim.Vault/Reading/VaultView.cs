@@ -14,7 +14,7 @@ namespace OrleansPim.Vault.Reading;
 /// </remarks>
 internal sealed class VaultView : IAsyncDisposable
 {
-    /// <summary>After this many listings of a part, the next one is of all days.</summary>
+    /// <summary>The most listings that cover only the later days. The next one covers all days.</summary>
     private const int MaximumPartial = 2;
 
     private readonly ScratchSpace _scratch;
@@ -25,7 +25,7 @@ internal sealed class VaultView : IAsyncDisposable
     /// <summary>Reads the packs, runs and bases.</summary>
     public IVaultStore Store { get; }
 
-    /// <summary>Whose vault it is.</summary>
+    /// <summary>The deployment to which the vault belongs.</summary>
     public required VaultIdentity Identity { get; init; }
 
     /// <summary>Authenticates the files.</summary>
@@ -41,7 +41,7 @@ internal sealed class VaultView : IAsyncDisposable
     /// <summary>Lists a vault.</summary>
     /// <param name="store">The vault, which knows the recovery keys.</param>
     /// <param name="via">The view of it through which packs, runs and bases are read.</param>
-    /// <param name="scratch">Takes the names of the packs if they are many.</param>
+    /// <param name="scratch">Temporary storage for the names of the packs, if they are many.</param>
     /// <param name="based">Only the days that follow the bases of this range are listed; <see langword="null"/> for all days.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultRefusedException">There is no vault, or this version cannot read it.</exception>

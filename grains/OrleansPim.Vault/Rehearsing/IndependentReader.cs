@@ -12,8 +12,8 @@ namespace OrleansPim.Vault.Rehearsing;
 /// only tells it which new names to look for in the storage. Not thread-safe.
 /// </remarks>
 /// <param name="store">The vault as the writer has it.</param>
-/// <param name="budget">The storage, charged to the tests.</param>
-/// <param name="scratch">Takes the names of the packs, and those without a run.</param>
+/// <param name="budget">A view of the storage whose reads count against the restore tests' budget.</param>
+/// <param name="scratch">Temporary storage for the names of the packs, and for sorting those without a sorted run.</param>
 /// <param name="time">The clock.</param>
 internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, ScratchSpace scratch, TimeProvider time) : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, Sc
     /// <summary>The number of packs that were found after the listing.</summary>
     public int Added { get; private set; }
 
-    /// <summary>Has the storage searched for a pack before the next read.</summary>
+    /// <summary>Records the name of a new pack, which the next OpenAsync looks up in the storage.</summary>
     public void Announce(PackName pack)
     {
         if (IsCurrent)
@@ -35,7 +35,7 @@ internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, Sc
             Forget();
     }
 
-    /// <summary>Has the vault opened again before the next read.</summary>
+    /// <summary>Discards the listing, so that the next OpenAsync lists the vault again.</summary>
     public void Forget() => _listedAt = DateTimeOffset.MinValue;
 
     /// <summary>Returns a reader that includes the announced packs and the new key files, as far as the storage lists them.</summary>

@@ -15,6 +15,7 @@ internal sealed class RestoreEstimate
     /// <summary>The weight of a new sample in each moving average.</summary>
     private const double Weight = 0.05;
 
+    // Moving averages, in seconds: for a subscriber with a base, for sorting one pack, and for a subscriber without a base (null until measured).
     private double _fromBase = 0.01;
     private double _perPack = 0.02;
     private double? _fromPieces;

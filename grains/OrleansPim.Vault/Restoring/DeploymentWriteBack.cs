@@ -47,7 +47,7 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     private readonly Lock _reportLock = new();
     private readonly ConcurrentDictionary<string, ReplicationException> _failures = new(StringComparer.Ordinal);
 
-    /// <summary>Whether no full restore is being finished. Every chunk in the regions is then read, and left-out changes are not reported.</summary>
+    /// <summary>Whether this is a repair outside a full restore. Every chunk in the regions is then read, and left-out changes are not reported.</summary>
     public bool IsOnlyRepair { get; init; }
 
     /// <inheritdoc cref="SubscriberRepair.HistoryLimit"/>
@@ -99,7 +99,7 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     }
 
     /// <summary>Ends a repair. It is interrupted, and not finished, if the regions failed for a subscriber.</summary>
-    /// <exception cref="QuorumUnavailableException">They did; run it again.</exception>
+    /// <exception cref="QuorumUnavailableException">The regions failed for a subscriber; run the repair again.</exception>
     public void ThrowIfAnyFailed()
     {
         if (_failures.OrderBy(failure => failure.Key, StringComparer.Ordinal).ToList() is [var first, ..] all)

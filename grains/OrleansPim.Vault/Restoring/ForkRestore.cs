@@ -27,7 +27,7 @@ internal sealed class ForkRestore(SubscriberLedger subscriber, PackReader packs,
     private long _unusableChanges;
     private long _itemsWithoutContent;
 
-    /// <summary>Restores.</summary>
+    /// <summary>Restores the forks' items, or only counts them in a dry run.</summary>
     /// <exception cref="InvalidException">The vault has no fork with changes.</exception>
     /// <exception cref="Replication.Errors.ReplicationException">Its kind says whether anything was done.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>

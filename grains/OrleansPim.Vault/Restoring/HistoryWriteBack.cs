@@ -10,11 +10,11 @@ using OrleansPim.Vault.Reading;
 
 namespace OrleansPim.Vault.Restoring;
 
-/// <summary>Writes the pending history of a restored ledger, while the subscriber is served.</summary>
+/// <summary>Writes the older history that a full restore has left pending, behind a placeholder in the head, while the subscriber is served.</summary>
 /// <remarks>
 /// The history is written first, and counts only if its chain of hashes ends in the entry that the placeholder names. One commit of the head then
 /// replaces the placeholder, and changes no entry. It fences the grain like any second writer, and is repeated if the grain was faster. No blob can be
-/// condemned in between, because a collection has to read the whole history. Thread-safe.
+/// condemned in between, because garbage collection needs the whole history, and so cannot run while part of it is pending. Thread-safe.
 /// </remarks>
 internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs)
 {

@@ -16,7 +16,7 @@ internal sealed class OutOfTurn(RestorePhase phase, VaultReader vault, Deploymen
 {
     private const int Lanes = 8;
 
-    /// <summary>So many may be restored out of turn at the start of a pass.</summary>
+    /// <summary>The number of subscribers that may be restored out of turn at the start of a pass.</summary>
     private const int InitialAllowance = 2;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -29,7 +29,7 @@ internal sealed class OutOfTurn(RestorePhase phase, VaultReader vault, Deploymen
     private long _inTurn;
     private long _spent;
 
-    /// <summary>One more is allowed for this many in turn. Beside the photos of a subscriber, the reads of the runs matter less.</summary>
+    /// <summary>The subscribers restored in turn that allow one more out of turn. Fewer for photos, whose copying outweighs the extra reads.</summary>
     private int Share => phase == RestorePhase.Current ? 64 : 8;
 
     /// <summary>Runs a step of the pass, without the subscribers that are done already.</summary>

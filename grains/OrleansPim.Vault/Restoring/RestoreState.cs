@@ -22,13 +22,13 @@ internal sealed record RestoreState(PhaseState Current, PhaseState History, long
     /// <summary>The first pass of the second phase.</summary>
     public PhaseState Photos { get; init; } = PhaseState.Empty;
 
-    /// <summary>The latest recovery when this progress was made; <see langword="null"/> if version 0.4.0 recorded it.</summary>
+    /// <summary>The id of the latest recovery at the time of this progress; <see langword="null"/> if version 0.4.0 recorded it.</summary>
     public Guid? Recovery { get; init; }
 
-    /// <summary>When the vault was created with which the first phase began.</summary>
+    /// <summary>The creation time of the vault with which the first phase began.</summary>
     public DateTimeOffset? VaultCreatedAt { get; init; }
 
-    /// <summary>The earliest and the latest time at which the vaults end that the first phase has used. They differ if one is an older copy.</summary>
+    /// <summary>The time of the newest pack in the oldest and the newest vault that the first phase used. They differ if one is an older copy.</summary>
     public VaultEnds? VaultEnds { get; init; }
 
     /// <summary>The ranges on whose first phase shards are working.</summary>
@@ -142,7 +142,7 @@ internal sealed record PhaseState(IReadOnlyList<IdRange> Done, long Subscribers,
 
     public static PhaseState Empty { get; } = new([], 0, null);
 
-    /// <summary>The number of positions that were done at <see cref="BeganAt"/>.</summary>
+    /// <summary>The number of positions in the id space (IdRange) that were done at <see cref="BeganAt"/>.</summary>
     public long PositionsBefore { get; init; }
 
     /// <summary>The number of subscribers in the recorded ranges that lack changes.</summary>
@@ -197,7 +197,7 @@ internal enum RestorePhase
     History,
 }
 
-/// <summary>Where the processes of a full restore and the silos meet.</summary>
+/// <summary>The state that the processes of a full restore and the silos share: the progress, and the waiting subscribers.</summary>
 /// <remarks>Every call throws <see cref="Replication.Errors.ReplicationException"/> if the regions fail.</remarks>
 internal interface IRestoreBoard
 {

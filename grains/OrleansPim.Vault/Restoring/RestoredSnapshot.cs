@@ -9,7 +9,7 @@ using OrleansPim.Replication.Ledger.Upkeep;
 namespace OrleansPim.Vault.Restoring;
 
 /// <summary>The snapshot that the first phase of a restore writes. A region limits the number of writes, so it has as few blobs as possible.</summary>
-/// <param name="Reference">What the head says of the snapshot.</param>
+/// <param name="Reference">The reference by which the ledger's head names the snapshot.</param>
 /// <param name="Blobs">The snapshot and its chunks, by their hashes.</param>
 internal sealed record RestoredSnapshot(SnapshotReference Reference, IReadOnlyDictionary<BlobHash, ReadOnlyMemory<byte>> Blobs)
 {
@@ -47,7 +47,7 @@ internal sealed record RestoredSnapshot(SnapshotReference Reference, IReadOnlyDi
         snapshot.Chunks.Clear();
         snapshot.DeferredChunks = 0;
 
-        // A reader refuses a blob with more fields. The sequence and the hash are fields too.
+        // A reader refuses a blob with more than MaximumFields fields. Each record is one field, and the sequence and the hash are two more.
         if (snapshot.Records.Count + 2 > BlobFrame.MaximumFields)
             return this;
         var blob = BlobFrame.Compress(BlobFrame.Write(BlobKind.Snapshot, snapshot, BlobFrame.MinimumReaderOfCodecs), Brotli.Fast);

@@ -26,7 +26,7 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
     /// <summary>The number of equal shards, of which this is one.</summary>
     public int Shards { get; init; } = 1;
 
-    /// <summary>The shared progress as this process last saw it, with its own since.</summary>
+    /// <summary>The shared progress as this process last saw it, plus this process's own progress since.</summary>
     public RestoreState State => _progress.State;
 
     /// <summary>The pass that is running.</summary>
@@ -89,7 +89,7 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
         }
     }
 
-    // Later packs are backups of the restored regions. All processes that use the same vault find the same pack.
+    // The time of the newest pack from before the restore began; later ones back up the restored regions. All users of one vault find the same pack.
     private async Task<DateTimeOffset?> FindNewestPackAsync(CancellationToken cancellationToken)
     {
         var (listing, until) = (vault.View.Listing, settings.Regions.Restore?.Since ?? DateTimeOffset.MaxValue);
@@ -102,7 +102,7 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
         return null;
     }
 
-    // Such a vault has only the subscribers that were restored so far. Ending the phase with it would turn all others into unknown ids.
+    // A vault created after the restore began has only the subscribers restored so far. Ending the phase with it would make all others unknown ids.
     private void RefuseNewerVault(DateTimeOffset created)
     {
         if (settings.Regions.Restore is { } restore && created > restore.Since && State.VaultCreatedAt != created)

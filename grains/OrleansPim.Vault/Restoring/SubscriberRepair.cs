@@ -35,7 +35,7 @@ internal sealed class SubscriberRepair(LedgerSettings settings, PackReader packs
         if (await search.FindAsync(id, includesPast, cancellationToken) is not { } missing)
             return null;
 
-        // The vault erases such an account too, so its history would stay pending for ever.
+        // The vault also erases a deleted account whose retention is over, so its pending history would never arrive, and is dropped.
         if (missing is { HistoryThrough: not null, State: { } state }
             && LostHistory.IsErasable(state, settings.Time.GetUtcNow() - SubscriberGarbage.DefaultRetention))
         {
@@ -51,7 +51,7 @@ internal sealed class SubscriberRepair(LedgerSettings settings, PackReader packs
             copied += copies.Count;
         }
 
-        // A second look, because garbage collection may have removed what the first look took for missing.
+        // If anything is left, the search is repeated: garbage collection may have removed what the first search took for missing.
         copied -= damaged.Count;
         var rest = copied == missing.Current.Count + missing.Past.Count && missing.Damage is null
             ? missing with { Current = [], Past = [] }

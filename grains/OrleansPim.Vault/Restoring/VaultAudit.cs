@@ -11,7 +11,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Restoring;
 
-/// <summary>What a full restore has to say about the vault as a whole.</summary>
+/// <summary>A full restore's findings about the vault as a whole: how recent it is, and whether packs are missing, damaged or forged.</summary>
 /// <param name="AsOf">The time of the newest usable backup from before the restore; <see langword="null"/> if there is none.</param>
 /// <param name="Gaps">A sentence for each sign that the vault once had more than can be restored.</param>
 /// <param name="Unsealed">The files that were skipped because the vault process did not write them.</param>
@@ -93,7 +93,7 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
             }
             catch (DamagedPackException)
             {
-                // Its run has its pieces.
+                // The pack is damaged, but still usable, because its day's sorted run has its pieces.
             }
 
             if (!isOfPruning)
@@ -117,7 +117,7 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         return false;
     }
 
-    // Each pack names the one before it, which shows every gap but one at the end. These files show that one.
+    // Each pack names its predecessor, which reveals every loss except that of the newest packs. Runs, lists, checkpoints, notes and bases reveal that.
     private static async Task<string?> FindNewerAsync(VaultView view, PackName? newest, DateTimeOffset until, CancellationToken cancellationToken)
     {
         var store = new CheckedReads(view.Store, maximumUnreadable: int.MaxValue);

@@ -37,10 +37,10 @@ internal sealed class PackFindings(VaultSeals seals)
     /// <summary>The intact packs that the vault process did not write.</summary>
     public IReadOnlyList<DamagedPackException> Unsealed => [.. _unusable.Values.Where(damage => damage.Claims is not null)];
 
-    /// <summary>The packs that are missing unless they exist.</summary>
+    /// <summary>The packs that must exist, because a footer names them as its predecessor and no pruning has replaced them.</summary>
     public IEnumerable<string> Needed => _named.Where(name => !Replaced.Names.Contains(name));
 
-    /// <summary>Looks up the named and the unusable packs in the footers whose names are not in memory. Call it after adding packs or runs.</summary>
+    /// <summary>Checks in the prunings' unread footers whether the named and the unusable packs were replaced. Call it after adding packs or runs.</summary>
     /// <param name="reader">Reads the footers.</param>
     /// <param name="toleratesDeletion">Whether a footer that was deleted since the listing counts as damaged. A damaged one excuses no pack.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
@@ -66,7 +66,7 @@ internal sealed class PackFindings(VaultSeals seals)
     }
 
     /// <summary>Finds the packs that a footer names, and that are gone without a pruning.</summary>
-    /// <param name="listing">Of all days.</param>
+    /// <param name="listing">A listing of all days.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="Storage.VaultUnavailableException">The scratch space failed.</exception>
     public async Task<IReadOnlyList<string>> FindMissingAsync(PackListing listing, CancellationToken cancellationToken)

@@ -29,7 +29,7 @@ internal sealed class PackListing : IAsyncDisposable
 
     private PackListing(ScratchSpace scratch, DateOnly from) => (_scratch, From) = (scratch, from);
 
-    /// <summary>The first day that was listed. Nothing is known about earlier ones; <see cref="DateOnly.MinValue"/> if there are none.</summary>
+    /// <summary>The first day that was listed; <see cref="DateOnly.MinValue"/> if all were. Nothing is known about earlier days.</summary>
     public DateOnly From { get; }
 
     /// <summary>The listed days that had packs, oldest first.</summary>
@@ -140,6 +140,7 @@ internal sealed class PackListing : IAsyncDisposable
 
     private readonly record struct Row(long Time, BlobHash Hash, long Length);
 
+    // A day's rows are either in memory (Bytes) or in a scratch file (File). Each block has its first time, in Unix milliseconds, and a checksum.
     private sealed record DayRows(byte[]? Bytes, string? File, (long Start, ulong Check)[] Blocks)
     {
         // Packs of one time may lie on both sides of a block's beginning.
