@@ -114,7 +114,7 @@ internal static class ChangeDecider
         if (change is DeleteItem or DeleteCollection || (change is PutItem && state.StoredLength + Entry.MaximumLongLength <= maximum))
             return false;
 
-        // Above a third more than the limit the bodies may not load, so even a put that adds nothing could not be read back.
+        // A state that exceeds the limit by more than a third may be too large to load with its bodies. Even a put that adds nothing is then refused.
         var present = change is PutItem ? Math.Min(state.StoredLength, maximum + (maximum / 3)) : state.StoredLength;
         return After(state, step, stamp).StoredLength > Math.Max(state.MaximumLengthFor(change.Collection.Kind, maximum), present);
     }

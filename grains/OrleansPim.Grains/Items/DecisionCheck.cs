@@ -75,7 +75,7 @@ internal static class DecisionCheck
         _ => null,
     };
 
-    // By the index, because every accepted change pays for it.
+    // Unlike ReadCheck.FindTag, this uses the state's index, because it runs for every accepted change.
     private static ItemTag? FindTag(SubscriberState state, CollectionId collection, ItemName name) =>
         state.FindCollection(collection)?.Items.Find(name.Value) is { } item ? ItemTag.Of(item) : null;
 }

@@ -160,7 +160,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
             Capacity?.Uploads.Release(sender, [new ContentReference { Sha256 = string.Empty, Length = length, Chunks = record!.Chunks }], arePhotos: true);
     }
 
-    // A lower plan must not stop a device for what it stored under a higher one.
+    // Uses the highest quota that the account ever had, so a lower plan stops no device for what it stored before. Null means no limit.
     private static long? AllowanceOf(SubscriberState state, ChangeRequest request) =>
         state.QuotaOr(request.Quota) is null ? null : state.HighestQuotaOr(request.Quota ?? 0);
 

@@ -6,21 +6,21 @@ namespace OrleansPim.Grains.Items;
 
 /// <summary>Decides what is recorded of the devices' photo backups. Pure.</summary>
 /// <remarks>
-/// An arrival is recorded in the photo's own entry. A refusal needs an entry only if it changes the list, and the list does not rotate. So an app that
-/// retries any number of files causes a bounded number of commits.
+/// A stored photo is recorded in its own entry. A refusal needs an entry only if it changes the list of refused files, and a full list takes no more. So an
+/// app that retries any number of files causes a bounded number of commits.
 /// </remarks>
 internal static class PhotoBackupDecider
 {
     /// <summary>How far the stored time of a device's last photo may be behind.</summary>
     public static readonly TimeSpan Precision = TimeSpan.FromHours(1);
 
-    /// <summary>How long a file keeps its reason, unless a temporary or unspecific one gives way to a lasting one.</summary>
+    /// <summary>How long a refused file keeps its listed reason. A lasting reason replaces a temporary or unspecific one at once.</summary>
     public static readonly TimeSpan ReasonInterval = TimeSpan.FromDays(1);
 
     /// <summary>The bytes of an entry that stay free for what is added after <see cref="Amend"/>.</summary>
     private const int Slack = 256;
 
-    /// <summary>Adds the device's backup, the arrival of refused files and the notices to the entry of an accepted request, if they fit.</summary>
+    /// <summary>Extends an accepted request's entry, if it has space: dates the device's backup, unlists refused files that arrived, adds notices.</summary>
     public static void Amend(SubscriberState state, ChangeRequest request, DateTimeOffset time, EntryContent entry)
     {
         var photos = request.Changes.OfType<PutItem>().Where(put => put.Collection.Kind == CollectionKind.Photos).ToList();
@@ -69,14 +69,14 @@ internal static class PhotoBackupDecider
         if (upload.Reason == RefusedFileReason.CannotReplace && !(item is { Length: > 0 } && StateViews.ToScope(device.Scope) == DeviceScope.AddPhotos))
             upload = upload with { Reason = RefusedFileReason.Invalid };
 
-        // The report may have been overtaken by a retry, or the app sends again what is there. A changed photo can have the length of the stored one.
+        // The file may be stored already, by a retry or an earlier upload. Equal lengths do not prove that for CannotReplace: an edit can keep the length.
         var isStored = item is not null && (upload.Length is null ? item.Length > 0 : item.Length == upload.Length);
         if (isStored && upload.Reason != RefusedFileReason.CannotReplace)
             return Decision<bool>.Nothing(false);
         var (entry, file) = (new EntryContent(), ToStored(upload, time));
         var isNews = IsNews(state, file);
 
-        // Only a listed file keeps the notice. Without one, the next photo would end it, and the next retry would send it again.
+        // The storage notice lasts only while a file is listed. Raised without one, it would end with the next photo, and be sent again at the next retry.
         if (isNews || state.RefusedFiles.Exists(listed => listed.Reason == file.Reason))
             entry.Mutations.AddRange(StorageNotices.Follow(state, upload, time));
         if (isNews)
@@ -100,7 +100,7 @@ internal static class PhotoBackupDecider
             : Decision<bool>.Commit(new EntryContent { Mutations = { ToMutation(change) } }, _ => true);
     }
 
-    // A browser writes under a label that is no device's, and an import in a batch.
+    // Null unless the request is a device's backup. A browser's author id names no device, and an import has a batch.
     private static StoredDevice? FindSender(SubscriberState state, ChangeRequest request) =>
         request.Batch is null ? state.Devices.GetValueOrDefault(request.Device.Value) : null;
 

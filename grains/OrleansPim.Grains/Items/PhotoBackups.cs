@@ -30,7 +30,7 @@ internal sealed class PhotoBackups(SubscriberLedger subscriber, SubscriberChange
             throw new InvalidException(InvalidReason.Argument, "A refused upload needs a photo folder, a valid name, a known reason and no negative length.");
         var state = await subscriber.ReadIndexAsync(ReadConsistency.Bounded, cancellationToken);
 
-        // Even a decision without an entry is confirmed by a quorum, which the retries of a listed file are not worth.
+        // A trial decision comes first, so that retries of a listed file are free: RunAsync asks a quorum to confirm even a decision without an entry.
         return subscriber.Settings.Regions.RequiresReader6 && PhotoBackupDecider.DecideRefusal(state, upload, Now).Content is not null
             && await changes.RunAsync(requestId, upload.Device, (current, time) => PhotoBackupDecider.DecideRefusal(current, upload, time), cancellationToken);
     }

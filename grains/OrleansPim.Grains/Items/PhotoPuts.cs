@@ -14,7 +14,7 @@ internal static class PhotoPuts
     /// <summary>Completes the step of a change that is otherwise decided.</summary>
     /// <param name="state">The state before the change.</param>
     /// <param name="request">Its request. A batch may have no room for further mutations, and its author knows the records.</param>
-    /// <param name="step">The step, whose messages nobody else has yet.</param>
+    /// <param name="step">The step. Its protobuf messages are not shared yet, and are modified in place.</param>
     /// <param name="stamp">The entry's sequence and time.</param>
     public static Step Complete(SubscriberState state, ChangeRequest request, Step step, EntryStamp stamp)
     {
@@ -28,7 +28,7 @@ internal static class PhotoPuts
         var set = new ItemPropertiesSet { Key = key, Name = photo.Name };
         set.Changes.AddRange(state.Records.Find(ItemTag.Of(photo)).Select(property => new PropertyChange { Name = property.Name, Value = property.Value }));
 
-        // The upload matters more than the record. The request's own properties come last, and so win.
+        // The record is omitted if it does not fit, so that the upload still succeeds. The request's own properties come last, and so win.
         var length = step.Mutations.Sum(mutation => mutation.CalculateSize()) - LongContent.LengthIn(photo) + set.CalculateSize();
         var fits = length + Slack <= Entry.MaximumContentLength && state.PropertyBytes + set.CalculateSize() <= SubscriberLimits.PropertyBytes;
         return set.Changes.Count > 0 && fits ? step with { Mutations = [put, new Mutation { ItemPropertiesSet = set }, .. step.Mutations.Skip(1)] } : step;

@@ -50,7 +50,7 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
         return missing.Count == 0 ? null : "omits a change that its request asked for";
     }
 
-    // Any entry may raise a notice, whose job takes the lease of an empty outbox.
+    // Whether a mutation only adds the job that mails notices, possibly with the outbox's lease. Any entry may do that.
     private static bool QueuesNotices(SchedulingChanged? change) =>
         change is { Jobs: [{ IsNotice: true } job] } && change.Equals(new SchedulingChanged { Jobs = { job }, Delivery = change.Delivery });
 
@@ -67,7 +67,7 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
 
     private static bool HasItsTag(StoredItem item) => item.Content is not null || ItemTag.Of(item.Body.Span) == ItemTag.Of(item);
 
-    // Scheduling may store another body for a marked put. The entry then names both bodies, and the put counts as the requested one.
+    // Scheduling may rewrite a put's body; the outcome then has the sent and the stored tag. Returns the hash of the requested put, or null for other cases.
     private ulong? FindRewritten(EntryContent entry, Mutation mutation) => mutation.ItemPut is { Key: { } key, Item: { } item } && entry.Result is { } result
         ? result.Outcomes.Zip(Required)
             .Where(pair => pair.First is { SentTag: { } sent, Tag: { } stored } && ItemTag.Of(stored) == ItemTag.Of(item) && HasItsTag(item)
@@ -162,6 +162,7 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
     private static ulong Put(CollectionId collection, string name, ItemTag tag, long length, string hash, IEnumerable<string> chunks) =>
         Hash("put", collection, [name, tag.ToETag().Value, $"{length}", hash, .. chunks]);
 
+    // Never 0, which stands for a mutation that no request allows.
     private static ulong Hash(string kind, CollectionId collection, params IEnumerable<string> parts) =>
         XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(string.Join('\0', [kind, Text(collection), .. parts]))) | 1;
 

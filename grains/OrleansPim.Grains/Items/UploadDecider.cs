@@ -12,11 +12,11 @@ namespace OrleansPim.Grains.Items;
 /// </remarks>
 /// <param name="state">The state, including the entries that wait for a commit.</param>
 /// <param name="now">The time of the entry.</param>
-/// <param name="token">A new token.</param>
+/// <param name="token">The token for an upload that begins or is cut. Progress that is recorded with an earlier token is refused.</param>
 /// <param name="voters">The digest of the regions that voted when the change's chunks were checked.</param>
 internal sealed class UploadDecider(SubscriberState state, DateTimeOffset now, Guid token, int voters)
 {
-    /// <summary>So many of the most recently active uploads may still be running, and are never replaced.</summary>
+    /// <summary>The number of most recently active uploads that may still be running, and so are not evicted for a new one.</summary>
     private const int Running = 8;
 
     private static readonly TimeSpan TransientLifetime = TimeSpan.FromHours(1), AbandonedAfter = TimeSpan.FromDays(1);
@@ -146,7 +146,8 @@ internal sealed class UploadDecider(SubscriberState state, DateTimeOffset now, G
         }
     }
 
-    // A phone may try more videos in turn than it has room for. If the longest idle always went, each would be gone before its next attempt.
+    // The order of eviction: finished uploads, then empty or abandoned ones, then those with the fewest bytes. A phone may try more videos in turn than it
+    // may have uploads. If the longest idle were always evicted, each would be gone before its next attempt.
     private IEnumerable<StoredUpload> OrderByWorth(List<StoredUpload> uploads)
     {
         var waiting = uploads.SkipLast(Running).ToList();

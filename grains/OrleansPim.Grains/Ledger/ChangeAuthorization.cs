@@ -47,7 +47,7 @@ internal readonly struct ChangeAuthorization
             throw ReadAuthorization.Stranger();
         var other = findSubscriber?.Invoke(credential.Subscriber) ?? throw new UnavailableException("The credential of another subscriber cannot be checked.");
 
-        // The service asks. With the credential, a deleted account would refuse the read, and a retry would not get its first result.
+        // The read is made without the credential. With it, a deleted account would refuse the read, and a retry would not get its first result.
         CallContext.DropCredential();
         var info = await other.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
         if (PhotoScope.Limits(credential, info))

@@ -21,7 +21,7 @@ internal static class PhotoScope
     public static bool Covers(Change change) =>
         Includes(change.Collection) && Includes((change as MoveItem)?.Destination ?? (change as TransferCollection)?.Destination ?? change.Collection);
 
-    /// <summary>Whether a collection is a photo folder. The import log is none: nothing shows it, so a photo that is moved there would be gone.</summary>
+    /// <summary>Whether a collection is a photo folder. The import log does not count: it is hidden, so a photo that is moved there would disappear.</summary>
     public static bool Includes(CollectionId id) => id is { Kind: CollectionKind.Photos, Name: not null } && !FolderTree.Contains(CollectionId.ImportLog, id);
 
     /// <summary>Whether a credential is of a device that reaches only photos, according to its subscriber's information.</summary>
@@ -29,7 +29,7 @@ internal static class PhotoScope
         info.Devices.Any(device => credential.IsOf(device) && device.Scope != DeviceScope.Everything);
 
     /// <summary>Whether an entry deletes a photo or a folder, gives a photo other bytes, or changes a record, an album or another property of ours.</summary>
-    /// <remarks>Each is judged after those before it, so a photo cannot be moved and then overwritten.</remarks>
+    /// <remarks>Each mutation is checked in the state after the earlier ones, so a photo cannot be moved and then overwritten.</remarks>
     public static bool LosesPhoto(SubscriberState state, IReadOnlyList<Mutation> mutations)
     {
         var (stamp, records) = (new EntryStamp(state.Sequence + 1, 0), state.Records);
@@ -84,7 +84,7 @@ internal static class PhotoScope
         _ => false,
     };
 
-    // A new fact can hide a photo or give it another date. Only the record that the owner gave an equal photo may be passed on.
+    // Even a new property can hide a photo or change its date. So the device may only copy the record of a photo with the same bytes.
     private static bool AddsRecord(SubscriberState state, Mutation mutation, PhotoRecords records) => mutation switch
     {
         { ItemPropertiesSet: { } set } => set.Changes.Any(change => change.HasValue && PhotoPropertyNames.Contains(change.Name)

@@ -27,7 +27,7 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
     /// <summary>Whether a 0.5.0 process may still run. It reads other people's busy time and addresses with the credential of the person who asks.</summary>
     public bool ServesVersion5 => !subscriber.Settings.Regions.RequiresReader6;
 
-    /// <summary>Forgets the basis of any other call, whose flow a call within one process may continue.</summary>
+    /// <summary>Clears the <see cref="CallBasis"/> and the photo permission, which a call within one process may inherit from its caller.</summary>
     public static void BeginCall() => (Named.Value, AboutPhotos.Value) = (null, null);
 
     /// <summary>The basis that the current call has named at a subscriber's grain.</summary>
@@ -100,7 +100,7 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
             Named.Value = (subscriber.Id, basis);
     }
 
-    /// <summary>Leaves the own credential to rule L6 for the rest of the calling <see langword="async"/> method, which makes a change.</summary>
+    /// <summary>For the rest of the calling <see langword="async"/> method, only the decision checks the subscriber's own credential (rule L6).</summary>
     /// <remarks>A refusal by a read would say that nothing changed, although an earlier step or attempt may be committed.</remarks>
     public void LeaveToDecision()
     {
@@ -125,7 +125,7 @@ internal sealed class ReadAuthorization(SubscriberLedger subscriber)
                 : Stranger();
         }
 
-        // The portal of 0.5.0 reads the profile back after a change of the address, which may have ended its browser, and only then notifies the old address.
+        // The portal of 0.5.0 reads the profile after an address change, and only then notifies the old address. That change may have signed its browser out.
         if (state.FindDevice(mayBeVersion5 && credential.Browser is not null ? credential with { Browser = null } : credential) is not { } device)
             return DeletedAccount.Revoked(state);
         if (device.Scope != DeviceScope.Everything && !IsAboutPhotos(subscriber.Id))

@@ -38,7 +38,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     /// <summary>Returns the grain of a share's recipient, whose credential <see cref="ChangeAuthorization"/> checks there.</summary>
     public Func<SubscriberId, ISubscriberGrain>? FindSubscriber { get; set; }
 
-    /// <summary>Appends the empty entries of the logins that join an author's commit, each only once. Returns whether there were any.</summary>
+    /// <summary>Records pending device logins as empty entries in the author's commit, each only once. Returns whether it appended any.</summary>
     public Func<Ledger<SubscriberState>, DeviceId, DateTimeOffset, bool>? TryAppendLogins { get; set; }
 
     /// <summary>Completes each entry, except those for which the caller has opened the ledger.</summary>
@@ -194,7 +194,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         if (decision.ReferencesContent && condemnationsSeen is null)
             throw new InvalidOperationException("An entry may only refer to content that was just checked: older content may have been garbage-collected.");
 
-        // A decision may contain the sequence of its entry, so it is made again.
+        // Appended logins take the next sequences. A decision may contain the sequence of its entry, so it is then made again.
         if (TryAppendLogins?.Invoke(ledger, device, now) is true)
             return await CommitAsync(ledger, authorization, arrivedAt, requestId, device, decide, condemnationsSeen, cancellationToken);
 

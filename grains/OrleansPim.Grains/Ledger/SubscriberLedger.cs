@@ -93,7 +93,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>Commits the revocations of a past hold before each read and change; <see langword="null"/> outside a silo.</summary>
     public HeldRevocations? Revocations { get; set; }
 
-    /// <summary>The number of running returns of the deleted account. A return restores the items first, which looks like an interrupted deletion.</summary>
+    /// <summary>How many calls are reinstating the deleted account. They restore the items first, which looks like an interrupted deletion.</summary>
     public int Returns { get; set; }
 
     /// <inheritdoc cref="HoldEvaluator.Hold"/>
@@ -113,7 +113,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     public async ValueTask<IDisposable?> StartReplayAsync(Ledger<SubscriberState> ledger, bool isRecipient, CancellationToken cancellationToken) =>
         Residency is null ? null : await Residency.Replays.StartReadAsync(ReplayQueue.MemoryOf(ledger.Head), isRecipient, cancellationToken);
 
-    /// <summary>Reserves the past state of a restore until the result is disposed. The caller runs one restore at a time.</summary>
+    /// <summary>Reserves memory for the past state of a restore until the result is disposed. The caller runs one restore at a time.</summary>
     /// <exception cref="UnavailableException">The silo is overloaded.</exception>
     public async ValueTask<IDisposable?> StartRestoreAsync(Ledger<SubscriberState> ledger) =>
         Residency is null ? null : await Residency.BorrowAsync(ReplayQueue.MemoryOf(ledger.Head), OpenPriority.Write);
@@ -125,8 +125,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     public async ValueTask<Ledger<SubscriberState>?> TryOpenAsync(CancellationToken cancellationToken) =>
         await TryOpenEvenIfDeletedAsync(cancellationToken) is { Committed.IsDeleted: false } ledger ? ledger : null;
 
-    /// <summary>Like <see cref="TryOpenAsync"/>, but it returns a deleted account. That state is as fresh as a bounded read, so a return is seen.</summary>
-    /// <remarks>So is any state in which a credential is checked, so that a revocation in another cluster is seen.</remarks>
+    /// <summary>Like <see cref="TryOpenAsync"/>, but it also returns a deleted account.</summary>
+    /// <remarks>A deleted account or a credential check causes a bounded read, so that a reinstatement or revocation in another cluster is seen.</remarks>
     public async ValueTask<Ledger<SubscriberState>?> TryOpenEvenIfDeletedAsync(CancellationToken cancellationToken)
     {
         var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Read, cancellationToken);

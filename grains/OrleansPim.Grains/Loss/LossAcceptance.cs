@@ -49,7 +49,7 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
             await subscriber.Existence.DecideAsync(cancellationToken);
         var standing = await subscriber.ExamineAsync(cancellationToken);
 
-        // The end of a later recovery says nothing about what the devices have saved, so it leaves this hold.
+        // Only accept-loss (salvages) lifts the hold after a total loss. The end of a later recovery says nothing about what the devices have saved.
         if (salvages && standing.TotalLossHold is { } waiting)
             return await LiftAsync(waiting, cancellationToken);
         var hold = GetHold(standing);

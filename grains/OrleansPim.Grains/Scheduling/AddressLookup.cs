@@ -48,7 +48,7 @@ internal sealed class AddressLookup(SchedulingContext context)
     {
         await context.Subscriber.Readers.RequireAsync(cancellationToken);
 
-        // The service asks the candidates.
+        // The candidates' grains would refuse another subscriber's credential.
         CallContext.DropCredential();
         return await FindAsync(address, age: null, cancellationToken);
     }
@@ -60,7 +60,7 @@ internal sealed class AddressLookup(SchedulingContext context)
     public async Task<bool> IsOwnAsync(SubscriberId sender, string address, TimeSpan age, CancellationToken cancellationToken) =>
         await FindAsync(address, age, [sender], cancellationToken) == sender;
 
-    /// <summary>Whether no subscriber's profile has a further or former address of a sender, with any proof.</summary>
+    /// <summary>Whether no subscriber has the address as the proved address of its profile. Used for a sender's additional and former addresses.</summary>
     public async Task<bool> IsFreeAsync(string address, TimeSpan age, CancellationToken cancellationToken)
     {
         if (context.Outlet is not { IsEnabled: true } outlet)
@@ -74,7 +74,7 @@ internal sealed class AddressLookup(SchedulingContext context)
         return true;
     }
 
-    /// <summary>Whether an address identifies the other side of an accepted share of a calendar. Of anybody else, it reveals no account.</summary>
+    /// <summary>Whether the address's owner and this subscriber have an accepted calendar share. The result reveals no other account.</summary>
     public async Task<bool> IsOfPartnerAsync(string address, CancellationToken cancellationToken)
     {
         var stored = (await context.Subscriber.ReadIndexAsync(ReadConsistency.Bounded, cancellationToken)).Stored;
@@ -88,7 +88,7 @@ internal sealed class AddressLookup(SchedulingContext context)
     /// <returns><see langword="null"/> unless the account is active, and has a proved address.</returns>
     public async Task<MessageAuthor?> FindMemberAsync(SubscriberId member, CancellationToken cancellationToken)
     {
-        // The service asks.
+        // The member's grain may refuse another subscriber's credential.
         CallContext.DropCredential();
         try
         {
@@ -100,6 +100,7 @@ internal sealed class AddressLookup(SchedulingContext context)
         }
     }
 
+    // Returns the candidate with the strongest proof of the address; null if there is none, or if two are tied.
     private async Task<SubscriberId?> FindAsync(string address, TimeSpan? age, SubscriberId[] known, CancellationToken cancellationToken)
     {
         if (context.Outlet is not { IsEnabled: true } outlet || CalendarAddress.Normalize(address) is not { } normalized)

@@ -58,7 +58,7 @@ internal static class DeliveryNotices
             ? [NoticeState.Raise(new AccountNotice(NoticeKind.NotSent, time) { Reason = reason, Uid = events is [var uid] ? uid : "", Count = events.Count })]
             : [];
 
-    // A failure is told in the entry that shows it in the event.
+    // Whether a message still waits, or has failed without a notice yet. The entry that writes a failure into the event also raises its notice.
     private static bool IsOpen(byte stored) => OutboxRules.StatusOf(stored) == DeliveryStatus.Waiting
         || (stored < OutboxRules.Shown && ReasonOf((DeliveryStatus)stored, isDropped: false) != NoticeReason.None);
 }

@@ -18,13 +18,13 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     /// <summary>Whether a share's recipient makes the change, and the owner has the UID in another calendar. It then sends nothing for the owner.</summary>
     public bool IsOutsideShare { get; private init; }
 
-    /// <summary>Whether the owner deletes an event of which a member keeps a copy. That cancels her meeting, but declines no invitation.</summary>
+    /// <summary>Whether the owner deletes an event of which a member keeps a copy. That cancels the owner's meeting, but declines no invitation.</summary>
     public bool LeavesMembersCopy { get; private init; }
 
     /// <summary>The job that still holds the messages of this new event's deletion, if any.</summary>
     public ByteString? HeldDeletion { get; private init; }
 
-    /// <summary>Whether a request is one click in the portal, which says that it notifies.</summary>
+    /// <summary>Whether a request is a single change from the web portal, which has told the user that guests will be notified.</summary>
     public static bool IsClick(ChangeRequest request) => request is { Changes.Count: 1 } && request.Device.SignedInWith() is not null;
 
     /// <summary>Whether a request deletes a scheduled event without a message, as part of a mass deletion that cannot be held.</summary>
@@ -49,7 +49,7 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
         }
     }
 
-    /// <summary>Whether a request has a marked change of a calendar.</summary>
+    /// <summary>Whether a request has a <em>marked</em> calendar change: one with a scheduling intent. No other change sends messages.</summary>
     public static bool IsMarked(ChangeRequest request) => request.Changes?.Any(change => change is
         PutItem { Scheduling: not null, Component: CalendarEvent.Component } or DeleteItem { Scheduling: not null, Collection.Kind: CollectionKind.Calendar })
         ?? false;
@@ -59,7 +59,7 @@ internal sealed record EventChange(string Uid, CalendarEvent? Before, int Index,
     /// <param name="request">A request that is valid in that state.</param>
     /// <param name="mayLoadBodies">Whether the subscriber is small enough to load the bodies for an event that scheduling never stored.</param>
     /// <param name="time">The time of the request.</param>
-    /// <param name="holds">Whether deletions are held, so that a wipe becomes a question.</param>
+    /// <param name="holds">Whether the messages of deletions are held, so that the subscriber is asked before a mass deletion sends any.</param>
     public static List<EventChange> Find(SubscriberState state, ChangeRequest request, bool mayLoadBodies, DateTimeOffset time, bool holds)
     {
         var found = new List<EventChange>();

@@ -5,7 +5,10 @@ using OrleansPim.Grains.State.Format;
 namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>Recognizes the two halves of a move or a split, which clients upload as unrelated changes, often with a new UID. Pure.</summary>
-/// <remarks>A <em>trace</em> records that a person has recently stored an event, or has ended an event or some of its occurrences.</remarks>
+/// <remarks>
+/// A <em>trace</em> records that a person has recently stored an event, or has ended an event or some of its occurrences (an <em>end</em>).
+/// Its <em>likeness</em> is the digests by which events are compared.
+/// </remarks>
 internal static class EventTraces
 {
     /// <summary>The most guests of a likeness. They are those with the lowest digests, so that similar lists share some.</summary>
@@ -38,7 +41,7 @@ internal static class EventTraces
     public static ulong? FindSuccessor(SubscriberState state, string writer, StoredLikeness deleted, long unixMs) => Recent(state.Scheduling, writer, unixMs)
         .FirstOrDefault(trace => trace.IsInvited && IsMove(trace.Likeness, deleted) && FindUid(state, trace.Likeness.Uid) is not null)?.Likeness.Uid;
 
-    /// <summary>The ends that an organizer's new event may continue, best first.</summary>
+    /// <summary>The traces of ended events that an organizer's new event may continue. Those with the same content come first.</summary>
     public static IEnumerable<StoredTrace> FindPredecessors(StoredScheduling state, StoredHold created, long unixMs) =>
         Recent(state, HeldJobs.WriterOf(created.Device), unixMs).Where(trace => trace.IsEnd && Continues(created, trace.Likeness))
             .OrderBy(trace => trace.Likeness.Content != created.Likeness.Content);
@@ -50,7 +53,7 @@ internal static class EventTraces
             trace => !trace.IsEnd && (trace.Likeness.Uid == deleted.Uid || (deleted.Guests.Count == 0 && trace.Likeness.Content == deleted.Content)));
 
     /// <summary>Whether an organizer's new event continues one that has ended for some of the same guests.</summary>
-    /// <remarks>An import has events with the same guests too, but with other titles. An event without answers invites anyway.</remarks>
+    /// <remarks>An old event with answers must have the same title, because imported ones share guests too. One without answers invites anyway.</remarks>
     public static bool Continues(StoredHold created, StoredLikeness ended) => created.Likeness.Guests.Any(ended.Guests.Contains)
         && (created.Kind == HoldKind.Copy
             ? !created.IsOld || created.Likeness.Title == ended.Title

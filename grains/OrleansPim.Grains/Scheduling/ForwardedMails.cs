@@ -70,7 +70,7 @@ internal sealed class ForwardedMails(SchedulingContext context, MessageReceiver 
             : string.Empty,
     };
 
-    // A provider that asks whether it may forward names the address. Any other mail shows its text too, so a wrong guess hides nothing.
+    // For a mail without an invitation. One that quotes the forwarding address is taken for a provider's confirmation request. Both notices show the text.
     private AccountNotice NoticeOfWords(ForwardedMail mail, CalendarUser own, ForwardingToken token) =>
         $"{mail.Subject} {mail.Text}".Contains(token.Value, StringComparison.OrdinalIgnoreCase)
         && !own.Receives(CalendarAddress.Normalize(mail.From) ?? string.Empty)
@@ -92,7 +92,7 @@ internal sealed class ForwardedMails(SchedulingContext context, MessageReceiver 
         var cancelled = reason == NoticeReason.NotInCalendar ? ForwardingRules.FindCancellation(invitation.Message!) : null;
         var told = await TellAsync(mail, $"{NameOf(invitation)} {status}", notice, cancelled, cancellationToken);
 
-        // The notices bound the mails that wait.
+        // A mail may wait for a retry only if its notice was stored, so the daily limit of notices also bounds the waiting mails.
         return told == ForwardingOutcome.Received && status != DeliveryStatus.Refused ? ForwardingOutcome.Waiting : told;
     }
 
@@ -107,7 +107,7 @@ internal sealed class ForwardedMails(SchedulingContext context, MessageReceiver 
             Recipient = own.Address,
             Body = invitation.Body,
 
-            // A mail does not say whether it is one, and only an update is sought in shared calendars.
+            // A mail does not say whether it is an update. It counts as one, because only updates are looked up in shared calendars.
             IsUpdate = true,
         };
 
@@ -147,12 +147,12 @@ internal sealed class ForwardedMails(SchedulingContext context, MessageReceiver 
             obstacle = NoticeReason.DeliveredDirectly;
         return obstacle is { } reason ? (DeliveryStatus.Refused, reason) : (await receiver.ApplyAsync(arrival, cancellationToken), NoticeReason.NoRoom);
 
-        // A subscriber's own messages are verified. Any guest could write a mail that changes or cancels the event.
+        // Mail must not change an event whose organizer is a subscriber and delivers directly: any guest could forge such a mail.
         async Task<bool> IsProtectedAsync() => !ForwardingRules.CameByMail(state.Scheduling, arrival.Sender, arrival.Uid)
             && await lookup.FindAsync(arrival.Sender, mail.Age, cancellationToken) is not null;
     }
 
-    // An invitation for the UID of an event without an organizer waits.
+    // Returns the stored event, or else the waiting invitation. A stored event without an organizer does not count: an invitation for its UID waits.
     private async Task<byte[]?> ReadCopyAsync(SubscriberState state, Situation situation, CalendarUser own, CancellationToken cancellationToken)
     {
         if (situation.Stored is { } stored && await context.Bodies.ReadAsync(state, stored, cancellationToken) is { } body && !ScheduleEdit.IsPlain(body))

@@ -61,7 +61,7 @@ internal static class ForwardingRules
     public static bool IsOvertaken(StoredScheduling state, Arrival arrival) => arrival.Read is { } message
         && Enumerable.Range(1, MaximumLead).Any(lead => state.Received.Contains(CancellationOf(message, (long)message.Sequence + lead)));
 
-    /// <summary>Removes the versions that mails have stated from a copy, if its organizer now sends directly. They could hold all messages back.</summary>
+    /// <summary>Removes the versions that came by mail from a guest's copy once the organizer sends directly. A high one would outdate all messages.</summary>
     public static byte[]? WithoutMailedVersions(StoredScheduling state, Arrival arrival, byte[]? body) =>
         arrival is { Forwarded: null, Method: not "REPLY", Message: { IsQuiet: false, Member: null } } && CameByMail(state, arrival.Sender, arrival.Uid)
         && ScheduledEvent.TryRead(body, own: null) is { } copy

@@ -67,7 +67,7 @@ internal sealed class GuestNotification(SchedulingContext context, OutboxJobs jo
         if (plan.Violation is not null || await jobs.PrepareAsync(notify.Uid, own, plan, isAlone: true, preparation, cancellationToken) is not { } job)
             return default;
 
-        // Only an event with the flag gets the statuses.
+        // Delivery statuses are written only into an event with HasOrganizer, so an event without that flag is stored again.
         return stored is null || (plan.Rewritten is null && stored.Item.HasOrganizer)
             ? (job, null)
             : (job, await context.Bodies.PreparePutAsync(stored, plan.Rewritten ?? body!, keepsVersion: false, preparation, cancellationToken));

@@ -9,7 +9,7 @@ namespace OrleansPim.Grains.Scheduling;
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects effects)
 {
-    // The recorded responses by token and day, so that one guest cannot use up the limit of all. A guest who keeps responding also keeps the activation.
+    // Counts responses by token and day, so that one guest cannot use up the limit of all. Memory suffices: responses keep the activation alive.
     private readonly KeyedCounter<(GuestToken, int Day)> _responses = new(TimeSpan.FromDays(1), 2 * SchedulingLimits.DailyResponses, context.Time);
     private readonly OpenedInvitations _opened = new(context.Time);
     private readonly AddressLookup _lookup = new(context);
@@ -17,7 +17,7 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
     /// <inheritdoc cref="ISchedulingGrain.OpenInvitationAsync"/>
     public async Task<GuestInvitation?> OpenAsync(GuestToken token, CancellationToken cancellationToken)
     {
-        // The token is the proof here.
+        // The token alone authorizes this call.
         CallContext.DropCredential();
         if (await FindIssuerAsync(token, ReadConsistency.Bounded, cancellationToken) is not { } issuer)
             return null;
@@ -58,7 +58,7 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
             : outcome;
     }
 
-    // An import or another unmarked change clears the flag, so the other events are searched too.
+    // Events with HasOrganizer are searched first. The others follow, because a change without scheduling, such as an import, clears that flag.
     private static string? FindUid(SubscriberState state, GuestToken token, TokenIssuer issuer) => issuer.IsOfAnswers
         ? null
         : state.Collections.Values.Where(collection => collection.Id.Kind == CollectionKind.Calendar)
@@ -88,7 +88,7 @@ internal sealed class GuestResponses(SchedulingContext context, ReceivedEffects 
             ? TokenIssuer.Find(options, token)
             : null;
 
-    // A deleted account commits nothing. The mailbox keeps a mail for its owner, and tries one for an unreachable member again.
+    // For a token of a deleted account, which commits nothing. If a member organized the event, the response becomes a notice in that member's account.
     private async Task<GuestResponseOutcome> PassOnAsync(
         RequestId requestId, GuestToken token, TokenIssuer issuer, GuestResponse response, CancellationToken cancellationToken)
     {

@@ -4,10 +4,10 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>The steps by which a held job leaves its hold: it is released, or dropped. Pure.</summary>
+/// <summary>Releases or drops held outbox jobs. The terms and the rules O5 and O6 are in docs/internals/scheduling.md. Pure.</summary>
 internal static class HeldJobs
 {
-    /// <summary>From this many deleted or imported events on, a device's messages need the person's answer.</summary>
+    /// <summary>The number of deleted or imported events from which the subscriber must confirm a device's messages.</summary>
     public const int Burst = 5;
 
     /// <summary>The same for invitations that do not look imported.</summary>
@@ -36,18 +36,18 @@ internal static class HeldJobs
     public static StoredJob? FindDeletion(SubscriberState state, string uid) =>
         All(state.Scheduling).LastOrDefault(job => job.Uid == uid && job.IsDeletion() && !IsBack(state, job));
 
-    /// <summary>Whether a job has nothing left to say: its deletion is undone, its new event is gone, or its event has passed during the question.</summary>
+    /// <summary>Whether a job is obsolete: its deletion is undone, its new event is gone, or its event has ended while the question was open.</summary>
     public static bool IsMoot(SubscriberState state, StoredJob job, DateTimeOffset now) =>
         (job.Hold.QuestionUnixMs > 0 && job.Hold.OverUnixMs is > 0 and var over && over < now.ToUnixTimeMilliseconds())
         || (job.IsDeletion() ? IsBack(state, job) : !CalendarEvent.WithUid(state, job.Uid).Any() && FindDeletion(state, job.Uid) is null);
 
-    /// <summary>Whether a device's held deletions are part of a wipe.</summary>
+    /// <summary>Whether a device's held deletions are part of a <em>wipe</em>: so many deletions that the subscriber is asked before any is sent.</summary>
     public static bool IsWipe(SubscriberState state, IReadOnlyList<StoredJob> deletions) => deletions.Count >= Burst || deletions.Any(
         job => job.Hold.Omitted > 0 || state.Deletions.Reported.Any(window => Covers(window, job) && !DeletionWindows.IsSettled(state, window))
             || state.Scheduling.Asked.Any(asked => asked.IsDeletion() && asked.Hold.Device == job.Hold.Device && job.Hold.ItemSequence <= asked.Hold.Sequence
                 && Math.Abs(job.CreatedUnixMs - asked.CreatedUnixMs) <= PauseMs && !IsBack(state, asked)));
 
-    /// <summary>Until when a deletion waits because its device keeps deleting items, one in each <paramref name="paceMs"/>, as a slow wipe does.</summary>
+    /// <summary>The Unix time (ms) until which a deletion waits in case of a slow wipe. Each deleted item adds <paramref name="paceMs"/>.</summary>
     public static long FindEndOfDeleting(SubscriberState state, StoredJob deletion, long paceMs) => state.Deletions.All
         .Where(window => window.Items <= MassDeletion.MinimumItems && Covers(window, deletion))
         .Select(window => window.FirstUnixMs + (window.Items * paceMs)).DefaultIfEmpty().Max();
@@ -81,7 +81,7 @@ internal static class HeldJobs
         }
     }
 
-    /// <summary>Releases a guest's refusal if the organizer's message is about to bring the event back, which is no undo by the guest.</summary>
+    /// <summary>Releases a guest's held decline before an organizer's message stores the deleted event again, which would look like an undo.</summary>
     public static void KeepRefusal(SubscriberState state, string uid, DateTimeOffset now, SchedulingChanged change)
     {
         if (FindDeletion(state, uid) is { Hold.QuestionUnixMs: 0 } job
@@ -108,7 +108,7 @@ internal static class HeldJobs
             change.Withdrawn.Add(OwnAddress.DigestOf(job.Uid));
     }
 
-    // An undo, a restore and an import all give the event a new sequence. So does an edit of an older copy in another calendar.
+    // Whether the deleted event was stored again, as by an undo, a restore or an import. An edit of an older copy in another calendar does not count.
     private static bool IsBack(SubscriberState state, StoredJob deletion) => CalendarEvent.WithUid(state, deletion.Uid).Any(copy =>
         copy.Item.Sequence > deletion.Hold.Sequence
         && (copy.Calendar == deletion.Hold.Calendar.ToId() || copy.Item.CreatedUnixMs >= deletion.CreatedUnixMs - ClockDifferenceMs));

@@ -29,7 +29,7 @@ internal sealed class HoldPlanner(SchedulingContext context, ChangeRequest reque
         if (planned.Change.HeldDeletion is not null)
             planned = planned with { Plan = await PlanReturnAsync(planned.Change, change, cancellationToken) };
 
-        // The portal makes one change for each click, and says that it notifies.
+        // A single change from the web portal is never held: the portal has told the user that guests will be notified.
         if (context.Wait <= TimeSpan.Zero || state.Scheduling.Options is { SendsNothing: true } || EventChange.IsClick(request)
             || (change.Before is not null && planned.Plan.Messages.Count == 0)
             || EventOutline.Of(change.Before ?? change.After, change.Own, change.Now) is not { } outline)
@@ -42,7 +42,7 @@ internal sealed class HoldPlanner(SchedulingContext context, ChangeRequest reque
             : change.Before is null ? OfCreation(planned with { Trace = TraceOf(hold, change, isEnd: false) }, change, outline, hold, isInferred)
             : OfEdit(planned, change, hold, isInferred);
 
-        // The trace shares this likeness.
+        // The trace has the same Likeness object, so this sets its digest too.
         hold.Likeness.Whole = change.Before is null || change.After is null ? EventTraces.DigestOfWhole(outline, planned.Plan) : 0;
         return Bound(planned);
     }
@@ -66,7 +66,7 @@ internal sealed class HoldPlanner(SchedulingContext context, ChangeRequest reque
         Likeness = EventTraces.LikenessOf(change.Uid, outline),
     };
 
-    // Nobody has heard of the deletion, so the event is compared with its deleted version. A share's recipient may not have seen that.
+    // The deletion was never sent, so the event is compared with its deleted version. For a share's recipient, only if both are in the same calendar.
     private async Task<SchedulePlan> PlanReturnAsync(EventChange returned, ScheduleChange change, CancellationToken cancellationToken)
     {
         var deletion = HeldJobs.FindDeletion(state, returned.Uid)!;
@@ -102,14 +102,14 @@ internal sealed class HoldPlanner(SchedulingContext context, ChangeRequest reque
         return isInferred && planned.Plan.Messages.Count > 0 ? planned with { Hold = hold } : planned;
     }
 
-    // The answers were given for another time.
+    // For a copy with another time or title: the guests' answers no longer apply, so they are reset.
     private static SchedulePlan? PlanWithoutAnswers(ScheduleChange change)
     {
         var body = StatusMark.Reset(ScheduledEvent.Read(change.After!, change.Own)).Body;
         return SchedulePlanner.Plan(change with { After = body }) is { Violation: null } plan ? plan with { Rewritten = plan.Rewritten ?? body } : null;
     }
 
-    // A client may import a series in several steps.
+    // An edit is held if the same device's creation of the event is still held, because a client may import a series in several steps.
     private PreparedEvent OfEdit(PreparedEvent planned, ScheduleChange change, StoredHold hold, bool isInferred)
     {
         var ends = !hold.IsReply
@@ -122,7 +122,7 @@ internal sealed class HoldPlanner(SchedulingContext context, ChangeRequest reque
         return planned with { Hold = hold };
     }
 
-    // What exceeds the room for a burst is only counted, so that the burst neither fails nor uses up the limits of other messages.
+    // Beyond the limits, the events of a burst get no job and are only counted. So the burst neither fails nor uses up the limits of other messages.
     private PreparedEvent Bound(PreparedEvent planned)
     {
         if (planned.Hold is not { } hold)

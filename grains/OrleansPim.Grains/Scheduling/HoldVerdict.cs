@@ -4,22 +4,23 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Decides what becomes of the jobs that wait briefly: each is released, dropped, or put to the person, or waits on (rules H1, H2). Pure.</summary>
+/// <summary>Decides for each briefly held job whether it is released, is dropped, becomes a question to the subscriber, or keeps waiting. Pure.</summary>
+/// <remarks>See rules H1 and H2 in docs/internals/scheduling.md. A <em>copy</em> is a new event that already has answers or delivery statuses.</remarks>
 internal sealed class HoldVerdict
 {
-    /// <summary>A copy waits so many times longer than a deletion, whose outbox may be another subscriber's.</summary>
+    /// <summary>A copy's wait, as a multiple of a deletion's. It waits for the deletion of its original, which may be in another subscriber's outbox.</summary>
     private const int CopyWaits = 8;
 
-    /// <summary>The same for a new event with another one's answers. It keeps them if that one is deleted, and invites in any case.</summary>
+    /// <summary>The same factor for a new event that invites in any case, but keeps its copied answers only if the original is deleted.</summary>
     private const int CopiedAnswersWaits = 2;
 
-    /// <summary>A device that deletes so many items in each wait may be wiping the calendar.</summary>
+    /// <summary>A device that deletes this many items in each waiting period may be wiping the calendar.</summary>
     private const int DeletionsInWait = 3;
 
-    /// <summary>An answered event among so many new ones may begin an import.</summary>
+    /// <summary>With this many new items in its calendar, an event of the kind <c>Addition</c> may be the start of an import.</summary>
     private const int FewNewItems = 3;
 
-    /// <summary>The longest wait of a new event that may be a person's own. A client uploads the next event of an import sooner.</summary>
+    /// <summary>The longest wait of a new event that looks entered by hand. During an import, the next event arrives sooner.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(5);
 
     private readonly SubscriberState _state;
@@ -29,7 +30,7 @@ internal sealed class HoldVerdict
     private readonly Adoptions? _moved;
     private readonly Dictionary<ByteString, Fate> _fates = [];
 
-    // For each new event that continues another: the end, and its deletion if that is still held.
+    // By the job of a new event that continues an ended one: the trace of the ended event, and its deletion job if that is still held.
     private readonly Dictionary<ByteString, (StoredTrace End, StoredJob? Deletion)> _pairs = [];
 
     /// <param name="state">The state.</param>
@@ -121,7 +122,7 @@ internal sealed class HoldVerdict
 
     private void Release(StoredJob job, SchedulingChanged change)
     {
-        // The guests' last message is then the invitation.
+        // The old event's cancellation is released first, so that the guests' last message is the invitation.
         var (end, predecessor) = _pairs.GetValueOrDefault(job.Id);
         if (predecessor is not null)
             HeldJobs.Release(_state, predecessor, _now, change);
@@ -132,7 +133,7 @@ internal sealed class HoldVerdict
             change.ResetJobs.Add(job.Id);
     }
 
-    // The trace of a deletion outlasts its undo.
+    // Returns the digest of the other UID of a move; null if the job is no move. A deletion's trace outlasts an undo, so the old UID must still be absent.
     private ulong? FindCounterpart(StoredJob job, StoredTrace? end)
     {
         if (!job.IsDeletion())
@@ -151,7 +152,7 @@ internal sealed class HoldVerdict
 
     private IEnumerable<StoredJob> With(Fate fate) => HeldJobs.All(_state.Scheduling).Where(job => _fates.GetValueOrDefault(job.Id) == fate);
 
-    // The organizer knows the answer already, and does not know the new UID.
+    // A guest's move of an invitation sends nothing: the organizer has the answer already, and does not know the new UID.
     private void DropMovesOfGuests()
     {
         foreach (var job in Open().Where(job => job.IsDeletion() && job.Hold.IsReply).ToList())
@@ -222,7 +223,7 @@ internal sealed class HoldVerdict
         };
     }
 
-    // An invitation that follows an import is a person's own.
+    // Returns the jobs that look like an import. A few invitations after the last imported event are left out, as entered by hand.
     private List<StoredJob> FindBurst(string device, List<StoredJob> jobs)
     {
         var events = jobs.DistinctBy(job => job.Uid).ToList();
@@ -235,7 +236,7 @@ internal sealed class HoldVerdict
         return isImport ? jobs[..(jobs.FindLastIndex(job => job.Hold.Kind != HoldKind.Invitation) + 1)] : [];
     }
 
-    // Most events of an import have no guests.
+    // Counts all items that were created at about the job's time, because most events of an import have no guests, and so no job.
     private int CountNewItems(StoredJob job) => _state.FindCollection(job.Hold.Calendar.ToId())?.Items is not { } items ? 0
         : items.ChangedSince(Math.Max(0, job.Hold.Sequence - (2 * MassDeletion.MinimumItems))).Take(5 * MassDeletion.MinimumItems)
             .Count(change => items.Find(change.Name) is { } item && Math.Abs(item.CreatedUnixMs - job.CreatedUnixMs) <= _wait);
@@ -244,7 +245,8 @@ internal sealed class HoldVerdict
         && _fates.GetValueOrDefault(job.Id) is not (Fate.Drop or Fate.Void)
         && Math.Abs(_now.ToUnixTimeMilliseconds() - job.CreatedUnixMs) <= HeldJobs.PauseMs + MassDeletion.Window.TotalMilliseconds)?.Hold.QuestionUnixMs;
 
-    // Each change of a device prolongs the wait of its earlier ones, within a bound. A time far ahead comes from a wrong clock.
+    // Whether the wait is over; if not, lowers Wait. Times are in ms. Each change of a device prolongs the wait of its earlier ones, within a bound.
+    // An end that is far ahead comes from a wrong clock, and counts as reached.
     private bool IsOver(List<StoredJob> jobs, long wait, StoredJob? only = null, long earliest = 0)
     {
         var latest = only is not null ? only.CreatedUnixMs + (HeldJobs.Burst * wait)

@@ -19,7 +19,7 @@ internal sealed class KnownSenders(SchedulingContext context)
     /// <summary>How long one search fetches contacts. The next attempt of the message continues it.</summary>
     private static readonly TimeSpan SearchTime = TimeSpan.FromSeconds(10);
 
-    // The digests of the addresses of each long contact, by its body.
+    // The digests of the addresses of each long contact (one that is stored as content), by the tag of its body.
     private Dictionary<ItemTag, ulong[]> _addresses = [];
 
     // The results of searches, so that a flood repeats none. They hold until an address book changes.

@@ -102,7 +102,7 @@ internal static class MemberEvents
     public static bool MayMoveIn(ChangeRequest request) => request.Changes is [PutItem { Scheduling: null, Component: CalendarEvent.Component } put]
         && request.Device.Person() is not null && (put.Body is null || OrganizerScan.MayHaveOrganizer(put.Body));
 
-    /// <summary>The record of such a request. It lets the member's messages find the event, and lets nobody speak for the member.</summary>
+    /// <summary>The digest to record for such a request. Its role is guest, so the member's messages find the event, but the member is no organizer.</summary>
     public static ulong? FindMovedIn(SubscriberState state, ChangeRequest request, SubscriberId? caller) =>
         MayMoveIn(request) && request.Changes[0] is PutItem put && CalendarEvent.At(state, put.Collection, put.Name.Value) is null
         && FindWriter(state, put.Collection, request.Device, caller) is { } member

@@ -28,7 +28,7 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
         return await ApplyAsync(await _targets.AddMemberAsync(arrival, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Applies a message that is this grain's to judge.</summary>
+    /// <summary>Applies a message in this ledger, without passing it on to the owner of a shared calendar.</summary>
     public async Task<DeliveryStatus> ApplyAsync(Arrival arrival, CancellationToken cancellationToken)
     {
         return await _queue.RunAsync(
@@ -85,8 +85,8 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
         if ((isDecided ? isRelated : await _known.ContainsAsync(state, message.From, arrival.Sender, cancellationToken)) is not { } isKnown)
             return Answer(ReceptionRules.StatusOfExcess(arrival));
 
-        // The address may have come with a recycled number. The earlier invitation was then for the former owner, and so is its update.
-        // After a refusal the sender's next request is no update, so the event is remembered in place of the message.
+        // A recycled account (Generation > 1) may have its former owner's address. A stranger's update of an unknown event is for that owner, and is refused.
+        // The sender's next request would not be marked as an update, so the sender and the UID are remembered instead of the message id.
         if (!isKnown && situation is { Stored: null, Waiting: null } && state.Stored.Terms is { Generation: > 1 }
             && arrival is { Method: not "CANCEL", Forwarded: null })
         {
@@ -103,7 +103,7 @@ internal sealed class MessageReceiver(SchedulingContext context, ReceivedEffects
         return await AdmitAsync(arrival, effect, isKnown, result.IsPartial ? DeliveryStatus.Refused : DeliveryStatus.Delivered, preparation, cancellationToken);
     }
 
-    /// <returns>The body to apply the message to; <see langword="null"/> for a plain event that only its owner's answer may replace.</returns>
+    /// <returns>The body to apply the message to; <see langword="null"/> if the event has no organizer, and only its owner's answer may replace it.</returns>
     private async Task<byte[]?> MeetAsync(Arrival arrival, Situation situation, byte[] body, SubscriberState state, CancellationToken cancellationToken)
     {
         var (stored, from) = (situation.Stored!, arrival.Message.From);

@@ -15,7 +15,7 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
     /// <summary>The attempts without a response after which a mail is given up, since its recipient may have got each of them.</summary>
     private const int MaximumDoubts = 3;
 
-    // By event, so that one mail which always fails cannot hold up the others.
+    // The UIDs of events whose mail has failed. Counted by event, so that one mail which always fails cannot hold up the others.
     private readonly HashSet<string> _mailFailures = new(StringComparer.Ordinal);
     private readonly HashSet<string> _unreachable = new(StringComparer.Ordinal);
     private readonly Dictionary<SubscriberId, MessageAuthor?> _members = [];

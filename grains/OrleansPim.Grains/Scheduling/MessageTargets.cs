@@ -6,17 +6,18 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Finds the event that a message is about if it is in a shared calendar, names another address of the sender, or has no organizer.</summary>
 internal sealed class MessageTargets(SchedulingContext context)
 {
-    /// <summary>The oldest directory that may say that an address is free.</summary>
+    /// <summary>The maximum age of the address directory in a check that no subscriber has an address.</summary>
     private static readonly TimeSpan DirectoryAge = TimeSpan.FromMinutes(1);
 
     private readonly AddressLookup _lookup = new(context);
 
-    /// <summary>Whether a known sender's request may replace a plain event. Whoever could read the calendar knows the UIDs of all its events.</summary>
+    /// <summary>Whether a known sender's request may replace a <em>plain</em> event: one without an organizer.</summary>
+    /// <remarks>It may not if the sender could have read the calendar, and so could know the UIDs of all its events.</remarks>
     public static bool MayAdopt(SubscriberState state, CalendarEvent plain, Arrival arrival) => arrival is { Method: "REQUEST", IsAboutInstances: false }
         && !state.Stored.HasEndedCalendarShare && state.Stored.CalendarLinks.All(link => link.Calendar != plain.Calendar.Name)
         && !state.Stored.Grants.Any(grant => grant.With == arrival.Message.From.Value && grant.Key.ToId().Kind == CollectionKind.Calendar);
 
-    /// <summary>Whether a message that a member has passed on meets the meeting itself, or a plain event, instead of that member's copy.</summary>
+    /// <summary>Whether a message that a member has passed on finds the organizer's own event, or a plain event, instead of that member's copy.</summary>
     public bool MissesMembersCopy(SubscriberState state, Arrival arrival, CalendarEvent stored, byte[] body) =>
         arrival is { Message.Member: not null, Method: not "REPLY" }
         && ScheduledEvent.TryRead(body, OwnAddress.Find(state, context.Subscriber.Id)) is { IsDelivered: false } read
@@ -28,7 +29,7 @@ internal sealed class MessageTargets(SchedulingContext context)
 
     /// <summary>Passes a message on to the owner of the shared calendar in which the subscriber keeps its event.</summary>
     /// <remarks>Call it outside the <see cref="ReceptionQueue"/>: two partners may pass messages of one event to each other.</remarks>
-    /// <returns><see langword="null"/> if the message is this grain's to judge.</returns>
+    /// <returns><see langword="null"/> if no owner took the message, so that this grain must apply it.</returns>
     public async Task<DeliveryStatus?> TryPassOnAsync(Arrival arrival, CancellationToken cancellationToken)
     {
         if (!context.HasIdentities || arrival is { Message.Member: not null } or { Method: "REQUEST", Message: { IsUpdate: false, IsQuiet: false } })
@@ -49,7 +50,7 @@ internal sealed class MessageTargets(SchedulingContext context)
         return null;
     }
 
-    /// <summary>Gives the sender's lines in a stored event the present address, if they have another one of the sender.</summary>
+    /// <summary>Replaces an additional or former address of the sender in a stored event by the address that the message comes from.</summary>
     /// <remarks>
     /// A former address counts only for an event that was stored while the sender still had it. No address counts that is in a subscriber's profile now,
     /// or that is one of the recipient's.

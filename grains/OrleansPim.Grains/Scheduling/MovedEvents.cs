@@ -8,10 +8,10 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Follows an event that a person moves between an own calendar and a shared one, and so from one ledger to another.</summary>
 internal sealed class MovedEvents(SchedulingContext context, AddressLookup lookup, Action beginPass)
 {
-    /// <summary>For so many waits, a deletion is held while another ledger cannot be asked.</summary>
+    /// <summary>How long a deletion is held while another ledger is unreachable, as a multiple of its usual wait.</summary>
     private const int Patience = 3;
 
-    /// <summary>Asks the other ledgers that the writers of some deletions write to.</summary>
+    /// <summary>Asks the other ledgers to which the deletions' authors can write whether the events have moved there.</summary>
     /// <returns>What they have found; <see langword="null"/> if the deletions should wait for another attempt.</returns>
     public async Task<Adoptions?> FindAsync(SubscriberState state, List<StoredJob> deletions, DateTimeOffset now)
     {
@@ -37,7 +37,7 @@ internal sealed class MovedEvents(SchedulingContext context, AddressLookup looku
         return adopted;
     }
 
-    // The held invitations of a copy leave, so that the guests' answers arrive in this ledger.
+    // Releases the held invitations of an event that has moved here, so that the guests' answers arrive in this ledger. Successor 0: the deletion is not sent.
     private static Decision<(AdoptedEvent[] Adopted, bool Releases)> Decide(
         SubscriberState state, string writer, List<StoredLikeness> deleted, DateTimeOffset now)
     {
@@ -54,7 +54,7 @@ internal sealed class MovedEvents(SchedulingContext context, AddressLookup looku
                 continue;
             }
 
-            // Many invitations may be an import, which only the person releases (rule H2).
+            // Many invitations may be an import, which only the person releases (rule H2 in docs/internals/scheduling.md).
             var successors = created.Where(job => !change.ReleasedJobs.Contains(job.Id) && (job.Hold.Kind == HoldKind.Copy
                 ? EventTraces.Continues(job.Hold, likeness)
                 : deleted.Count < HeldJobs.Burst && EventTraces.IsMove(job.Hold.Likeness, likeness)));

@@ -5,11 +5,11 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Runs the notice job: sends all due notices in one mail, under the outbox's lease (rule O4).</summary>
+/// <summary>Runs the notice job: sends all due notices in one mail, under the outbox's lease (rule O4 in docs/internals/scheduling.md).</summary>
 /// <remarks>A mail that is refused or given up raises no further notice: the portal has the first one. Not thread-safe.</remarks>
 internal sealed class NoticeDelivery(SchedulingContext context, UnrecordedResults results)
 {
-    // They outlive a failed commit, so that it repeats no mail.
+    // The ids of notices that were mailed, but are not recorded yet. They outlive a failed commit, so that no mail is repeated.
     private readonly HashSet<long> _sent = [];
 
     /// <summary>Makes one attempt, and commits the result. The job ends; <see cref="NoticeOutbox"/> adds it again if a mail is still due.</summary>
@@ -46,7 +46,7 @@ internal sealed class NoticeDelivery(SchedulingContext context, UnrecordedResult
         }
     }
 
-    // A mail in doubt is not repeated: it has probably arrived, and the portal has its notices.
+    // Returns false if the mail must be retried. One with an unknown outcome is not: it has probably arrived, and the portal shows its notices.
     private async Task<bool> TrySendAsync(SubscriberState state, IReadOnlyList<StoredNotice> notices)
     {
         var name = $"{context.Subscriber.Id.Value} {state.Epoch} {string.Join(' ', notices.Select(notice => notice.Id))}";

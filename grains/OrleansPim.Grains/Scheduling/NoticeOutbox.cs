@@ -9,13 +9,14 @@ namespace OrleansPim.Grains.Scheduling;
 /// <remarks>
 /// Invariant (rule O7): while the mail of a notice is due, the outbox has the <em>notice job</em>. Only an entry that raises a notice or removes a job can
 /// break that, and it gets the job here. Its round is in the index before the entry commits (rule O2), with one exception: a device's change does not
-/// depend on the index. Its job is then <em>unindexed</em>, and the account's next change or notice does what the sweeper cannot. Not thread-safe.
+/// depend on the index. Its job is then <em>unindexed</em>: the sweeper cannot find it, so the account's next change or notice retries the delivery.
+/// The rules are in docs/internals/scheduling.md. Not thread-safe.
 /// </remarks>
 internal sealed class NoticeOutbox(SchedulingContext context, OutboxIndex index, OutboxDelivery delivery)
 {
     private static readonly ByteString JobId = ByteString.CopyFrom(new byte[16]);
 
-    /// <summary>How long a device's change waits for the index, and how long no other does after that has failed.</summary>
+    /// <summary>How long a device's change waits for the index, and for how long after a failure further changes skip the index.</summary>
     private static readonly TimeSpan IndexWait = TimeSpan.FromSeconds(2), IndexPause = TimeSpan.FromMinutes(1);
 
     private (Guid Epoch, long Round)? _indexed;
@@ -61,7 +62,7 @@ internal sealed class NoticeOutbox(SchedulingContext context, OutboxIndex index,
         var jobs = outbox.Jobs.Where(job => !IsVoid(job, state) && !job.IsUnindexed).ToList();
         var isIndexed = jobs.Count > 0 || _indexed == round;
 
-        // The outboxes and the mailbox repeat what fails.
+        // An entry of scheduling itself may fail with the index, because the sending outbox or the mailbox retries it.
         if (!isIndexed && author == DeviceId.Scheduling)
             return new CompletedEntry(mutations) { Prepare = IndexAsync };
         if (!isIndexed && !outbox.Jobs.Any(job => job.IsUnindexed) && !(_failedAt is { } at && context.Time.GetElapsedTime(at) < IndexPause))

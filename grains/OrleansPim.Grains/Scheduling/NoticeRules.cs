@@ -7,8 +7,8 @@ namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>The bounds of notices and of their mails. Pure.</summary>
 /// <remarks>
-/// Each notice has a <em>source</em>: the other person's address, or its kind if anybody can write any address. A source that has used up its share of the day
-/// causes no mail, which ends any loop between two mailboxes. It also displaces only its own notices.
+/// Each notice has a <em>source</em>: the other person's address or, for forwarded mail, whose sender can be forged, its kind. A source beyond its daily
+/// limit causes no mail, which ends any loop between two mailboxes. It also displaces only its own notices.
 /// </remarks>
 internal static class NoticeRules
 {
@@ -50,7 +50,7 @@ internal static class NoticeRules
         var (notice, now) = (change.Notices[0], StateViews.ToTime(change.Notices[0].AtUnixMs));
         if (change.RemovedKinds.Count > 0)
         {
-            // A question that grows is still one question.
+            // This notice replaces the one of its kind. A question that only grows is not mailed again.
             notice.IsMailDue = isSent && (kind != NoticeKind.QuestionWaits || notices.Find(other => other.Kind == notice.Kind) is not { IsMailDue: false });
             return change;
         }
@@ -64,12 +64,12 @@ internal static class NoticeRules
             kept.Remove(ofSource[0]);
         while (kept.Sum(other => other.Text.Length) + notice.Text.Length > MaximumTextLength)
         {
-            // The guest's mail is deleted, so a text that is not mailed yet goes last.
+            // The guest's mail is deleted, so a notice that is not mailed yet has the only copy of its text, and is evicted last.
             var sources = kept.Where(other => other.Text.Length > 0).GroupBy(other => (other.IsMailDue, Source: SourceOf(other)));
             kept.Remove(sources.MaxBy(same => (!same.Key.IsMailDue, same.Sum(other => other.Text.Length)))!.First());
         }
 
-        // An answer without a text is in the event too.
+        // Mailed notices are evicted first, and among them answers without a text, which the event shows too.
         if (kept.Count >= MaximumNotices - Enum.GetValues<NoticeKind>().Count(one => new AccountNotice(one, now).IsStanding))
             kept.Remove(kept.MinBy(other => (other.IsMailDue, other is not { Kind: (int)NoticeKind.AnswerReceived, Text.Length: 0 }, other.Id))!);
         change.RemovedIds.AddRange(notices.Where(other => !other.ToContract().IsStanding).Select(other => other.Id).Except(kept.Select(other => other.Id)));

@@ -9,8 +9,8 @@ namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>Runs the deliveries of an activation's outbox in the background: after a commit, and when the sweeper wakes it.</summary>
 /// <remarks>
-/// A <em>pass</em> takes the lease, tries each job once in order, and releases the lease. What remains is in the index, so the sweeper
-/// returns. Not thread-safe: all calls on the grain's scheduler.
+/// A <em>pass</em> takes the lease, tries each job once in order, and releases the lease. While jobs remain, the subscriber stays in the index, so the
+/// sweeper wakes it again. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class OutboxDelivery(SchedulingContext context, OutboxIndex index, AddressLookup lookup)
 {

@@ -4,7 +4,7 @@ using OrleansPim.Grains.State;
 namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>Commits the <see cref="HoldVerdict"/> of an activation's held jobs at the start of a pass, and asks for the next pass in time.</summary>
-/// <remarks>The timer only saves time: a held job is in the index, so the sweeper returns too. Not thread-safe: all calls on the grain's scheduler.</remarks>
+/// <remarks>The timer only avoids a delay: the sweeper wakes an outbox with held jobs too. Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class OutboxHolds(SchedulingContext context, MovedEvents moves, Action beginPass)
 {
     private (DateTimeOffset At, Action Cancel)? _timer;
@@ -31,7 +31,7 @@ internal sealed class OutboxHolds(SchedulingContext context, MovedEvents moves, 
         if (verdict.Wait is { } wait)
             ReturnAt(now + wait);
 
-        // With the earlier time, no deletion becomes due that was not sought.
+        // Uses the time from before the search for moved events, so no deletion becomes due that the search did not cover.
         Decision<bool> Decide(SubscriberState latest, Adoptions? moved, HashSet<ByteString> told)
         {
             verdict = new HoldVerdict(latest, now, context.Wait, context.Recovery, moved);

@@ -53,7 +53,7 @@ internal sealed class OutboxJobs(SchedulingContext context)
         return await StoreAsync(planned.Change.Uid, stored, planned.Hold, isAlone, preparation, cancellationToken);
     }
 
-    /// <summary>Enters the state's round in the index (rule O2).</summary>
+    /// <summary>Enters the state's round in the index (rule O2 in docs/internals/scheduling.md).</summary>
     public async Task IndexAsync(SubscriberState state, CancellationToken cancellationToken)
     {
         var round = (state.Epoch, state.Scheduling.Round);
@@ -79,7 +79,7 @@ internal sealed class OutboxJobs(SchedulingContext context)
         // Other people's replies must not use up the subscriber's allowance.
         change.Counts.PlanBytes += job.IsUpdate ? 0 : prepared.Length;
 
-        // A newer message has all replies too. But only a guest's own newer answer replaces the one that is on its way to that guest's copy.
+        // A new guest-list update has all replies, and so replaces waiting ones. One that carries a guest's own answer yields only to that guest's newer one.
         var replaced = scheduling.Jobs.Where(other => job.IsUpdate && other.IsUpdate && other.Uid == job.Uid
             && (other.Answerer.Length == 0 || other.Answerer == job.Answerer || other.Answerer == prepared.Replier));
         change.RemovedJobs.AddRange(replaced.Select(other => other.Id));
@@ -144,7 +144,7 @@ internal sealed class OutboxJobs(SchedulingContext context)
         return stored;
     }
 
-    // Guests whom the subscriber invites, and organizers whom the subscriber does not decline, are no longer strangers. A member's guests are.
+    // Returns the new known senders: guests whom the subscriber invites, and organizers whom the subscriber does not decline. A member's plan adds none.
     private static IEnumerable<string> FindWelcome(JobPlan plan) => plan.Messages
         .Where(_ => plan.Member.Length == 0)
         .Where(message => (ItipMethod)message.Method switch

@@ -141,7 +141,7 @@ internal sealed class OutboxLease(SchedulingContext context, UnrecordedResults r
             return change;
         }
 
-        // The last job ends the round, which saves the usual pass an entry.
+        // The entry that removes the last job also ends the round and releases the lease, which saves a commit.
         change.RemovedJobs.Add(id);
         if (state.Jobs.Count == 1)
             (change.Round, change.Delivery) = (state.Round + 1, new StoredDelivery());

@@ -11,7 +11,7 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Tries jobs once, oldest first. A recipient gets the messages of one event in order, and never waits for another recipient.</summary>
 internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, UnrecordedResults results, MessageSender sender)
 {
-    // An earlier message of the event still waits for the recipient, or for all (null) if its plan cannot be read.
+    // The recipients for whom an earlier message of the event still waits. A null recipient means all, because the earlier plan cannot be read.
     private readonly HashSet<(string Uid, string? Recipient)> _behind = [];
 
     // The jobs that were given up for another reason than their age or a silent mail server.
@@ -59,7 +59,7 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
 
     private bool IsVoid(StoredJob job, SubscriberState state) => job.IsVoid(state, context.Recovery);
 
-    // One unreadable plan must not hold up the other events. A lost one waits for a repair from the vault, but not at the expense of a later change.
+    // An unreadable plan must not hold up other events. A lost plan waits for a repair from the vault, but is dropped if a later job of its event waits.
     private async Task SkipAsync(StoredJob job, bool isLost)
     {
         var state = await lease.ReadAsync();

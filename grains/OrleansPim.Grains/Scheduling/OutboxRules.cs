@@ -6,7 +6,7 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Decides when the outbox is due. Pure.</summary>
 internal static class OutboxRules
 {
-    /// <summary>The bit of a stored status that says that the event shows it.</summary>
+    /// <summary>The flag in a stored status byte that is set once the status has been written into the event.</summary>
     public const byte Shown = 128;
 
     /// <summary>How long other activations wait for the holder of the lease.</summary>
@@ -23,7 +23,7 @@ internal static class OutboxRules
     /// <summary>The wait that tells the sweeper that the account is suspended, or scheduling is off. No other wait has this length.</summary>
     public static readonly TimeSpan Paused = TimeSpan.FromMinutes(15);
 
-    /// <summary>How long a quiet update waits for further replies.</summary>
+    /// <summary>How long a quiet update, which passes replies on to the other guests without a notice, waits for further replies.</summary>
     public static readonly TimeSpan UpdateDelay = TimeSpan.FromMinutes(1);
 
     public static DeliveryStatus StatusOf(byte stored) => (DeliveryStatus)(stored & ~Shown);
@@ -33,7 +33,7 @@ internal static class OutboxRules
 
     public static int CountWaiting(StoredJob job) => job.Statuses.Count(status => StatusOf(status) == DeliveryStatus.Waiting);
 
-    /// <summary>Whether a job has not had its first turn.</summary>
+    /// <summary>Whether no pass has finished an attempt of this job yet.</summary>
     public static bool IsNew(StoredJob job) => job.Statuses.All(status => status < Shown);
 
     /// <summary>Whether a mail of an event may have left without the event showing its status yet.</summary>
@@ -82,7 +82,7 @@ internal static class OutboxRules
     private static TimeSpan? FindDelay(StoredScheduling state, StoredJob job, DateTimeOffset now) => job.IsNotice ? FindNoticeDelay(state, now) : Remaining(
         !IsNew(job) ? state.Delivery?.RetryUnixMs ?? 0 : job.IsUpdate ? job.CreatedUnixMs + (long)UpdateDelay.TotalMilliseconds : 0, now);
 
-    // A time further ahead than any wait comes from a wrong clock.
+    // Null if the time has come, or is so far ahead that a wrong clock must have set it.
     private static TimeSpan? Remaining(long untilUnixMs, DateTimeOffset now) =>
         untilUnixMs - now.ToUnixTimeMilliseconds() is > 0 and var left && left <= 2 * LongestWait.TotalMilliseconds ? TimeSpan.FromMilliseconds(left) : null;
 }

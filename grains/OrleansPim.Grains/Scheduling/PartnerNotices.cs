@@ -6,10 +6,10 @@ using OrleansPim.Grains.State.Format;
 namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>Tells the people of a shared calendar of each other's changes, if they get no message because the event is in that calendar already.</summary>
-/// <remarks>A change is told when its job first has its turn, so a deletion that is undone or part of a move is not. An answer has no such job.</remarks>
+/// <remarks>A change raises its notice at its job's first attempt, so an undone deletion or a move raises none. An answer has no such job.</remarks>
 internal static class PartnerNotices
 {
-    /// <summary>Tells the sender that another person has caused a job, and the owner that she is its guest.</summary>
+    /// <summary>Notifies the person in whose name another person's change is sent, and the calendar's owner if a member's message is for the owner.</summary>
     /// <returns>The notices for the owner.</returns>
     public static async Task<IEnumerable<AccountNotice?>> TellOfChangeAsync(SchedulingContext context, StoredJob job, JobPlan plan, SubscriberState state)
     {
@@ -62,7 +62,7 @@ internal static class PartnerNotices
         return await TellAsync(context, change.Own, cause, notice, cancellationToken);
     }
 
-    // The notice itself would tell the owner of her own change.
+    // Returns the notice for the owner, if any. If a member cannot be notified, the owner gets NotDelivered, not a notice of the owner's own change.
     private static async Task<AccountNotice?> TellAsync(
         SchedulingContext context, CalendarUser person, string cause, AccountNotice notice, CancellationToken cancellationToken) =>
         person.Subscriber == context.Subscriber.Id.Value ? notice

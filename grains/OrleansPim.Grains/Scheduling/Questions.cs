@@ -4,7 +4,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Lists and answers the questions whether to send a burst of messages, and keeps their notice right. Pure.</summary>
+/// <summary>Lists and answers the questions that ask the subscriber whether to send a burst of held messages, and updates their notice. Pure.</summary>
 /// <remarks>The jobs of a question are outside the outbox's rounds and limits, so they cause no wake-up, no alert and no refusal.</remarks>
 internal static class Questions
 {

@@ -71,7 +71,7 @@ internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs
             && ChangeDecider.Decide(state, request, time, maximumLength: context.Subscriber.Residency?.Capacity.MaximumStateLength).Content is not null;
     }
 
-    /// <summary>Completes a change of the scheduling state to the entry.</summary>
+    /// <summary>Builds the entry from a prepared effect and a change of the scheduling state.</summary>
     /// <returns><see langword="null"/> if the preparation is outdated.</returns>
     public EntryContent? ToEntry(SubscriberState state, PreparedEffect prepared, SchedulingChanged change)
     {
@@ -108,7 +108,7 @@ internal sealed class ReceivedEffects(SchedulingContext context, OutboxJobs jobs
     // The update is a courtesy to the other guests, so the reply never waits for it.
     private async Task<PreparedJob?> TryPrepareUpdateAsync(ReceivedEffect effect, Preparation preparation, CancellationToken cancellationToken)
     {
-        // This update replaces a waiting one, whose answers the sender has not seen either.
+        // The replier is left out of the update, unless it replaces a waiting update, whose answers the replier has not seen either.
         var replier = preparation.State.Scheduling.Jobs.Any(job => job.IsUpdate && job.Uid == effect.Uid) ? string.Empty : effect.Sender;
         if (effect.Event!.Length > GuestLists.MaximumUpdateLength
             || ScheduleEdit.UpdateAfterReply(effect.Event, effect.Own, replier) is not { Recipients.Count: <= SchedulingLimits.Recipients } update)
@@ -165,7 +165,7 @@ internal sealed record ReceivedEffect(CalendarUser Own, string Sender, string Ui
     /// <summary>Whether some answers of a reply are not recorded.</summary>
     public bool IsPartial { get; init; }
 
-    /// <summary>What the recipient is told, with any time; <see langword="null"/> if nothing.</summary>
+    /// <summary>The notice for the recipient, whose time is set when the entry is built; <see langword="null"/> if there is none.</summary>
     public AccountNotice? Notice { get; init; }
 }
 

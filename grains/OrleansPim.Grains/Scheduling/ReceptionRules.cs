@@ -10,15 +10,15 @@ namespace OrleansPim.Grains.Scheduling;
 
 /// <summary>Decides what a subscriber's message does, and whether the limits admit it. Pure.</summary>
 /// <remarks>
-/// A message that is judged on its merits is recorded, even if it changes nothing, so that a late duplicate is not judged again. A refused, blocked or
-/// excess message writes no entry, so a flood costs no commits and displaces no recorded id. It had no effect, so a duplicate can only have the first one.
+/// The id of an accepted message is recorded, even if it changes nothing, so that a late duplicate is ignored. A refused, blocked or excess message writes no
+/// entry, so a flood costs no commits and displaces no recorded id. Such a message had no effect, so its duplicate cannot take effect twice.
 /// </remarks>
 internal static class ReceptionRules
 {
-    // Quiet updates do not count towards their sender's limit. With this share, they cannot use up the recipient's.
+    // Quiet updates (of the guest list, without a notice) do not count towards their sender's limit. This cap keeps them from using up the recipient's.
     private const int DailyQuietUpdates = SchedulingLimits.DailyReceived / 4;
 
-    // The smallest of so many counts is at most an eighth of a daily limit, and so below a sender's share.
+    // A further sender inherits the smallest of these counts (TryTakeShare). That is at most an eighth of a daily limit, and so below a sender's share.
     private const int CountedSenders = 8;
 
     /// <summary>The status for a result that must change nothing; <see langword="null"/> if the message is acceptable.</summary>
@@ -30,7 +30,7 @@ internal static class ReceptionRules
 
     /// <summary>The effect of an acceptable message.</summary>
     /// <param name="arrival">The message.</param>
-    /// <param name="situation">What the message meets.</param>
+    /// <param name="situation">The relevant parts of the recipient's state.</param>
     /// <param name="before">The body that the message was applied to: the stored event, or else the copy of the waiting invitation.</param>
     /// <param name="result">The result of applying it.</param>
     /// <param name="isKnown">Whether the sender may write to the calendar.</param>
@@ -78,7 +78,7 @@ internal static class ReceptionRules
         if (effect.IsWaiting || effect.Event is not null)
             ForwardingRules.Record(state, arrival, change);
 
-        // A cancellation that only removes a waiting invitation is bounded by those.
+        // A cancellation that only removes a waiting invitation is not counted, because the waiting invitations are limited already.
         if (effect is { IsWaiting: true, Text: null })
             return change;
         var weight = 1 + (Math.Max(arrival.Message.Body.Length, (effect.Event ?? effect.Text)?.Length ?? 0) / SchedulingLimits.CountedLength);
@@ -103,7 +103,7 @@ internal static class ReceptionRules
     private static NoticeReason ReasonOf(Arrival arrival, Situation situation) =>
         situation.Stored is null && arrival is { Method: not "CANCEL", Forwarded.Invitation.AddsGuest: true } ? NoticeReason.AddedAsGuest : NoticeReason.None;
 
-    // Anybody can write a forwarded mail.
+    // The sender's display name. It is empty for a forwarded mail, which anybody can forge.
     private static string NameOf(Arrival arrival) => arrival switch
     {
         { Forwarded: null, Method: "REPLY", Read.Attendees: [var guest] } => guest.Name,
@@ -193,7 +193,7 @@ internal sealed record Situation(bool IsRepeat, CalendarUser? Own, bool IsBlocke
 {
     private (bool, CalendarUser?, bool, ByteString?) Key => (IsRepeat, Own, IsBlocked, Waiting?.Id);
 
-    /// <summary>Whether the invitation waits even if its sender is known, because a plain event has its UID.</summary>
+    /// <summary>Whether the invitation waits even if its sender is known, because a stored event without an organizer has its UID.</summary>
     public bool MustWait { get; init; }
 
     /// <inheritdoc cref="MovedCopies.FindCounterpart"/>

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Plans the messages of a request's marked changes, and stores what the entry will name. A request that is refused stores nothing.</summary>
+/// <summary>Plans the messages of changes with a scheduling intent, and stores the content for their entry. A refused request stores nothing.</summary>
 internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
 {
     /// <summary>The most bytes of events with an organizer that one request may have to compare.</summary>
@@ -71,7 +71,7 @@ internal sealed class RequestPlanner(SchedulingContext context, OutboxJobs jobs)
         _ => throw new InvalidException(InvalidReason.TooLarge, "The event is too large, or its dates too late, to be prepared for its guests."),
     };
 
-    // Null if a side is too long to compare, or is lost.
+    // Null if the old or the new body is too long to compare, or is lost.
     private async Task<PreparedEvent?> TryPlanAsync(ChangeRequest request, EventChange change, SubscriberState state, CancellationToken cancellationToken)
     {
         var put = request.Changes[change.Index] as PutItem;

@@ -6,7 +6,7 @@ namespace OrleansPim.Grains.Scheduling;
 /// <summary>Decides what the response of a guest who was invited by mail does to the event. Pure.</summary>
 internal static class ResponseRules
 {
-    /// <summary>Whether a response has one part besides its mail, or only a mail, and is acceptable for any event.</summary>
+    /// <summary>Whether a response has exactly one of a valid answer, an iTIP reply and a bounce, or else only a mail.</summary>
     public static bool IsWellFormed(GuestResponse? response) => response
         is { Answer: "ACCEPTED" or "TENTATIVE" or "DECLINED", Reply: null, IsBounce: false }
         or { Answer: null, Reply.Length: > 0 and <= SchedulingLimits.BodyLength, IsBounce: false }

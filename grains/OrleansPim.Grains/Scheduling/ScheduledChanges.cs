@@ -4,7 +4,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>The scheduling step of one request: it adds the messages of the marked changes to the request's entry.</summary>
+/// <summary>The scheduling step of one request: it adds the messages of the changes that have a scheduling intent to the request's entry.</summary>
 /// <remarks>
 /// A plan needs bodies and stored content, which a decision cannot wait for. So the request is first decided as if it sent nothing. If that decision finds an
 /// event that may have an organizer, it is abandoned, the plans are prepared, and the request is decided again. The entry commits only if the state still has

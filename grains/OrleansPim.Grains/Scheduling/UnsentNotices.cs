@@ -5,7 +5,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Scheduling;
 
-/// <summary>Says why a person's change of an event with guests is planned for nobody. Pure.</summary>
+/// <summary>Creates the notices that explain why a change of an event with guests sends no messages. Pure.</summary>
 internal static class UnsentNotices
 {
     /// <summary>The notice for a change whose bodies are read; <see langword="null"/> if it is planned, or would send nothing anyway.</summary>
@@ -48,7 +48,7 @@ internal static class UnsentNotices
             entry.Mutations.Add(NoticeState.Raise(first));
     }
 
-    // No content is read for these, so only a new inline event is judged by its body.
+    // For a put without a plan. No content blob is read here, so only the body of a new inline event is examined.
     private static AccountNotice? OfUnplanned(SubscriberState state, PutItem put, int index, DateTimeOffset time)
     {
         if (put is { Content.Length: > SchedulingLimits.BodyLength, Scheduling.LacksOrganizer: false })

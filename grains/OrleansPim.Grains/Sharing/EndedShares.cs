@@ -13,7 +13,7 @@ namespace OrleansPim.Grains.Sharing;
 /// <remarks>The items come from the history, which outlasts the account. Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed partial class EndedShares(SubscriberLedger owner)
 {
-    /// <summary>For so long a deletion waits for the recipients' grains.</summary>
+    /// <summary>How long an account's deletion waits for the recipients' grains.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>The deletion that ended a share; <see langword="null"/> if there is none, or version 0.5.0 may run, which could not note it.</summary>
@@ -64,7 +64,7 @@ internal sealed partial class EndedShares(SubscriberLedger owner)
             return answer;
         var ledger = await owner.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
 
-        // After a return, the owner may have revoked the share.
+        // The account may have been reinstated since the first read, and the share revoked.
         if (Find(ledger.Committed, read.Pass.Id) != answer.OwnerDeletion)
             throw new UnavailableException("The share changed while it was being read.");
         var sequence = ledger.Committed.Stored.Deletion.BeforeSequence;
@@ -74,7 +74,7 @@ internal sealed partial class EndedShares(SubscriberLedger owner)
             return answer;
         var page = await reads.ListAsync(past, list with { Collection = grant.Collection, WithBodies = true }, cancellationToken);
 
-        // A deleted account serves no chunks.
+        // A deleted account serves no chunks, so long bodies are returned inline.
         page = await reads.WithWholeBodiesAsync(page!, cancellationToken);
         return then with { Standing = answer.Standing, OwnerDeletion = answer.OwnerDeletion, Page = page };
     }

@@ -22,7 +22,7 @@ internal sealed class ShareRequests(
         if (ShareDecider.SenderOf(change) is { } holder)
             subscriber.Readers.AllowRecipient(CallBasis.Pass, holder);
 
-        // Version 0.5.0 would show the owner whose address it is.
+        // The recipient's address is not stored while version 0.5.0 may run, which would show the owner whose address it is.
         if (change is GiveShare { Recipient: not null } give && !subscriber.Settings.Regions.RequiresReader6)
             change = give with { Recipient = null };
         var fresh = new ShareId(subscriber.Settings.Ids.NextId());

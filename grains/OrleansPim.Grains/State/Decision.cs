@@ -61,6 +61,7 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
         return bytes.Length <= FindLimit(content, bytes.Length) ? this with { Content = bytes, Mutations = content.Mutations } : null;
     }
 
+    // The maximum length of the entry's content, in bytes. The chunk list of one large file does not count against the usual limit.
     private static int FindLimit(EntryContent content, int length)
     {
         const int Usual = Replication.Ledger.Entry.MaximumContentLength;

@@ -5,7 +5,7 @@ namespace OrleansPim.Grains.State;
 
 /// <summary>The records of photos that were deleted lately, because some apps move or replace a file by deleting it first. Immutable.</summary>
 /// <remarks>
-/// Of a hidden photo the tag stays for longer, so that the history does not begin to show it. Replays apply the two limits, so no release may change them.
+/// A hidden photo's tag outlasts its record, so that the history keeps hiding it. A replay applies the size and age limits, so no version may change them.
 /// </remarks>
 internal sealed class DeletedPhotoRecords
 {
@@ -38,7 +38,7 @@ internal sealed class DeletedPhotoRecords
 
     public bool WasHidden(ItemTag tag) => Find(tag) is { } photo && (photo.Properties is null || PhotoRecords.Hide(photo.Properties));
 
-    /// <summary>With the record of a photo that an entry removes.</summary>
+    /// <summary>Returns a copy with the record of a photo that an entry removes.</summary>
     public DeletedPhotoRecords Keep(StoredItem photo, EntryStamp stamp) => Add(new StoredDeletedPhoto
     {
         Tag = new StoredTag { High = photo.TagHigh, Low = photo.TagLow },
@@ -46,7 +46,7 @@ internal sealed class DeletedPhotoRecords
         Properties = new StoredProperties { Properties = { PhotoRecords.In(photo.Properties) } },
     });
 
-    /// <summary>With a record, new or in place of the one of that tag.</summary>
+    /// <summary>Returns a copy with this record, which replaces any with the same tag.</summary>
     public DeletedPhotoRecords Add(StoredDeletedPhoto photo)
     {
         var tag = ItemTag.Of(photo.Tag ?? throw StoredShape.Refuse("record of a deleted photo"));
@@ -57,7 +57,7 @@ internal sealed class DeletedPhotoRecords
     public DeletedPhotoRecords Remove(ItemTag tag) =>
         Find(tag) is { } photo ? new DeletedPhotoRecords(_byTag.Remove(tag), All.Remove(photo), StoredLength - LengthOf(photo)) : this;
 
-    /// <summary>Within the limits, at the time of an entry.</summary>
+    /// <summary>Returns a copy without the records that exceed the size or age limit at the time of an entry.</summary>
     public DeletedPhotoRecords Trim(EntryStamp stamp)
     {
         var rest = this;

@@ -5,9 +5,9 @@ using OrleansPim.Grains.State.Format;
 namespace OrleansPim.Grains.State;
 
 /// <summary>The items of one collection that are not packed, and all its tombstones. Immutable; every change costs O(log n).</summary>
-/// <param name="Items">In the order of names: stored messages, which nobody changes once they are in here.</param>
+/// <param name="Items">The items, ordered by name. States share them, so they must not be modified.</param>
 /// <param name="Uids">The name of the item that has each UID.</param>
-/// <param name="Changes">Of items and tombstones.</param>
+/// <param name="Changes">The last change of each item and tombstone, ordered by sequence.</param>
 /// <param name="Tombstones">Names of deleted items, with the sequences that deleted them.</param>
 /// <param name="ItemMemory">The sum of <see cref="MemoryOf"/> over the items.</param>
 /// <param name="TombstoneLength">The sum of <see cref="LengthOfTombstone"/> over the tombstones.</param>
@@ -61,7 +61,7 @@ internal readonly record struct ItemTrees(
         return From(Changes, start < 0 ? ~start : start);
     }
 
-    /// <summary>With an item, new or in place of the one of that name.</summary>
+    /// <summary>Returns a copy with this item, which replaces any item or tombstone of the same name.</summary>
     public ItemTrees Put(StoredItem item)
     {
         var without = Remove(item.Name);
@@ -75,7 +75,7 @@ internal readonly record struct ItemTrees(
             without.Sum + StateDigests.Of(item));
     }
 
-    /// <summary>Without an item, but with its tombstone.</summary>
+    /// <summary>Returns a copy in which a tombstone replaces the item.</summary>
     public ItemTrees Bury(string name, long sequence)
     {
         var without = Remove(name);
@@ -87,7 +87,7 @@ internal readonly record struct ItemTrees(
         };
     }
 
-    /// <summary>Without the tombstones up to a sequence (inclusive).</summary>
+    /// <summary>Returns a copy without the tombstones up to a sequence (inclusive).</summary>
     public ItemTrees ForgetTombstones(long through)
     {
         var old = Tombstones.Where(tombstone => tombstone.Value <= through).ToArray();
@@ -107,7 +107,7 @@ internal readonly record struct ItemTrees(
             yield return set[index];
     }
 
-    // Without any trace of the name.
+    // Returns a copy with neither an item nor a tombstone of this name.
     private ItemTrees Remove(string name)
     {
         if (Find(name) is { } item)

@@ -28,9 +28,9 @@ internal static class NoticeState
 
     public static StoredNotice? FindNotice(this SubscriberState state, NoticeKind kind) => state.Notices.Find(notice => notice.Kind == (int)kind);
 
-    /// <summary>The mutation that adds a notice. A standing one replaces that of its kind.</summary>
+    /// <summary>The mutation that adds a notice. A standing notice, which describes a lasting condition, replaces the earlier one of its kind.</summary>
     /// <param name="notice">Its texts may have any length and any characters.</param>
-    /// <param name="usedBytes">Of a notice about the storage: the use of the quota.</param>
+    /// <param name="usedBytes">For a notice about storage: how much of the quota is used.</param>
     public static Mutation Raise(AccountNotice notice, long usedBytes = 0)
     {
         var stored = new StoredNotice
@@ -89,7 +89,7 @@ internal static class NoticeState
     private static bool IsDate(long unixMs) =>
         unixMs >= DateTimeOffset.MinValue.ToUnixTimeMilliseconds() && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    // Other people write these texts. None may begin a line of the service's own, or reverse the words around it.
+    // These texts are untrusted. Line breaks could imitate a line of the service, and bidirectional controls could reverse the words around them.
     private static string Clean(string? text, int length, bool hasLines = false)
     {
         var clean = new StringBuilder();

@@ -20,20 +20,20 @@ internal sealed class PhotoCopies
 
     public long EstimatedMemory => (long)_counts.Count * BytesPerContent;
 
-    /// <summary>What a summary knows.</summary>
+    /// <summary>Creates the instance for a summary, which has only the total bytes and no counts.</summary>
     public static PhotoCopies OfSummary(long bytes) => bytes == 0 ? None : new([], bytes);
 
     /// <summary>Whether some photo has the content of an item.</summary>
     public bool Has(StoredItem item) => item.Content is { } content && _counts.ContainsKey((content, item.Length));
 
-    /// <summary>After an item of a collection was added, replaced or removed.</summary>
+    /// <summary>Returns the counts after an item was added, replaced or removed. A missing side is <see langword="null"/>.</summary>
     public PhotoCopies Replace(CollectionId collection, StoredItem? before, StoredItem? after) =>
         collection.Kind != CollectionKind.Photos || (before?.Content ?? after?.Content) is null ? this : Count([before], -1).Count([after], 1);
 
-    /// <summary>With the items of further collections.</summary>
+    /// <summary>Returns the counts with the photos of these collections added.</summary>
     public PhotoCopies Add(IEnumerable<CollectionState> collections) => Count(PhotosOf(collections), 1);
 
-    /// <summary>Without the items of some collections.</summary>
+    /// <summary>Returns the counts without the photos of these collections.</summary>
     public PhotoCopies Remove(IEnumerable<CollectionState> collections) => Count(PhotosOf(collections), -1);
 
     private static IEnumerable<StoredItem> PhotosOf(IEnumerable<CollectionState> collections) =>

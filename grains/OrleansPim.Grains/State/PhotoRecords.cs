@@ -4,11 +4,11 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Finds the record of a photo by its bytes, for an app that uploads them again under another name. Immutable.</summary>
+/// <summary>Finds a photo's record (date, caption, albums, marks) by the hash of its bytes, for an app that uploads it under another name. Immutable.</summary>
 /// <remarks>The index is derived from the items, and snapshots store <see cref="Deleted"/>. So it does not matter how a state was loaded.</remarks>
 internal sealed class PhotoRecords
 {
-    // The objects of the properties, which are short and many, and the node of the index.
+    // Heap estimates: a record's node in the index, and the objects of one property without its texts.
     private const int BytesPerRecord = 200, BytesPerProperty = 80;
 
     private readonly ImmutableSortedSet<Holder> _holders;
@@ -48,7 +48,7 @@ internal sealed class PhotoRecords
     /// <summary>Whether a photo with these bytes is hidden, or was when it was deleted.</summary>
     public bool IsHidden(ItemTag tag) => Hide(FindPresent(tag)) || Deleted.WasHidden(tag);
 
-    /// <summary>After an item of a collection was added, replaced or removed.</summary>
+    /// <summary>Returns the index after an item was added, replaced or removed. A missing side is <see langword="null"/>.</summary>
     public PhotoRecords Replace(CollectionId collection, StoredItem? before, StoredItem? after, EntryStamp stamp)
     {
         if (collection.Kind != CollectionKind.Photos)
@@ -60,14 +60,14 @@ internal sealed class PhotoRecords
         return HasRecord(after) ? records.Add(new Holder(collection.Name, after)) : records;
     }
 
-    /// <summary>With the items of a further collection.</summary>
+    /// <summary>Returns the index with the photos of a collection added.</summary>
     public PhotoRecords Add(CollectionState collection) => HoldersIn([collection]).Aggregate(this, (records, holder) => records.Add(holder));
 
-    /// <summary>Without the items of some collections.</summary>
+    /// <summary>Returns the index without the photos of these collections.</summary>
     public PhotoRecords Remove(IEnumerable<CollectionState> collections, EntryStamp stamp) =>
         HoldersIn(collections).Aggregate(this, (records, holder) => records.Remove(holder, stamp));
 
-    /// <summary>With other records of deleted photos.</summary>
+    /// <summary>Returns the index with <see cref="Deleted"/> replaced.</summary>
     public PhotoRecords With(DeletedPhotoRecords deleted) => deleted == Deleted ? this : new PhotoRecords(_holders, _memory, deleted);
 
     private static IEnumerable<Holder> HoldersIn(IEnumerable<CollectionState> collections) => collections

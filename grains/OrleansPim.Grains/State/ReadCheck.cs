@@ -120,7 +120,7 @@ internal static class ReadCheck
         return listed == Total.Of(expected) ? null : Incomplete;
     }
 
-    // A folder is reported at the newest sequence of anything below it, which is at least its own. So the last page has those whose own is newer.
+    // A folder is reported at the newest sequence of anything in it. So the last page must list each subfolder whose own sequence is above the request's.
     private static string? FindFolderFault(SubscriberState state, SyncRequest request, SyncPage page)
     {
         if (request.Collection.Kind != CollectionKind.Photos)
@@ -141,7 +141,7 @@ internal static class ReadCheck
     private static bool Agrees(CollectionInfo info, CollectionState collection) =>
         info.Id == collection.Id && info.ItemCount == collection.ItemCount && info.Sequence >= collection.Stored.Sequence;
 
-    // Devices select items by their type, and no hash of the whole protects a long body.
+    // Compares more than the tag: devices select items by their type, and no hash of the whole body would reveal a wrong chunk list.
     private static bool Has(CollectionState? collection, ItemInfo info) =>
         collection?.Items.Find(info.Name.Value) is { } item && item.Name == info.Name.Value && ItemTag.Of(item) == Read(info).Tag
         && (item.Component, item.ContentType, item.Length) == (info.Component ?? string.Empty, info.ContentType, info.Length)

@@ -71,7 +71,7 @@ internal static class Resyncs
         return page with { Changes = [.. older, .. page.Changes] };
     }
 
-    // The index only ascends. Windows of growing width keep the cost of a page near its length.
+    // The index can only be read in ascending order, so ranges of sequences are read and reversed. Doubling them keeps a page's cost near its length.
     private static IEnumerable<SequencedName> NewestFirst(CollectionState collection, long through, long width)
     {
         for (; through > 0; through -= width, width *= 2)

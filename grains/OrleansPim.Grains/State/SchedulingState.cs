@@ -32,7 +32,7 @@ internal static class SchedulingState
         return Check(HoldState.Apply(state, change, stamp, Edit(state, change, stamp)));
     }
 
-    /// <summary>Refuses what no version writes.</summary>
+    /// <summary>Returns the state, or throws if it is malformed.</summary>
     public static StoredScheduling Check(StoredScheduling state) =>
         state is { Jobs.Count: <= MaximumCount, Messages.Count: <= MaximumCount, BlockedSenders.Count: <= MaximumCount }
         && StoredShape.IsTime(state.Delivery?.UntilUnixMs ?? 0) && StoredShape.IsTime(state.Delivery?.RetryUnixMs ?? 0)

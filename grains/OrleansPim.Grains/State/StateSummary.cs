@@ -10,7 +10,7 @@ namespace OrleansPim.Grains.State;
 /// <remarks>
 /// The first form that fits is used: the plain summary, which version 0.4.0 reads too; the compressed summary, in which equal time zones take their
 /// space once; and the <em>outline</em>, a compressed summary without the properties of collections. Only the compressed forms have
-/// the bytes of copied photos.
+/// the byte count of duplicate photos, so a state with duplicates never uses the plain form.
 /// </remarks>
 internal static class StateSummary
 {

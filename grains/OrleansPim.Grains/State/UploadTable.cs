@@ -85,7 +85,7 @@ internal static class UploadTable
         return Add(uploads.RemoveAll(upload => ReferenceEquals(upload, before)), put);
     }
 
-    /// <summary>Adds an upload, and refuses what no version writes.</summary>
+    /// <summary>Adds an upload, or throws if it is malformed.</summary>
     public static ImmutableList<StoredUpload> Add(ImmutableList<StoredUpload> uploads, StoredUpload upload) =>
         upload is { Id: not null, Token.Length: TokenLength, Offset: >= 0 and <= ContentReference.LargestFile, HashState.Length: 0 or BlobHash.Length }
         && uploads.Count < 16 * MaximumCount && StoredShape.IsTime(upload.ExpiresUnixMs) && upload.PartNames.Count == upload.PartOffsets.Count
@@ -96,7 +96,8 @@ internal static class UploadTable
 
     public static int ChunkCount(long length) => (int)((length + ContentReference.ChunkLength - 1) / ContentReference.ChunkLength);
 
-    // The stream of a complete transient upload has ended. If no change follows, as after a duplicate in an import, it must not block the next file.
+    // The bytes that count against the quota. A transient upload with a length is complete and counts as 0, because its put may never follow, as for a
+    // duplicate in an import. It must not block the next file then.
     private static long BytesOf(StoredUpload upload) => upload.Stored is not null || upload is { IsTransient: true, HasLength: true } ? 0 : upload.Offset;
 
     private static void Prepend<T>(Google.Protobuf.Collections.RepeatedField<T> list, IEnumerable<T> earlier)

@@ -157,7 +157,7 @@ internal sealed partial class SubscriberGrain
         }
     }
 
-    /// <summary>Drops the ledger from memory, and also ends the activation unless it is pinned. A forced eviction respects only a mark.</summary>
+    /// <summary>Drops the ledger from memory, and ends the activation unless it is pinned. If forced, only an unsaved high-water mark pins it.</summary>
     /// <returns>Whether the activation ends.</returns>
     internal async Task<bool> EvictAsync(Eviction cause = Eviction.Shortage)
     {

@@ -64,7 +64,7 @@ internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stop
         }
         catch (Exception exception) when (exception is TimeoutException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            // The refusal has a random wait. An empty response would bring the caller back at once.
+            // Close has ended the wait if it is no longer listed. The refusal has a random retry delay; after an empty response, the caller would poll at once.
             return !_waits.Contains(end) && ledger.Residency is { } residency
                 ? throw residency.Capacity.Refuse(OpenPriority.Background, "The silo is overloaded: it has no memory for this long poll.")
                 : false;

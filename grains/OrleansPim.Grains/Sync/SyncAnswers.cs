@@ -60,10 +60,10 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
             : page;
     }
 
-    /// <summary>Answers a token with a wrong signature that claims nothing which the ledger lacks.</summary>
+    /// <summary>Answers a token whose signature is wrong, but whose position is not ahead of the ledger.</summary>
     /// <remarks>
-    /// After a rollback that nothing proves, later entries may have passed the device's position, and a refusal would make it delete the lost items. So if
-    /// there is a sign of one, the device gets all items, and only the removals since its position.
+    /// Such a token is normally refused. But after an undetected rollback, new entries may have passed the device's position, and a refusal would make it
+    /// delete the lost items. So if there is any sign of a rollback, the device gets all items, and only the removals since its position.
     /// </remarks>
     public SyncPage? RefuseIfSafe(SubscriberState state, SyncRequest request) => request.Epoch == state.Epoch && holds is { MayHideLoss: true }
         ? SendAll(state, request, removalsAfter: MarkOf(request).Sequence)

@@ -49,7 +49,7 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
     /// <param name="id">The ledger.</param>
     /// <param name="seen">The entry after which the collector took the account for deleted.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns><see langword="false"/> if the account has returned since.</returns>
+    /// <returns><see langword="false"/> if the account has been reinstated since, or has no head.</returns>
     public async Task<bool> ConfirmDeletionAsync(LedgerId id, long seen, CancellationToken cancellationToken)
     {
         var blobs = settings.NewBlobs(id);
@@ -138,7 +138,7 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
 
     private long? LimitIn(SubscriberState state) => state.Stored.Terms?.HighestQuota > historyLimit ? state.Stored.Terms.HighestQuota : historyLimit;
 
-    // Whether the collector may give up a state's photos. Copies count, and a later plan does not, so this holds whenever the collector finds it to.
+    // Whether the collector may give up a state's photos. Duplicates count and later plans do not, so this is true whenever the collector's own test is.
     private bool ExceedsPhotoLimit(SubscriberState state, long putLater) =>
         (state.Size.Bytes - state.SizeWithoutPhotos.Bytes + putLater + 1) / 2 > LimitIn(state);
 

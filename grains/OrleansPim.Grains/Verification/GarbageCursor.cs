@@ -75,7 +75,7 @@ internal sealed record GarbageCursor
     /// <param name="examinesAll">Whether every subscriber is due.</param>
     /// <param name="historyLimit">The current limit. A lower one than before makes every subscriber due.</param>
     /// <param name="now">The current time.</param>
-    /// <returns>The run, and whether it may be stored: not if the caller is elsewhere than this cursor, because of another run or a failed write.</returns>
+    /// <returns>The run, and whether it may be stored: not if the caller's position differs from this cursor's, after another run or a failed write.</returns>
     public (GarbageCursor Run, bool IsStored) Continue(string? after, bool examinesAll, long historyLimit, DateTimeOffset now)
     {
         var since = examinesAll || historyLimit < HistoryLimit ? null : Since;
@@ -99,7 +99,7 @@ internal sealed record GarbageCursor
         Unfinished = [.. Unfinished.Prepend(id).Distinct().Take(MaximumListed)],
     };
 
-    /// <summary>Whether a failed check of this subscriber is no news. It then stops no others, or one ledger could block them for ever.</summary>
+    /// <summary>Whether a failed check of this subscriber counts as reported. It then does not stop the run, or one ledger could block all others.</summary>
     public bool IsReported(string id) => FailedCheck is not null && Unfinished.Contains(id);
 
     /// <summary>This run with what monitoring needs to know about a page. Call it before <see cref="Advance"/>.</summary>

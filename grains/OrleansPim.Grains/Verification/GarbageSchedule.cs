@@ -18,7 +18,7 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
     /// <summary>The time between two regular examinations of a subscriber.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromDays(30);
 
-    /// <summary>A history is near its limit if less than the limit divided by this number may still be written.</summary>
+    /// <summary>The history limit divided by this number is the <em>margin</em>. A history with less than one margin left is near its limit.</summary>
     public const int MarginsPerLimit = 8;
 
     /// <summary>A subscriber that writes faster than one margin in this time is examined. Slower writing cannot use up the margin within a period.</summary>
@@ -27,13 +27,13 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
     /// <summary>How long an erased account is still examined by every run, in case a run was interrupted between truncating and condemning.</summary>
     private static readonly TimeSpan ErasureTime = TimeSpan.FromDays(7);
 
-    /// <summary>Larger states are left to the silo that collects, because they are loaded outside the memory budget.</summary>
+    /// <summary>States of this many bytes or more are left to the silo that collects, because they are loaded outside the memory budget.</summary>
     public const long LargeState = 8 * 1024 * 1024;
 
     /// <summary>Whether the subscriber's regular examination falls after <paramref name="since"/>, and not after <paramref name="until"/>.</summary>
     public static bool HasTurn(string id, DateTimeOffset since, DateTimeOffset until) => Turns.IsBetween(id, Period, since, until);
 
-    /// <summary>Finds the work for one subscriber. Any doubt or failure means all of it, and the collection then reports the failure.</summary>
+    /// <summary>Finds the work for one subscriber. Any doubt or failure selects all work, and the collection then reports the failure.</summary>
     public async Task<GarbageFinding> FindAsync(SubscriberId id, GarbageQuestion question, CancellationToken cancellationToken)
     {
         DateTimeOffset? deletedAt = null;

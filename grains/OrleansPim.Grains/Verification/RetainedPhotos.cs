@@ -20,6 +20,7 @@ namespace OrleansPim.Grains.Verification;
 /// </remarks>
 internal sealed class RetainedPhotos(long? limit)
 {
+    // A step is the quota divided by this number.
     private const int StepsPerLimit = 64;
 
     private readonly List<Span> _spans = [];
@@ -66,7 +67,7 @@ internal sealed class RetainedPhotos(long? limit)
         return _spans.Take(1).SelectMany(span => span.Folders.SelectMany(SubscriberState.ChunksOf)).Concat(_spans.SelectMany(span => span.Added));
     }
 
-    // Both amounts fall from span to span, so only the oldest spans go.
+    // A later span has a lower weight and fewer bytes added after it, so only the oldest spans are removed.
     private void GiveUp(SubscriberState state)
     {
         var (quota, allowed) = (QuotaOf(state), AllowedIn(state) + StepOf(state));
@@ -80,12 +81,12 @@ internal sealed class RetainedPhotos(long? limit)
     private long StepOf(SubscriberState state) => QuotaOf(state) / StepsPerLimit;
 
     /// <summary>Consecutive states.</summary>
-    /// <param name="Removed">The content that was added before the first state of its step, less that state's own.</param>
+    /// <param name="Removed">The bytes of content that had been added and removed again when the span's step began.</param>
     /// <param name="Folders">The photos of the first state.</param>
     /// <param name="Added">The chunks that the entries up to the next span name.</param>
     private sealed record Span(long Removed, List<CollectionState> Folders, HashSet<BlobHash> Added)
     {
-        /// <summary>The content that was added before the last state.</summary>
+        /// <summary>The bytes of content that were added before the span's last state.</summary>
         public long AddedBeforeLast { get; set; }
     }
 }

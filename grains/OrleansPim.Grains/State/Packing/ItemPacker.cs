@@ -28,7 +28,7 @@ internal sealed class ItemPacker
     private long _bodyEnd;
     private int _unpackedLength;
 
-    /// <summary>How well the bodies are compressed.</summary>
+    /// <summary>The Brotli quality level for the bodies.</summary>
     public int Quality { get; init; } = Brotli.Small;
 
     /// <summary>Whether a packed item may have this text.</summary>
@@ -39,7 +39,7 @@ internal sealed class ItemPacker
     /// <param name="plainUids">The UIDs of items that stay plain records, so that a partial state has their bodies.</param>
     public IEnumerable<PackedRecord> Pack(ItemIndex items, IEnumerable<string> plainUids)
     {
-        // Two items have one UID for a moment during a revert. Plain records know which of them holds it.
+        // During a revert, two items can briefly have the same UID. They stay plain records, which preserve the item that the UID belongs to.
         var unpacked = items.Items.Where(item => item.Uid.Length > 0).CountBy(item => item.Uid, StringComparer.Ordinal)
             .Where(uid => uid.Value > 1).Select(uid => uid.Key).Concat(plainUids).ToHashSet(StringComparer.Ordinal);
         foreach (var item in items.Items)
@@ -84,7 +84,7 @@ internal sealed class ItemPacker
             Body = item.Body,
             HasOrganizer = item.HasOrganizer,
 
-            // A restore also sets a version, in a deployment that may return to a release whose packed items have none.
+            // Version is packed only with HasOrganizer. A restore sets it on other items too, while a release that cannot unpack it may still return.
             Version = item is { HasOrganizer: true, Version: { } version } ? ItemTag.Of(version).ToStored() : null,
         };
 
@@ -128,7 +128,7 @@ internal sealed class ItemPacker
 
     private long AddBody(StoredItem item)
     {
-        // A faulty release may have stored a tag that is another body's.
+        // Equal bodies are stored once. The bytes are compared too, because a faulty release may have stored a wrong tag.
         if (_known.TryGetValue(ItemTag.Of(item), out var known) && known.Body.Equals(item.Body))
             return known.Offset;
         var offset = _bodiesStart + _bodies.WrittenCount;

@@ -27,7 +27,7 @@ internal sealed class PackedBodies
         _starts = new long[blocks.Count + 1];
         for (var index = 0; index < blocks.Count; index++)
         {
-            // Damage has to show while an older snapshot can still be taken.
+            // Each block is inflated once now, so that damage is found while the load can still fall back to an older snapshot.
             if (_blocks[index].GetSpan().IsEmpty)
                 throw StoredShape.Refuse("block of bodies");
             _starts[index + 1] = _starts[index] + blocks[index].Length;
@@ -35,10 +35,10 @@ internal sealed class PackedBodies
         }
     }
 
-    /// <summary>Of a state without packed items.</summary>
+    /// <summary>The instance for a state without packed items.</summary>
     public static PackedBodies None { get; } = new([]);
 
-    /// <summary>Of a partial state. Its bodies have their lengths, and throw when their bytes are used.</summary>
+    /// <summary>The instance for a partial state, which was loaded without bodies. They have their lengths, and throw when their bytes are used.</summary>
     public static PackedBodies NotLoaded { get; } = new([]);
 
     /// <summary>Bytes of heap, without inflated blocks, which every garbage collection may free.</summary>
@@ -47,7 +47,7 @@ internal sealed class PackedBodies
     /// <summary>Whether the bytes of an item's body can be used. A partial state has those of all items that its snapshot did not pack.</summary>
     public static bool IsLoaded(ByteString body) => !MemoryMarshal.TryGetMemoryManager<byte, BodyBlock>(body.Memory, out var block) || block != Missing;
 
-    /// <summary>Whether a body can lie there.</summary>
+    /// <summary>Whether a range of the inflated bytes lies within one block. Always true if the bodies are not loaded.</summary>
     public bool Contains(long offset, int length) =>
         this == NotLoaded || (offset >= 0 && offset < _starts[^1] && offset + length <= _starts[BlockAt(offset) + 1]);
 

@@ -133,8 +133,8 @@ internal sealed class PackedItems
     private ReadOnlySpan<byte> Uid(int position) => _text.AsSpan(_rows[position].UidOffset, _rows[position].UidLength);
 }
 
-/// <summary>One packed item, in 64 bytes. Its name and UID lie in the text of its collection, where a UID that begins the name takes no room.</summary>
-/// <remarks>If its form has a version, the two words of that tag precede the name.</remarks>
+/// <summary>One packed item, in 64 bytes. Its name and UID are in the collection's text buffer. A UID that is a prefix of the name shares its bytes.</summary>
+/// <remarks><c>Form</c> indexes the fields that many items share. If that form has a version, the version's 16 bytes precede the name.</remarks>
 internal readonly record struct PackedRow(
     ItemTag Tag,
     long Sequence,
