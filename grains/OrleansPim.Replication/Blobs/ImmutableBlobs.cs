@@ -112,7 +112,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
                 failures.Add(answer);
         }
 
-        // Running ahead of a busy region would fill its queue without a bound, or leave holes in it.
+        // A paced job waits for all regions. Running ahead of a busy one would fill its queue without a bound, or leave it without some blobs.
         if (options.IsPaced)
             await OneScheduler.WaitAsync(Task.WhenAll(running), cancellationToken);
         foreach (var write in running)
@@ -137,7 +137,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     public async Task<ReadOnlyMemory<byte>> ReadAsync(BlobKey key, BlobHash hash, CancellationToken cancellationToken) =>
         await TryReadAsync(key, hash, cancellationToken) ?? throw Lost(key);
 
-    /// <summary>The failure of a read of a blob that no region can have. No region is asked, so a failed one does not make the answer uncertain.</summary>
+    /// <summary>Creates the error for a blob that is known to be in no region: lost, or pending during a full restore. It sends no request.</summary>
     public ReplicationException Absent(BlobKey key) => regions.Restore is null ? Lost(key) : Pending(key);
 
     /// <summary>Reads a blob that may never have been written.</summary>

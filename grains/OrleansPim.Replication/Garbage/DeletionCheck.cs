@@ -18,6 +18,8 @@ internal sealed class DeletionCheck(
     LedgerSettings settings, LedgerBlobs blobs, Func<LedgerBlobs, LedgerHead, CancellationToken, Task<IReadOnlySet<BlobHash>>>? findContentAsync)
 {
     private readonly HashSet<BlobHash> _history = [];
+
+    // The uncondemned blobs that were on a quorum before the last deletes, and so must still exist.
     private List<BlobKey> _bystanders = [];
 
     /// <summary>Describes what is wrong with a head that a collector derived from another one; <see langword="null"/> if nothing is.</summary>

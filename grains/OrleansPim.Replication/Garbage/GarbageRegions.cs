@@ -11,6 +11,7 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Delet
 {
     private const int Concurrency = 16;
 
+    // Whether each probed region accepts deletes.
     private readonly Dictionary<Region, bool> _deletes = [];
 
     /// <summary>Lists the regions, and prepares the weak ones so that they keep no blob on the condemned list.</summary>
@@ -75,7 +76,7 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Delet
         return deleted > 0 || copies.Deleting.Any(region => !_deletes.GetValueOrDefault(region, true));
     }
 
-    // No content has the hash zero, so this delete removes nothing, however late it arrives. A store that may not delete refuses it all the same.
+    // Tests whether a region accepts deletes, with the hash zero. No content has that hash, so the delete removes nothing, however late it arrives.
     private async Task<bool> ProbeAsync(Region region, BlobVersion version)
     {
         try

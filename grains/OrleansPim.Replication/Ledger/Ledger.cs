@@ -14,7 +14,7 @@ namespace OrleansPim.Replication.Ledger;
 internal sealed class Ledger<TState> : IAsyncDisposable
     where TState : class, ILedgerState<TState>
 {
-    /// <summary>The <see cref="Age"/> of a ledger that was opened from a kept head, which satisfies no reader.</summary>
+    /// <summary>The initial <see cref="Age"/> of a ledger that was opened from a kept head: so high that no read takes it for confirmed.</summary>
     private const long UnconfirmedSeconds = 24 * 60 * 60;
 
     private readonly LedgerSettings _settings;
@@ -137,7 +137,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     public Task ConfirmAsync(CancellationToken cancellationToken) => _pump.ConfirmAsync(cancellationToken);
 
     /// <summary>Returns whether the state is that of a kept head, so that a bounded read needs no confirmation of its own.</summary>
-    /// <remarks>A confirmation would also show a leader higher promises (rule B5). So its ballot rests, and its next write reads first.</remarks>
+    /// <remarks>Without confirmations, a leader would not notice a higher promise (rule B5). So its ballot rests, and its next write reads first.</remarks>
     public bool TryRelyOn(RegisterValue kept)
     {
         if (IsDropped || !IsIdle || !_heads.IsAt(kept) || _pump.IsUpkeepDue() || (_register.IsLeader && _register.Lagging > 0))

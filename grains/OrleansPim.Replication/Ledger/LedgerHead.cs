@@ -98,7 +98,7 @@ internal sealed class LedgerHead
     /// <summary>The bytes that the tail takes in the head.</summary>
     public int TailLength { get; }
 
-    /// <summary>The length of the tail's one entry beyond <see cref="Entry.MaximumLength"/>, or 0. It stays until the next fold.</summary>
+    /// <summary>The length of the <em>long entry</em>, the one tail entry that may exceed <see cref="Entry.MaximumLength"/>; 0 if the tail has none.</summary>
     public int LongEntryLength => TailLength > Entry.MaximumLength ? _record.Tail.FirstOrDefault(entry => entry.Length > Entry.MaximumLength)?.Length ?? 0 : 0;
 
     /// <summary>The sequence of the tail's first entry; one above <see cref="Sequence"/> when the tail is empty.</summary>

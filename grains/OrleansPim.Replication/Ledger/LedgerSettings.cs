@@ -11,7 +11,7 @@ namespace OrleansPim.Replication.Ledger;
 /// <summary>The dependencies and options that all ledgers of a process share.</summary>
 /// <param name="Regions">The regions that store the ledgers.</param>
 /// <param name="Ids">The source of write ids.</param>
-/// <param name="Time">The clock of timeouts and of the 5 s rule; no order depends on it.</param>
+/// <param name="Time">The clock for timeouts and for the staleness of bounded reads (rule L1). No ordering depends on it.</param>
 /// <param name="RegisterOptions">The limits of the head register.</param>
 /// <param name="Options">The limits of the ledger.</param>
 /// <param name="WriterRelease">The release of this process, which every entry names; at most 64 characters.</param>

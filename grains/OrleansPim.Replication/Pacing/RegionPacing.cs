@@ -7,7 +7,7 @@ namespace OrleansPim.Replication.Pacing;
 
 /// <summary>Paces all regions of a process that runs a full restore or a repair, and serves no phones.</summary>
 /// <remarks>
-/// Such a process waits for every region that is busy, so the slowest region sets the pace and gets no holes. A wait for a turn is no timeout: the process
+/// Such a process waits for every busy region, so the slowest one sets the pace and misses no write. Time in the queue must cause no timeout, so the process
 /// uses the options of <see cref="Paced(RegisterOptions)"/>, and each <see cref="StorePace"/> decides when its store has failed. Thread-safe once set up.
 /// </remarks>
 /// <param name="time">The clock.</param>
@@ -20,7 +20,7 @@ internal sealed class RegionPacing(TimeProvider time, IIdSource ids, TimeSpan ti
 
     private readonly OrderedDictionary<RegionName, StorePace> _paces = [];
 
-    /// <summary>The regions whose stores are paced. Until it is set, the process cannot do without any of them.</summary>
+    /// <summary>The regions whose stores are paced. While it is <see langword="null"/>, every store counts as needed for the quorum.</summary>
     public RegionSet? Regions { get; set; }
 
     /// <summary>The pace of each region.</summary>

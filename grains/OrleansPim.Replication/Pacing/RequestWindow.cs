@@ -21,6 +21,7 @@ internal sealed class RequestWindow(int minimum, int maximum, int initial)
     /// <summary>The lowest latency rises by this factor with each item, because a store may become slower for good.</summary>
     private const double Aging = 1.0005;
 
+    // The weight of a new latency in the average, and the requests by which one latency sample grows or shrinks the window.
     private const double Smoothing = 1.0 / 32, Growth = 0.25, Decline = 0.5;
 
     private readonly Lock _gate = new();

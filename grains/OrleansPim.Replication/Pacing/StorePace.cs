@@ -29,7 +29,7 @@ internal sealed class StorePace(string name, TimeProvider time, IIdSource ids, F
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromSeconds(30);
 
-    /// <summary>A failed request keeps its place in the window for this much of its pause. That slows a store down whose window is smallest already.</summary>
+    /// <summary>A failed request keeps its place in the window for this much of its pause. That lowers the request rate even at the smallest window.</summary>
     private static readonly TimeSpan HeldPause = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
@@ -44,7 +44,7 @@ internal sealed class StorePace(string name, TimeProvider time, IIdSource ids, F
     /// <summary>Returns whether the job can continue without this store. It may ask other instances for <see cref="IsReliable"/>.</summary>
     public Func<bool> IsDispensable { get; init; } = static () => false;
 
-    /// <summary>Whether the store has worked for the last <see cref="Stall"/>. After a common failure, the other stores get that long to follow it.</summary>
+    /// <summary>Whether the store has worked for the last <see cref="Stall"/>. After a shared outage, the other stores thus get that long to recover.</summary>
     public bool IsReliable
     {
         get
@@ -120,7 +120,7 @@ internal sealed class StorePace(string name, TimeProvider time, IIdSource ids, F
         }
     }
 
-    // Returns whether the request is the one that is sent to a store that is given up.
+    // Throws if the store is given up, except for an occasional trial request. Returns whether this request is that trial.
     private bool Admit(RequestOutcomes outcomes, bool mayTry)
     {
         lock (_gate)

@@ -141,7 +141,7 @@ internal sealed class RegionRecovery(RepairContext context)
         if (members.TrueForAll(member => before.Incarnations.TryGetValue(member.Name, out var named) && named == member.Standing.Incarnation))
             return before;
 
-        // The others are named by an incarnation that no store has, so they are rebuilt.
+        // Each region that took no part gets an incarnation that no store has, so it is rebuilt.
         var incarnations = regions.ToDictionary(
             region => region.Name,
             region => members.Find(member => member.Name == region.Name)?.Standing.Incarnation ?? new StoreIncarnation(context.Ids.NextId()));

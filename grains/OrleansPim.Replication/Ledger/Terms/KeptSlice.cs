@@ -9,7 +9,7 @@ namespace OrleansPim.Replication.Ledger.Terms;
 /// </remarks>
 internal sealed class KeptSlice(Tenure tenure, TermOptions options, TimeProvider time)
 {
-    /// <summary>How long a head is kept without a commit. The last use of a device renews it daily.</summary>
+    /// <summary>How long a head is kept without a commit. An account in use commits daily, to record the last use of a device.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(2);
 
     private readonly Lock _gate = new();
@@ -23,7 +23,7 @@ internal sealed class KeptSlice(Tenure tenure, TermOptions options, TimeProvider
     /// <summary>The number of the term, as of the last <see cref="Confirm"/>.</summary>
     public ulong Number => Volatile.Read(ref _number);
 
-    /// <summary>Whether the next read of the terms has to explain a difference.</summary>
+    /// <summary>Whether a kept head was found outdated, so that the next read of the terms must show that its term has ended.</summary>
     public bool HasSuspect
     {
         get
@@ -128,7 +128,7 @@ internal sealed class KeptSlice(Tenure tenure, TermOptions options, TimeProvider
     /// <summary>The place of one ledger's head.</summary>
     /// <param name="slice">Its slice.</param>
     /// <param name="id">The ledger.</param>
-    /// <param name="keeper">The id of this process's terms, which the empty slot has made harmless for this ledger.</param>
+    /// <param name="keeper">This process's keeper id. The writer need not end a term with this id, because the ledger's kept head is dropped already.</param>
     /// <param name="term">The term that the next head may name; <see langword="null"/> if there is none.</param>
     internal sealed class Slot(KeptSlice slice, LedgerId id, ulong keeper, Term? term)
     {

@@ -1,7 +1,7 @@
 namespace OrleansPim.Replication.Ledger.Terms;
 
 /// <summary>The terms and the kept heads of one entry in the <see cref="TermRegister"/>. Dropping the instance abandons them all.</summary>
-/// <remarks>A full table admits no further head. Phones poll in cycles, so an eviction of the least recently used would miss every time. Thread-safe.</remarks>
+/// <remarks>At the memory budget, new heads are refused. Phones poll in cycles, so LRU would evict each head before its next use. Thread-safe.</remarks>
 internal sealed class Tenure
 {
     private readonly KeptSlice[] _slices;
@@ -37,7 +37,7 @@ internal sealed class Tenure
 
     public KeptSlice SliceOf(LedgerId id) => _slices[id.Slice];
 
-    /// <summary>Whether a list has this keeper. One that has gone back does not count, because others may remember its terms as ended.</summary>
+    /// <summary>Whether a list has this keeper, with no term number lower than before. Other processes may remember a lower term as ended.</summary>
     public bool IsListedIn(TermList list) => _slices.Index().All(slice => list.NumberOf(Keeper, slice.Index) >= slice.Item.Number);
 
     /// <summary>Drops the heads of ended terms, and confirms the others.</summary>

@@ -120,6 +120,7 @@ internal sealed class TermKeeper(LedgerSettings settings, TermOptions options)
 
     private static TaskCompletionSource<bool> NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    // The first lookups, and a sample of the later ones, read the regions anyway to check the kept head.
     private bool IsCheckDue() => Interlocked.Increment(ref _finds) is var finds && (finds <= options.FirstChecks || finds % options.CheckInterval == 0);
 
     // Returns the round that is running, or else a new one.
@@ -146,7 +147,7 @@ internal sealed class TermKeeper(LedgerSettings settings, TermOptions options)
         }
         catch (ReplicationException exception)
         {
-            // The next entry replaces a damaged register.
+            // After Abandon, this process enters the register again, which replaces a damaged value.
             if (exception is CorruptReplicasException)
                 Abandon();
             if (!_isFailing)

@@ -52,7 +52,7 @@ internal sealed class TermList
         return true;
     }
 
-    /// <summary>Ends a term. If its keeper's name is given up, it ends all of that keeper's terms, which saves a write for each other slice.</summary>
+    /// <summary>Ends a term. If <c>isGivenUp</c> holds for its keeper's name, it ends all of that keeper's terms, which saves a write for each slice.</summary>
     public bool End(Term term, int slice, Func<string, bool> isGivenUp)
     {
         if (Find(term.Keeper) is not { } keeper || NumberOf(keeper, slice) > term.Number)

@@ -28,7 +28,7 @@ internal sealed class TermRegister(RegionSet regions, IIdSource ids, TimeProvide
     private readonly RestingBallots _ballots = new(capacity: 2);
     private readonly HashSet<ulong> _removed = [];
 
-    // A further acquisition would fence the winner of the race, whose write may make this one needless.
+    // Allows one acquisition attempt. A second would fence the winner of the race, whose write may make this one needless.
     private readonly RegisterOptions _yielding = options.LimitAcquireAttempts(1);
     private TermList? _known;
     private Batch? _next;

@@ -16,10 +16,10 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     private ReplicationException? _foldFailure;
     private WrittenSnapshot? _snapshot;
 
-    // The bug would spoil the next snapshot too, and one would be due after every commit.
+    // Set when a snapshot contradicted its state, and stops automatic snapshots: the same bug would spoil the next one, which is due after every commit.
     private bool _hasDiscardedSnapshot;
 
-    // The state's own estimate at the last snapshot that this instance wrote. An estimate that is too low so causes one snapshot, not one for each commit.
+    // StoredLength at this instance's last snapshot. Without it, an estimate that is too low would look like a shrunken state after every commit.
     private long _lengthAtSnapshot = long.MaxValue;
 
     /// <summary>Whether a fold or a snapshot is written, and no head references it yet.</summary>
@@ -111,7 +111,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
         if (head.TailLength + addedLength <= limit || addedLength > limit / 2)
             return Task.CompletedTask;
 
-        // A merge leaves garbage, and a collection costs more than the reads that it saves. But once every snapshot replaces an older one, that is due anyway.
+        // Merging segments leaves garbage, whose collection costs more than the saved reads. But once each snapshot replaces one, there is garbage anyway.
         BeginFold(head, mergesEagerly: head.Snapshots.Count == LedgerHead.MaximumSnapshots);
         return _folding;
     }
