@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Mail;
 
 namespace OrleansPim.Gateway.Mail;
 
-/// <summary>Tells whom a mail server's refusal concerns. Pure.</summary>
+/// <summary>Classifies a mail server's refusal: whether it concerns the recipient, the mail or the whole service. Pure.</summary>
 internal static partial class RelayResponses
 {
     /// <summary>Only an enhanced status (RFC 3463) that blames the recipient or the size is final at once. An operator may correct any other failure.</summary>
@@ -17,7 +17,7 @@ internal static partial class RelayResponses
         if ((failure.InnerException as SmtpCommandException ?? failure.InnerException?.InnerException as SmtpCommandException) is not { } refusal)
             return RelayResponse.Unusable;
 
-        // The text may quote the recipient, whose address a subscriber has chosen.
+        // Addresses are removed before the text is searched for keywords: it may quote the recipient, whose address a subscriber has chosen.
         var (code, status, words) = ((int)refusal.StatusCode, EnhancedStatus().Match(refusal.Message).Value, Address().Replace(refusal.Message, string.Empty));
         if (code >= 500 && status is "5.2.3" or "5.3.4")
             return RelayResponse.RecipientRefused;

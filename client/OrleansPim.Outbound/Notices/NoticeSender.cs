@@ -8,7 +8,7 @@ using OrleansPim.Gateway.Scheduling;
 
 namespace OrleansPim.Gateway.Notices;
 
-/// <summary>Makes one attempt to send notices to their subscriber: by mail, or else those about the storage as events. The outbox retries it.</summary>
+/// <summary>Makes one attempt to mail notices; the outbox retries it. A storage notice that cannot be mailed becomes a calendar entry.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed partial class NoticeSender(
     InvitationSender sender, PimClient client, IOptions<MailOptions> options, TimeProvider time, ILogger<NoticeSender> logger)
@@ -21,7 +21,7 @@ internal sealed partial class NoticeSender(
     /// <inheritdoc cref="ISchedulingOutlet.SendNoticesAsync"/>
     public async Task<MailOutcome> SendAsync(NoticeMail mail, CancellationToken cancellationToken)
     {
-        // Room may have been made since.
+        // The subscriber may have freed storage since the notice was created.
         var isAlmostFull = NoticeText.IsAlmostFull(mail.UsedBytes, mail.Quota);
         mail = mail with { Notices = [.. mail.Notices.Where(notice => notice.Kind != NoticeKind.StorageAlmostFull || isAlmostFull)] };
         if (mail.Notices.Count == 0)

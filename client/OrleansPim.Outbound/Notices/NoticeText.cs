@@ -77,7 +77,7 @@ internal sealed class NoticeText(string? language, DateTimeZone zone)
             yield return this["shortened"];
     }
 
-    /// <summary>The subject and the body of a mail. Each line that another person wrote begins with a quotation mark.</summary>
+    /// <summary>The subject and the body of a mail. Each line that another person wrote begins with <c>&gt;</c>.</summary>
     /// <param name="mail">At least one notice.</param>
     /// <param name="pages">The gateway's URL, if it is known.</param>
     public (string Subject, string Text) Write(NoticeMail mail, Uri? pages)
@@ -93,7 +93,7 @@ internal sealed class NoticeText(string? language, DateTimeZone zone)
 
     private static IEnumerable<string> Quote(string text) => text.Length == 0 ? [] : text.Split('\n').Select(line => $"> {line}".TrimEnd());
 
-    // Any other name could read as a link, an address or a sentence of the service.
+    // A name with more than letters and the punctuation of names could read as a link, an address or a sentence of the service.
     private static bool IsPlainName(string name) => name.Length > 0 && !name.Replace(". ", " ", StringComparison.Ordinal).TrimEnd('.')
         .Any(letter => !char.IsLetter(letter) && char.GetUnicodeCategory(letter) is not (UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark)
             && letter is not (' ' or '-' or '\'' or '’'));

@@ -14,7 +14,7 @@ internal static class PushEncryption
     private const byte Uncompressed = 4;
     private const byte LastRecord = 2;
 
-    /// <summary>4096, the most that a push service has to take.</summary>
+    /// <summary>4096 bytes, as a big-endian number: the largest record that a push service must accept.</summary>
     private static ReadOnlySpan<byte> RecordSize => [0, 0, 0x10, 0];
 
     /// <summary>Whether these bytes are a point on P-256.</summary>

@@ -63,7 +63,7 @@ internal sealed class PushPacer(PushOptions options, TimeProvider time)
         return _hosts.Find((name, address.Port), Now, () => new HostPace(name, _rates.GetValueOrDefault(name, options.MessagesPerMinute)));
     }
 
-    // The message is counted only after the inner wait, so that messages do not bunch up behind a paused host.
+    // The inner wait is that for the host. A device's message is counted only after it, so that messages do not bunch up behind a paused host.
     private async Task PassAsync(Pace pace, Func<Task> inner, CancellationToken cancellationToken)
     {
         await pace.Line.WaitAsync(cancellationToken);

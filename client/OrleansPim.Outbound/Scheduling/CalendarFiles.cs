@@ -8,7 +8,7 @@ namespace OrleansPim.Gateway.Scheduling;
 /// <summary>Collects the calendar files of a forwarded mail: its own, those of attached mails, and those in a <c>winmail.dat</c>. Not thread-safe.</summary>
 internal sealed class CalendarFiles
 {
-    /// <summary>The most mails and <c>winmail.dat</c> files within each other.</summary>
+    /// <summary>The deepest nesting of mails and <c>winmail.dat</c> files that is searched.</summary>
     private const int MaximumDepth = 5;
 
     /// <summary>The most attachments that are parsed separately. Each may take as much work as the mail itself.</summary>
@@ -44,7 +44,7 @@ internal sealed class CalendarFiles
         if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..])
             return (bytes[0] == 0xFF ? Encoding.Unicode : Encoding.BigEndianUnicode).GetString(bytes);
 
-        // A fold may split a character, and an attachment often has the wrong charset or none.
+        // Unfolds first, since a line fold may split a character. Valid UTF-8 overrides the declared charset, which is often wrong or missing.
         var joined = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace("\r\n", "\n", StringComparison.Ordinal)
             .Replace("\n ", string.Empty, StringComparison.Ordinal).Replace("\n\t", string.Empty, StringComparison.Ordinal));
         if (!Ascii.IsValid(joined) && Utf8.IsValid(joined))
@@ -104,7 +104,7 @@ internal sealed class CalendarFiles
             SearchMail(attached, depth);
     }
 
-    // Other properties follow a file that is within another one, and look like damage.
+    // A nested winmail.dat is followed by other properties of the outer one, which look like damage. So damage counts only in a whole file.
     private void SearchWinmail(ReadOnlyMemory<byte> packed, int depth, bool isWholeFile)
     {
         foreach (var (kind, content) in WinmailFiles.Read(packed).Where(file => isWholeFile || file.Kind != WinmailFiles.Kind.Damage))
@@ -112,7 +112,7 @@ internal sealed class CalendarFiles
             if (!MayUnpack(depth))
                 return;
 
-            // For damage, an empty file stands for one that cannot be read, so the subscriber is told.
+            // Damage adds an empty calendar file. That cannot be parsed, so the subscriber gets a notice.
             if (kind is WinmailFiles.Kind.Calendar or WinmailFiles.Kind.Damage)
                 Add(ReadText(content.ToArray(), charset: null));
             else if (kind == WinmailFiles.Kind.Mail)

@@ -24,6 +24,7 @@ internal sealed partial class ForwardedMailHandler(PimClient client, TimeProvide
     /// <summary>How long further mails for an unavailable subscriber are postponed at once. They would only wait for the same timeout.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
+    // The timestamp of the last failure, by the digest of the subscriber's id.
     private readonly ConcurrentDictionary<int, long> _unavailable = new();
 
     // Every silo creates this handler when it starts, so nothing depends on whether a mail has come.
@@ -56,7 +57,7 @@ internal sealed partial class ForwardedMailHandler(PimClient client, TimeProvide
             return new ForwardedMail { Id = id, Calendars = [[]], Age = mail.Age };
         var found = new CalendarFiles(message);
 
-        // The cut may have gone through the second copy of the invitation.
+        // A mail often has its invitation twice, and may have been cut within the second copy. Such a partial file is dropped.
         var files = found.Files.Where(file => !mail.IsCut || Encoding.UTF8.GetString(file).EndsWith("END:VCALENDAR", StringComparison.OrdinalIgnoreCase))
             .ToList();
         return files.Count == 0 && HasNotice(message) ? null : new ForwardedMail
@@ -80,7 +81,7 @@ internal sealed partial class ForwardedMailHandler(PimClient client, TimeProvide
             ? ResultOf(forwarded, await Task.WhenAll(tokens.Select(token => TryForwardAsync(token, forwarded, cancellationToken))))
             : ReplyResult.Automatic;
 
-        // The same mail may be a guest's response to an organizer.
+        // The same mail may also be a guest's response to an organizer. Null passes it on, to be read as a reply.
         return result != ReplyResult.Postponed && mail.ReadRecipients().Any(GuestTokenInAddress().IsMatch) ? null : result;
     }
 
@@ -93,7 +94,7 @@ internal sealed partial class ForwardedMailHandler(PimClient client, TimeProvide
         if (outcomes.Contains(ForwardingOutcome.Received))
             return ReplyResult.Forwarded;
 
-        // An invitation is kept, because a restore may bring its address back. Spam to a replaced address would push people's mail out.
+        // The token is unknown. An invitation is kept, because a restore may make it valid again. Spam would push real mail out of the kept folder.
         return mail is { Calendars.Count: > 0, IsJunk: false } ? ReplyResult.Kept : ReplyResult.Forged;
     }
 
@@ -117,7 +118,7 @@ internal sealed partial class ForwardedMailHandler(PimClient client, TimeProvide
         }
     }
 
-    // A provider's link to confirm the rule may be only a button in HTML.
+    // Appends the links of an HTML-only mail: a provider's link to confirm a forwarding rule may be only a button.
     private static string ReadText(MimeMessage message)
     {
         var text = MailText.Read(message).Text;

@@ -13,13 +13,13 @@ namespace OrleansPim.Gateway.Scheduling;
 internal sealed partial class InvitationSender(
     MailSender sender, IOptions<MailOptions> mail, IOptions<SchedulingOptions> scheduling, TimeProvider time, ILogger<InvitationSender> logger)
 {
-    /// <summary>How long a mail waits for other mails of outboxes.</summary>
+    /// <summary>How long a mail waits for its turn on the one connection that all outboxes share.</summary>
     internal static readonly TimeSpan TurnWait = TimeSpan.FromSeconds(12);
 
     /// <summary>The time after its start by which an attempt must have its permit.</summary>
     private static readonly TimeSpan PermitDeadline = TurnWait + TimeSpan.FromSeconds(5);
 
-    /// <summary>The same for the server's response, not counting the wait for a connection. So an attempt ends in time.</summary>
+    /// <summary>The deadline for the server's response, without the wait for a connection. It keeps an attempt within the outbox's timeout.</summary>
     private static readonly TimeSpan ResponseDeadline =
         InvitationMail.Timeout - MailSender.ConnectionWait - SharedRelay.ReportTimeout - TimeSpan.FromSeconds(1);
 

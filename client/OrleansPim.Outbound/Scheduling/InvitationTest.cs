@@ -9,7 +9,7 @@ using OrleansPim.Gateway.Mail;
 
 namespace OrleansPim.Gateway.Scheduling;
 
-/// <summary>Tests the way of an invitation and of its reply, with the senders and the addresses that real ones have. Thread-safe.</summary>
+/// <summary>Tests the delivery of an invitation and of its reply for <c>pim mail test</c>, with the senders and addresses of real ones. Thread-safe.</summary>
 /// <remarks>As a handler, it keeps the <see cref="ReplyReader"/> from taking a test's mail, on whichever silo the test runs, and discards it later.</remarks>
 internal sealed class InvitationTest(MailSender sender, IOptions<MailOptions> options, IOptions<SchedulingOptions> scheduling, TimeProvider time)
     : IMailboxHandler
@@ -19,7 +19,7 @@ internal sealed class InvitationTest(MailSender sender, IOptions<MailOptions> op
 
     private const int NonceLength = 20;
 
-    /// <summary>How many of each folder's newest mails one look reads.</summary>
+    /// <summary>How many of each folder's newest mails one poll reads.</summary>
     private const int NewestMails = 50;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);

@@ -83,7 +83,7 @@ internal sealed class InvitationWriter(MailOptions mail, SchedulingOptions sched
         return part;
     }
 
-    // A person's reply to an answer belongs in the subscriber's own mailbox, so Reply-To never has the return token.
+    // The return token is for bounces of a subscriber's answer. Reply-To never has it: a person's reply belongs in the subscriber's own mailbox.
     private string? FindSender(InvitationMail invitation) =>
         (invitation.Token ?? invitation.ReturnToken) is { } token ? scheduling.GetReplyAddress(token) : null;
 

@@ -13,7 +13,7 @@ internal sealed record MailboxMail(byte[] Raw, bool IsCut)
     /// <summary>The parser keeps about 3 KB for every part, so a mail of empty parts would take 300 times its length.</summary>
     private const int MaximumParts = 1_000;
 
-    /// <summary>The same for header lines, addresses and parameters, which take some hundred bytes each. The longest reply has room twice.</summary>
+    /// <summary>Limits header lines, addresses and parameters, which take some hundred bytes each. The longest reply fits twice.</summary>
     private const int MaximumSeparators = 300_000;
 
     private static readonly string[] RecipientHeaders = ["To", "Delivered-To", "X-Original-To", "Cc", "Envelope-To", "Resent-To", "X-Forwarded-To"];

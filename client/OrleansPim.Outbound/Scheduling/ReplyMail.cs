@@ -26,7 +26,7 @@ internal sealed partial record ReplyMail(IReadOnlyList<GuestToken> Tokens, Guest
 
     private byte[] Content => Response?.Reply ?? Words?.Proposal ?? Encoding.UTF8.GetBytes(Words?.Text ?? string.Empty);
 
-    /// <returns><see langword="null"/> if the bytes are no MIME message, or if parsing them could take far more memory than they do.</returns>
+    /// <returns><see langword="null"/> if the bytes are no MIME message, or if parsing them could take far more memory than their length.</returns>
     public static ReplyMail? TryRead(byte[] raw)
     {
         try
@@ -58,7 +58,7 @@ internal sealed partial record ReplyMail(IReadOnlyList<GuestToken> Tokens, Guest
             : report is { HasFailed: true } ? new GuestResponse { IsBounce = true }
             : null;
 
-        // Google marks a person's reply or proposal as automatic.
+        // Google marks a person's reply or proposal as automatic, so that mark is ignored in a mail with a calendar.
         var isAutomatic = isReport || (IsFromProgram(message.Headers) && !parts.Exists(IsCalendar));
         return new ReplyMail(
             [.. tokens.Distinct().Take(MaximumTokens)], response, isAutomatic,

@@ -35,7 +35,7 @@ internal sealed class ReplyMailbox(SchedulingOptions options, MailLogin login) :
 
     private IMailFolder Open => _open!;
 
-    // Gmail only archives a mail that is expunged from any other folder.
+    // Gmail deletes a mail only if it is expunged from the trash; elsewhere it archives it. Null for other servers.
     private IMailFolder? GmailTrash => _client.Capabilities.HasFlag(ImapCapabilities.GMailExt1)
         ? _folders.FirstOrDefault(folder => folder.Attributes.HasFlag(FolderAttributes.Trash))
         : null;
@@ -60,7 +60,7 @@ internal sealed class ReplyMailbox(SchedulingOptions options, MailLogin login) :
         await login.SignInAsync(_client, cancellationToken);
     }
 
-    /// <summary>Finds the folders in which mail arrives: the inbox, and then the junk folders. A token is a proof, whatever a spam filter thinks.</summary>
+    /// <summary>Finds the folders in which mail arrives: the inbox, then the junk folders. A mail with a valid token counts even as junk.</summary>
     public async Task<IReadOnlyList<IMailFolder>> FindSourcesAsync(CancellationToken cancellationToken)
     {
         _folders = _client.PersonalNamespaces.Count > 0

@@ -32,7 +32,7 @@ internal sealed partial class ReplyReader
     private readonly ILogger _logger;
     private readonly OutcomeCounter<ReplyResult> _results = new();
 
-    // Bounded by the mailbox, like the listing. A lower bound would let the mails of a few people stop those of all others.
+    // Limited only by the size of the mailbox. With a smaller limit, the postponed mails of a few subscribers could block those of all others.
     private Dictionary<MailId, (long SeenAt, long TriedAt)> _postponed = [];
     private long? _prunedAt;
 
@@ -90,7 +90,7 @@ internal sealed partial class ReplyReader
         var due = waiting.Where(one => IsDue(one.Value.SeenAt, one.Value.TriedAt)).OrderBy(one => one.Value.TriedAt).Select(one => one.Key);
         foreach (var id in fresh.Concat(due).Take(BatchSize).ToList().TakeWhile(_ => _time.GetElapsedTime(listedAt) < BatchDuration))
         {
-            // Noted first, so that a mail that breaks the connection is not the first of the next batch.
+            // Marked as postponed before the attempt, so that a mail that breaks the connection is not the first of the next batch.
             var seenAt = _postponed.TryGetValue(id, out var known) ? known.SeenAt : listedAt;
             _postponed[id] = (seenAt, _time.GetTimestamp());
             var result = await TryProcessAsync(mailbox, recorder, id, seenAt, cancellationToken);
@@ -155,7 +155,7 @@ internal sealed partial class ReplyReader
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The boundary to what strangers write: no mail may stop the batch. The message of the exception could quote the mail.
+            // Anybody can send a mail, so no exception may stop the batch. Only its type is logged: its message could quote the mail.
             LogPostponed(_logger, exception.GetType().Name);
             return (ReplyResult.Postponed, false);
         }

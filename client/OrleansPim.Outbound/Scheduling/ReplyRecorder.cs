@@ -9,7 +9,7 @@ internal sealed class ReplyRecorder(PimClient client, TimeProvider time)
     /// <summary>The longest wait for one mail's organizer.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    // Further mails for these organizers would only wait for the same timeout.
+    // The digests of organizers whose call failed in this batch. Further mails for them would only wait for the same timeout.
     private readonly HashSet<int> _unavailable = [];
 
     /// <param name="mail">The mail.</param>
@@ -21,7 +21,7 @@ internal sealed class ReplyRecorder(PimClient client, TimeProvider time)
             return ReplyResult.Automatic;
         var (result, reply) = (mail.Tokens.Count == 0 ? ReplyResult.Kept : ReplyResult.Forged, ItipMessage.TryDescribe(mail.Response?.Reply));
 
-        // A reply may name a token of another event, or of nobody, before its own. Words go to all organizers whom they address.
+        // Of several tokens, those of the reply's own event are tried first, then any (null). A plain mail goes to every organizer that it addresses.
         string?[] events = reply is not null && mail.Tokens.Count > 1 ? [reply.Uid, null] : [null];
         foreach (var (uid, token) in events.SelectMany(uid => mail.Tokens.Select(token => (uid, token))))
         {
@@ -33,7 +33,7 @@ internal sealed class ReplyRecorder(PimClient client, TimeProvider time)
 
         return mail is { IsAutomatic: true, Response: null } && result != ReplyResult.Told ? ReplyResult.Automatic : Complete(result);
 
-        // The notice has only a part of such a mail.
+        // A person's mail is kept if the organizer's notice has only a part of it.
         ReplyResult Complete(ReplyResult done) =>
             done is ReplyResult.Recorded or ReplyResult.Told && mail is { IsAutomatic: false, Words.IsShortened: true } ? ReplyResult.Kept : done;
     }
@@ -59,7 +59,7 @@ internal sealed class ReplyRecorder(PimClient client, TimeProvider time)
                 GuestResponseOutcome.UnknownToken => ReplyResult.Forged,
                 GuestResponseOutcome.Limited => ReplyResult.Postponed,
 
-                // There are no notices until the upgrade is finalized.
+                // The mail is kept, because no notice has its text: there are no notices until the upgrade is finalized.
                 _ => ReplyResult.Kept,
             };
         }

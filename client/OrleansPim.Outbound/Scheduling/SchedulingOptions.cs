@@ -63,7 +63,7 @@ internal sealed class SchedulingOptions
         MailOptions.ReadAuthorities(ReplyAuthorityPath, $"{Section}:{nameof(ReplyAuthorityPath)}");
 }
 
-/// <summary>The senders of an invitation that are <see cref="MailOptions.From"/>. The others are its <c>ORGANIZER</c>.</summary>
+/// <summary>Which sender fields of an invitation have <see cref="MailOptions.From"/>. The others have the reply address, its <c>ORGANIZER</c>.</summary>
 internal enum PlainSender
 {
     None,

@@ -4,7 +4,7 @@ using System.Text;
 namespace OrleansPim.Gateway.Scheduling;
 
 /// <summary>Finds the attachments of a <c>winmail.dat</c> that may have an invitation ([MS-OXTNEF] section 2.1.3), without copying any. Pure.</summary>
-/// <remarks>MimeKit's conversion can take a hundred times the file's length. A meeting that exists only as Outlook's properties is not read.</remarks>
+/// <remarks>MimeKit's conversion can allocate a hundred times the file's length. A meeting that exists only as Outlook's properties is not read.</remarks>
 internal static class WinmailFiles
 {
     private const int HeaderLength = 6, AttributeHeaderLength = 9, ChecksumLength = 2;
@@ -43,7 +43,8 @@ internal static class WinmailFiles
             yield return (Kind.Damage, default);
     }
 
-    // The content decides, because the name may be cut to eight letters. An attached mail is one of the properties, and a file may be.
+    // The content decides the kind, because the name may be cut to eight letters.
+    // Unless isFile is set, the value is a block of properties, which may contain an attached mail or a file at any offset.
     private static (Kind Kind, ReadOnlyMemory<byte> Content)? Find(ReadOnlyMemory<byte> value, bool isFile)
     {
         var bytes = value.Span;

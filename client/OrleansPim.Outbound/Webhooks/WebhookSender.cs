@@ -18,7 +18,7 @@ internal sealed partial class WebhookSender : IDisposable
     /// <summary>The longest <c>Retry-After</c> that is honoured.</summary>
     public static readonly TimeSpan MaximumRetryAfter = TimeSpan.FromMinutes(10);
 
-    // The guard's own advice would open the receiver to every subscriber.
+    // Replaces the message of OutboundGuard, which advises a setting that would let every subscriber reach the receiver's address.
     private const string PrivateAddress = $"its name resolves to a private address, which needs {WebhookOptions.Section}:AllowsPrivateAddress=true";
 
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(1), RequestTimeout = TimeSpan.FromSeconds(15), LookupTimeout = TimeSpan.FromSeconds(5);
