@@ -12,7 +12,7 @@ namespace OrleansPim.Portal.Agenda;
 /// <param name="Item">The event or the contact.</param>
 /// <param name="Instance">Which of its instances; <see langword="null"/> for a birthday.</param>
 /// <param name="Start">When it begins.</param>
-/// <param name="End">When it ends; of whole days the day after the last.</param>
+/// <param name="End">When it ends; for an all-day entry, the day after the last.</param>
 internal sealed record AgendaEntry(ItemDigest Item, EventInstance? Instance, LocalDateTime Start, LocalDateTime End)
 {
     /// <summary>The day under which it is listed: an event of several days has an entry for each.</summary>
@@ -28,7 +28,7 @@ internal sealed record AgendaEntry(ItemDigest Item, EventInstance? Instance, Loc
 
     public bool IsPrivate => Instance?.IsPrivate ?? false;
 
-    /// <summary>What ends at midnight does not touch the next day.</summary>
+    /// <summary>The last day that it touches. An entry that ends at midnight does not touch the next day.</summary>
     public LocalDate LastDay => End <= Start ? Start.Date : End.PlusTicks(-1).Date;
 
     public string Title => Instance?.Title ?? ((ContactDigest)Item).Title;
@@ -38,14 +38,14 @@ internal sealed record AgendaEntry(ItemDigest Item, EventInstance? Instance, Loc
     public string ColourIn(Visit visit) => Instance is null ? CalendarColours.Birthdays : CalendarColours.Of(visit).ColourOf(Item.Collection);
 }
 
-/// <summary>Finds what is on some days.</summary>
+/// <summary>Finds the events and birthdays in a range of days.</summary>
 /// <remarks>For one request; not thread-safe.</remarks>
-/// <param name="calendars">The subscriber's.</param>
-/// <param name="zone">The reader's.</param>
+/// <param name="calendars">The subscriber's events.</param>
+/// <param name="zone">The reader's time zone.</param>
 /// <param name="isShown">Which calendars count.</param>
 internal sealed class AgendaReader(CalendarList calendars, DateTimeZone zone, Func<CollectionId, bool> isShown)
 {
-    /// <summary>The most entries of a page, and instances that are built for it alone. Further events count as <see cref="Incomplete"/>.</summary>
+    /// <summary>The limit on a page's entries plus the uncached instances built for it. Further events count as <see cref="Incomplete"/>.</summary>
     public const int MaximumEntries = 30_000;
 
     private readonly StepBudget _budget = new(StepBudget.ForRequest);
@@ -79,7 +79,7 @@ internal sealed class AgendaReader(CalendarList calendars, DateTimeZone zone, Fu
             if (IsFull(series))
                 continue;
 
-            // Months overlap.
+            // A month's expansion includes neighbouring days, so two months can return the same instance.
             var seen = new HashSet<DateTime?>();
             for (var month = firstMonth; month == firstMonth || month <= lastMonth; month = month.PlusMonths(1))
             {

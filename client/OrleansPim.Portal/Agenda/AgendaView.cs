@@ -18,7 +18,7 @@ internal sealed class AgendaView
     /// <param name="choice">The view and its calendars.</param>
     /// <param name="day">The chosen day.</param>
     /// <param name="days">The result of <see cref="DaysOf"/>.</param>
-    /// <param name="entries">Those of these days.</param>
+    /// <param name="entries">The entries of these days.</param>
     /// <param name="incomplete">How many events may have instances that are missing.</param>
     public AgendaView(AgendaChoice choice, LocalDate day, DateInterval days, DayIndex entries, int incomplete)
     {
@@ -29,7 +29,7 @@ internal sealed class AgendaView
         }
         else if (Span == AgendaSpan.Month)
         {
-            // A night that ends on the next day is shown on its first day only.
+            // An overnight event of less than a day is shown on its first day only.
             Rows = [.. days.Chunk(NodaConstants.DaysPerWeek).Select(week => BarRow.Of(
                 new(week[0], week[^1]), entries.Touching(week[0], week[^1]).Where(entry => entry.IsBar || entry.Start.Date >= week[0]), MonthLanes))];
         }
@@ -56,7 +56,7 @@ internal sealed class AgendaView
     /// <summary>The last day of the list.</summary>
     public LocalDate LastListed => LastListedFrom(Day);
 
-    /// <summary>The days of the small month beside the list.</summary>
+    /// <summary>The entries that the small month beside the list shows as dots, by day.</summary>
     public IReadOnlyDictionary<LocalDate, DayEntries> Dots { get; } = new Dictionary<LocalDate, DayEntries>();
 
     /// <summary>The weeks of the month, or the one row above the time axis.</summary>

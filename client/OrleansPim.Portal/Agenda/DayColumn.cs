@@ -5,7 +5,7 @@ namespace OrleansPim.Portal.Agenda;
 /// <summary>One day on the time axis. Events that overlap stand side by side.</summary>
 /// <remarks>The axis shows the reader's clock, so it has 24 hours also on a day when the clocks change.</remarks>
 /// <param name="Day">The day.</param>
-/// <param name="Blocks">By start.</param>
+/// <param name="Blocks">The events, sorted by start.</param>
 /// <param name="Omitted">How many events found no room.</param>
 internal sealed record DayColumn(LocalDate Day, IReadOnlyList<TimeBlock> Blocks, int Omitted)
 {
@@ -64,7 +64,7 @@ internal sealed record DayColumn(LocalDate Day, IReadOnlyList<TimeBlock> Blocks,
         }
     }
 
-    /// <summary>The place of a time on the axis.</summary>
+    /// <summary>The position of a time on the axis, in steps from midnight.</summary>
     public static int StepOf(LocalTime time) => (time.Hour * StepsPerHour) + (time.Minute / StepMinutes);
 
     private static (AgendaEntry Entry, int Top, int Bottom) ExtentOf(AgendaEntry entry, LocalDate day)
@@ -77,8 +77,8 @@ internal sealed record DayColumn(LocalDate Day, IReadOnlyList<TimeBlock> Blocks,
 
 /// <summary>The part of an event on one day of the time axis.</summary>
 /// <param name="Entry">The event.</param>
-/// <param name="Top">In steps from midnight.</param>
-/// <param name="Bottom">Likewise.</param>
+/// <param name="Top">The start, in steps of five minutes from midnight.</param>
+/// <param name="Bottom">The end, in the same unit.</param>
 /// <param name="Column">Its first column, from 0.</param>
 /// <param name="Width">In columns.</param>
 /// <param name="Columns">Into how many columns the day is divided there.</param>

@@ -12,7 +12,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
 
-/// <summary>Shows, edits and deletes events; of a series the instance that the address names with <c>at</c>, the following ones too, or all.</summary>
+/// <summary>Shows, edits and deletes events. In a series, a change applies to the instance in the URL's <c>at</c>, to the following too, or to all.</summary>
 internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : IPortalArea
 {
     private const string One = "/agenda/{collection}/{item}";
@@ -43,7 +43,7 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
         if (series.Find(name) is not { } instance)
             return null;
 
-        // The organizer would not know the second part of a series that a guest has split.
+        // A guest may not split a series: its second part would be a new event that the organizer does not know.
         var guests = EventGuests.Find(owner, item.Body, series, instance.Component);
         var canSplit = guests is not { IsInvited: true } && SeriesSplit.Find(item.Body, series.Calendar, ClockOf(visit), name) is not null;
         return new EventView(item.Info, series, series.FieldsOf(instance), name) { CanSplit = canSplit, Guests = guests };
@@ -68,7 +68,7 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
         if (visit.Choices(Kind, Component).Count > 1)
             fields["collection"] = stored.Item.Collection.Name;
 
-        // Many apps list the organizer as a guest too.
+        // Many apps list the organizer as a guest too. The form hides that entry.
         if (stored.Guests is { Event.IsOrganizedByOwn: true } guests)
             fields["guests"] = string.Join('\n', stored.Fields.Guests.Except(guests.OwnValues));
         return await OpenFormAsync(visit, ItemForm.Open(fields, stored.Item), stored);

@@ -40,7 +40,7 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
             return series.Clocks.ToUtc(end) > series.Clocks.ToUtc(oldStart) ? Apply(shown with { End = end }) : null;
         }
 
-        // When the clocks go back, they may show an earlier time at the end.
+        // When the clocks go back, the local end may be before the local start. The length is then measured in UTC.
         var length = to > from ? to.ToDateTimeUnspecified() - from.ToDateTimeUnspecified() : series.Clocks.ToUtc(oldEnd) - series.Clocks.ToUtc(oldStart);
         var first = time.ToDateTimeUnspecified();
         return Apply(shown with { Start = InFormOf(oldStart, first), End = InFormOf(oldEnd, first + (length > TimeSpan.Zero ? length : TimeSpan.Zero)) });
@@ -85,7 +85,7 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
             var when = isWholeDay ? words.LongDate(target.Date) : $"{words.LongDate(target.Date)}, {words.Time(target.TimeOfDay)}";
             var title = visit.TitleOf(LineText.Of(component.Find("SUMMARY")));
 
-            // A change of a member's meeting in a shared calendar leaves in that member's name.
+            // Warns that another organizer's event has moved only here, unless the change notifies its guests, as for a member of a shared calendar.
             var others = undo is not null && EventGuests.Find(owner, item.Body, series, component) is { MayInvite: false, Event.Organizer: { } organizer }
                 && owner!.Plan(before ?? item.Body, item.Body).All(message => message.Method == ItipMethod.Reply)
                 ? words["agenda.moved.only-here", CalendarOwner.NameOf(organizer)]

@@ -56,7 +56,7 @@ internal sealed record EventDigest(CollectionId Collection, ItemName Name, Event
 /// <summary>A task.</summary>
 /// <param name="Collection">Its list.</param>
 /// <param name="Name">Its name there.</param>
-/// <param name="Version">Its tag.</param>
+/// <param name="Version">Its ETag.</param>
 /// <param name="Title">The title.</param>
 /// <param name="Due">When it is due, if ever.</param>
 /// <param name="DoneAt">When it was completed, or else last changed, if it is done or cancelled; <see langword="null"/> while it is open.</param>

@@ -37,7 +37,7 @@ internal sealed record CalendarOwner(Visit Visit, SchedulingInfo Info, ShareLink
     /// <summary>Whether several people may change the calendar.</summary>
     private bool IsShared { get; init; }
 
-    /// <summary>The reader as a member of the calendar of this owner; <see langword="null"/> if the reader cannot send from it in the own name.</summary>
+    /// <summary>The reader as a sender in this owner's shared calendar; <see langword="null"/> if they cannot send from it in their own name.</summary>
     private CalendarOwner? Member => Share is not null && Info.HasIdentities && Visit.Scheduling is { Address: not null } own
         ? new(Visit, own, null) { Host = this, IsShared = true }
         : null;
@@ -89,7 +89,7 @@ internal sealed record CalendarOwner(Visit Visit, SchedulingInfo Info, ShareLink
         : person.Confirm(Plan(before, after)) is { } notified ? person.WithSender(notified, before)
         : person.WarnOfUnsent(before, after);
 
-    /// <summary>Adds to a sentence about the messages of a stored event in whose name they leave, unless that is the reader.</summary>
+    /// <summary>Appends to a sentence in whose name the messages of a stored event are sent, unless that is the reader.</summary>
     public string WithSender(string text, byte[]? stored) =>
         (IsShared && ScheduledEvent.TryRead(stored, User, Known) is { } read && FindKeeper(read) is not null ? NameOf(read.Organizer!) : Share?.OwnerName)
         is { } name
@@ -136,7 +136,8 @@ internal sealed record CalendarOwner(Visit Visit, SchedulingInfo Info, ShareLink
     private static bool IsScheduled(byte[]? before, byte[]? after) =>
         (MayHaveOrganizer(before) || MayHaveOrganizer(after)) && !IsTooLong(before) && !IsTooLong(after);
 
-    // Only the grain knows who has stored an event. The service writes statuses of guests only into the copy of their organizer.
+    // The keeper is another person who organizes this event in the shared calendar. Only the grain knows who has stored an event,
+    // so this infers it from the guests' delivery statuses, which the service writes only into the organizer's copy.
     private CalendarUser? FindKeeper(ScheduledEvent? stored) => IsShared && Info.HasIdentities && stored is { IsOrganizedByOwn: false, IsDelivered: false }
         && stored.Parts.Any(StatusMark.IsIn) && !StatusMark.IsOfAnotherEvent(stored) ? CalendarUser.OfOrganizer(stored.Organizer) : null;
 

@@ -7,7 +7,7 @@ using OrleansPim.Portal.Items;
 namespace OrleansPim.Portal.Calendars;
 
 /// <summary>The instances of a series that may touch a month of a zone, or the neighbouring days.</summary>
-/// <param name="Zone">By whose clocks times without a zone are read.</param>
+/// <param name="Zone">The id of the time zone in which floating times are read.</param>
 /// <param name="Month">The month.</param>
 /// <param name="Instances">In no order.</param>
 /// <param name="IsIncomplete">Whether instances may be missing, because there are too many or the rule is not supported.</param>
@@ -27,12 +27,12 @@ internal sealed record SeriesMonth(string Zone, YearMonth Month, IReadOnlyList<E
 /// <param name="Collection">Its calendar.</param>
 /// <param name="Name">Its name there.</param>
 /// <param name="Body">Its <see cref="SeriesBody"/>.</param>
-/// <param name="First">No instance begins before, by more than clocks differ.</param>
-/// <param name="Last">None ends after, likewise.</param>
+/// <param name="First">A lower bound for the starts of all instances, to within <c>ClockSpread</c>.</param>
+/// <param name="Last">The same upper bound for their ends; <c>DateTime.MaxValue</c> if none is known.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, ReadOnlyMemory<byte> Body, DateTime First, DateTime Last) : ItemDigest(Collection, Name)
 {
-    /// <summary>More than any two clocks differ.</summary>
+    /// <summary>A margin that exceeds the difference between any two time zones.</summary>
     public static readonly TimeSpan ClockSpread = TimeSpan.FromDays(2);
 
     /// <summary>How many days before and after a month are expanded with it, so that whole weeks need one expansion only.</summary>
@@ -106,7 +106,7 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
         .OfType<EventInstance>().MinBy(today.RankOf);
 
     /// <summary>Its instances around a month.</summary>
-    /// <param name="zone">The reader's.</param>
+    /// <param name="zone">The reader's time zone.</param>
     /// <param name="month">The month.</param>
     /// <param name="budget">The expansion budget that all series of a page share.</param>
     public SeriesMonth In(DateTimeZone zone, YearMonth month, StepBudget budget)
@@ -128,7 +128,7 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
             found = new SeriesMonth(zone.Id, month, [], IsIncomplete: true);
         }
 
-        // What other series have used up says nothing about this one.
+        // If the shared budget is exhausted, other series may have cut this result short, so it is not cached.
         var room = MonthBytes - found.Size;
         if (budget.IsExhausted || room < 0)
             return found;
@@ -167,7 +167,7 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
         return found;
     }
 
-    /// <returns><see langword="null"/> if it has none, or a late one.</returns>
+    /// <returns>The end of the series; <see langword="null"/> if it is endless, or its end cannot be found cheaply.</returns>
     private static DateTime? FindEnd(EventSeries series, DateTime first, TimeSpan length)
     {
         var rules = series.Calendar.Instances.SelectMany(component => component.Lines).Where(line => line.Name == "RRULE").ToList();

@@ -5,7 +5,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Calendars;
 
-/// <summary>The guests of an event who have not answered, as its digest keeps them. A digest does not know its reader's address, which can change.</summary>
+/// <summary>The guests of an event who have not answered. The cached digest keeps all of them, because the reader's address can change.</summary>
 internal sealed class Unanswered
 {
     private const int BytesOfEntry = 16, Overhead = 56;
@@ -58,7 +58,7 @@ internal sealed class Unanswered
 
     private static int HashOf(string address) => address.GetHashCode(StringComparison.Ordinal);
 
-    // An organizer may invite another own mailbox.
+    // The reader's own events never wait for an answer, even if they invite another of the reader's addresses.
     private bool Has(int[] addresses, DateTime now) =>
         _entries.Length > 0 && !addresses.Contains(_organizer) && Array.Exists(_entries, entry => addresses.Contains(entry.Guest) && entry.End >= now);
 }

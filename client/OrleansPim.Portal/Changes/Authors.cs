@@ -32,7 +32,7 @@ internal sealed class Authors(Visit visit, AccessInfo access)
         : author.SignedInWith() is { } device ? BrowserOf(visit, devices, device)
         : devices.FirstOrDefault(one => one.Id == author)?.NameIn(visit.Words) ?? PersonOf(visit, author) ?? author.Value;
 
-    /// <summary>The same, as the subject of a sentence. A password deletes nothing, but a device does.</summary>
+    /// <summary>The name as the subject of a sentence. The initial password is described as a device there, since a password cannot act.</summary>
     public static string SubjectOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) =>
         devices.FirstOrDefault(one => one.Id == author).IsInitial() ? visit.Words["history.by.initial"] : Words.Capital(NameOf(visit, devices, author));
 

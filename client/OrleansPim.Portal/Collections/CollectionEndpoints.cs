@@ -93,7 +93,7 @@ internal sealed class CollectionEndpoints(ItemWriter writer) : IPortalArea
         if (now is null && ShareId.Of(id) is not null)
             return visit.NotFound();
 
-        // If it is gone, the ledger still tells a second click the first one's entry.
+        // The deletion is sent even if the collection is gone: a second click has the same request id, and gets the first one's result.
         var delete = new DeleteCollection { Collection = id, MustBeEmpty = now is not { ItemCount: > 0 } };
         var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [delete]);
         return result.Refusal?.Reason switch

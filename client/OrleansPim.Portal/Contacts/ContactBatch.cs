@@ -69,7 +69,7 @@ internal sealed class ContactBatch(Visit visit, ItemWriter writer)
     /// <summary>The answer to the form, with one Undo for all commits.</summary>
     public IResult Answer(string address, string title, string? text = null) => Answer(address, title, text, _entries);
 
-    /// <summary>The same for a form that has made further entries.</summary>
+    /// <summary>The answer to a form that has also committed ledger entries outside this batch. Undo covers the given entries.</summary>
     public IResult Answer(string address, string title, string? text, IEnumerable<(long First, long Last)> entries)
     {
         var (words, undo) = (visit.Words, Undo.Of(visit.Author, entries));

@@ -8,7 +8,7 @@ namespace OrleansPim.Portal.Contacts;
 
 /// <summary>One page of the list.</summary>
 /// <param name="List">All contacts.</param>
-/// <param name="Found">Those that were asked for.</param>
+/// <param name="Found">The contacts that match the search and the filters.</param>
 /// <param name="Skip">How many of them come before this page.</param>
 /// <param name="Group">The group to which the list is narrowed.</param>
 internal sealed record ContactsView(ContactList List, IReadOnlyList<ContactDigest> Found, int Skip, ContactGroup? Group)

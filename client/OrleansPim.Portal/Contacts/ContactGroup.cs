@@ -4,7 +4,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Contacts;
 
-/// <summary>The group cards and the category of one name in one address book. Phones use either form, and the portal shows both as one group.</summary>
+/// <summary>A group of contacts: the group vCards and the <c>CATEGORIES</c> value of one name in one address book. Phones use either form.</summary>
 /// <remarks>Not changed after <see cref="ListOf"/> returns.</remarks>
 internal sealed class ContactGroup(CollectionId book, string name)
 {

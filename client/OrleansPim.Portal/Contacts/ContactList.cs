@@ -8,10 +8,10 @@ namespace OrleansPim.Portal.Contacts;
 /// <summary>One contact as lists show it, and as it is searched for.</summary>
 /// <param name="Collection">Its address book.</param>
 /// <param name="Name">Its name there.</param>
-/// <param name="Title">What it is called.</param>
-/// <param name="Order">By what it is sorted: the family name first, in plain capitals.</param>
-/// <param name="Words">All that is searched, in plain capitals; numbers without what stands between their digits.</param>
-/// <param name="Key">By what its doubles are found.</param>
+/// <param name="Title">The display name.</param>
+/// <param name="Order">The sort key: the family name first, in plain capitals.</param>
+/// <param name="Words">The searchable text, in plain capitals; phone numbers have no separators.</param>
+/// <param name="Key">The values by which its duplicates are found.</param>
 internal sealed record ContactDigest(CollectionId Collection, ItemName Name, string Title, string Order, string Words, ContactKey Key) : ItemDigest(Collection, Name)
 {
     private const int BytesOfString = 32;
@@ -53,7 +53,7 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
     /// <summary>The URL of its portrait's thumbnail; <see langword="null"/> if it has none.</summary>
     public string? Picture => Portrait.AddressOf(Address, PortraitVersion);
 
-    /// <summary>Under which it is listed.</summary>
+    /// <summary>The letter under which it is listed.</summary>
     public char Letter => Order.Length > 0 && char.IsLetter(Order[0]) ? Order[0] : '#';
 
     public static ContactDigest Of(ItemInfo item, ContactFields contact, int? hash = null)
@@ -85,7 +85,7 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
 
     public static string Plain(string text) => string.Join(' ', PlainWords.Split(text));
 
-    /// <summary>What stands for somebody who has no portrait: SH.</summary>
+    /// <summary>The initials of a name's first and last word, shown instead of a missing portrait.</summary>
     public static string InitialsOf(string name)
     {
         var firsts = name.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => word.EnumerateRunes().First()).Where(System.Text.Rune.IsLetter).ToList();
@@ -96,7 +96,7 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
         .Where(other => other.Name == "RELATED" && other.Text.StartsWith(ContactFields.UidPrefix, StringComparison.OrdinalIgnoreCase))
         .Select(other => other.Text);
 
-    // The second part pays for the references to the text, and for its place in a group.
+    // In bytes. The constant term covers the references to the text, and its entry in a group.
     private static int SizeOf(string? text) => text is null ? 0 : (sizeof(char) * text.Length) + (2 * BytesOfString);
 }
 
@@ -132,7 +132,7 @@ internal sealed class ContactList : IDigestList<ContactList>
     /// <summary>Sets of identical contacts in one of the subscriber's own address books. A merge keeps the first of each.</summary>
     public IReadOnlyList<ContactDigest[]> Identical => _identical.Value;
 
-    /// <summary>Those who seem to be one person, and of whom nobody has said that they are two.</summary>
+    /// <summary>Likely duplicates, except pairs that the subscriber has marked as different people.</summary>
     public IReadOnlyList<(ContactDigest First, ContactDigest Second)> Doubles => _doubles.Value;
 
     public static ItemDigest Digest(ItemInfo item, ReadOnlyMemory<byte> body)
@@ -168,7 +168,7 @@ internal sealed class ContactList : IDigestList<ContactList>
 
     public ContactDigest? FindContact(CollectionId book, ItemName name) => All.FirstOrDefault(contact => contact.Name == name && contact.Collection == book);
 
-    // A copy that a relative names is not deleted, nor is one that was declared to be different from another contact.
+    // A duplicate is left out if another contact refers to it as a relative, or if it was marked as different from another contact.
     private List<ContactDigest[]> FindIdentical()
     {
         // This runs after every change, and most address books have no two contacts with one hash.

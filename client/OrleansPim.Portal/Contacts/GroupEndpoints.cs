@@ -134,7 +134,7 @@ internal sealed class GroupEndpoints(DigestCache digests, ItemWriter writer) : I
         return batch.Answer(contact.Address, visit.Words["item.saved", visit.TitleOf(contact.Title)]);
     }
 
-    /// <summary>A new member is recorded in each form that the group has, so that every phone that shows the group shows the member.</summary>
+    /// <summary>Changes a membership in the group's vCards and, if it is a category, in the contact, so that phones of both kinds show it.</summary>
     public static void SetMember(ContactBatch batch, ContactGroup group, ContactDigest contact, bool isMember)
     {
         foreach (var card in group.Cards)

@@ -8,8 +8,8 @@ namespace OrleansPim.Portal.Contacts;
 
 /// <summary>Merges all identical duplicates at once.</summary>
 /// <remarks>
-/// That may take many commits, and no prefix of them loses anything. The kept contacts first join the groups of their copies. Each copy is then deleted in a
-/// commit that also checks the kept contact. Only then do the groups drop the copies.
+/// That may take many commits, and stopping after any of them loses nothing. The kept contacts first join the groups of their duplicates (the copies).
+/// Each copy is then deleted in a commit that also checks the kept contact. Only then do the groups drop the copies.
 /// </remarks>
 internal sealed class IdenticalEndpoints(DigestCache digests, ItemWriter writer) : IPortalArea
 {
@@ -39,7 +39,7 @@ internal sealed class IdenticalEndpoints(DigestCache digests, ItemWriter writer)
                 deleted.AddRange(await MergeAsync(batch, set[0], copies));
         }
 
-        // A UID with and without its prefix names two contacts, but one member.
+        // Groups compare UIDs without "urn:uuid:", so a deleted copy can have the UID of the kept contact. That member must stay.
         var gone = deleted.Where(copy => !kept[KeyOf(copy.Collection, copy.Uid)].Contains(copy.Uid, StringComparer.OrdinalIgnoreCase))
             .ToLookup(copy => copy.Collection, copy => copy.Uid);
         await batch.CommitAsync();

@@ -96,7 +96,7 @@ internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter wr
 
     private async Task<IResult> SaveAsync(Visit visit, (string Type, byte[] Bytes)? picture)
     {
-        // The conflict page cannot carry a file. A second click finds its own result, and goes on.
+        // A conflict is refused here, because the conflict page cannot carry a file. A second click finds its portrait stored, which is no conflict.
         if (await WholeItem.FindAsync(visit, Kind) is { } now && now.Info.ETag != ItemWriter.VersionOf(visit) && !Apply(now.Body).SequenceEqual(now.Body))
             return Refuse(visit, "item.not-deleted.text");
         return await writer.SaveAsync(visit, new ItemEdit(Kind, Apply, (item, undo) => visit.Saved(PageOf(visit), ItemTitle.Of(item.Body), undo)));

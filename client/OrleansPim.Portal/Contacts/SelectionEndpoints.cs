@@ -22,7 +22,7 @@ internal sealed class SelectionEndpoints(DigestCache digests, ItemWriter writer)
         var list = await digests.ReadAsync<ContactList>(visit);
         var selected = list.All.Where(contact => values.Contains(ValueOf(contact))).ToList();
 
-        // The first of two clicks has deleted or edited all of them.
+        // No selected version exists any more, as after the first click of a double click.
         if (selected.Count == 0)
             return visit.Done(back, visit.Words["contact.nothing-left"], null, visit.Words["contact.selected.outdated"]);
         if (selected.Count < values.Count)

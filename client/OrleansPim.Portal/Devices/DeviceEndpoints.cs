@@ -6,8 +6,8 @@ using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Devices;
 
-/// <summary>The devices of an account: who used it when, adding one, signing one out.</summary>
-/// <remarks>Signing out and letting in have ids of their own: a form that is sent again after its Undo has to do it again.</remarks>
+/// <summary>Lists the devices of an account, and adds, signs out and reinstates them.</summary>
+/// <remarks>Signing out and reinstating use a new request id, not the form's: a form that is sent again after its Undo must take effect again.</remarks>
 internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSource requestIds) : IPortalArea
 {
     private const string List = "/devices", SignOut = "/devices/sign-out", LetIn = "/devices/let-in";
@@ -100,12 +100,12 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         if (device == DeviceId.Provider)
             return await SignOutBrowsersAsync(visit);
 
-        // Its own pages would end, and the offer to undo it with them.
+        // The session's own device cannot be signed out: that would end this session, and the offer to undo it.
         var refusal = device == visit.Device
             ? RefusalReason.NotAllowed
             : await visit.Access().SignOutAsync(requestIds.Next(), device, visit.Device, visit.Cancellation);
 
-        // Another tab may have been quicker.
+        // ItemMissing is no failure: another tab may have signed the device out already.
         if (refusal is not (null or RefusalReason.ItemMissing))
             return Refuse(visit, refusal);
         var access = await visit.Access().GetAsync(visit.Cancellation);
@@ -170,7 +170,7 @@ internal sealed record DeviceNameForm(string Name, string? Error)
         name.Length > 0 && LinkRequest.IsName(name) ? null : new DeviceNameForm(name, visit.Words["add.bad-name", LinkRequest.MaximumNameLength]);
 }
 
-/// <summary>A link for a phone's camera.</summary>
+/// <summary>A one-time link and its URL, shown as a QR code.</summary>
 internal sealed record PhoneCode(LinkInfo Link, Uri Address);
 
 /// <summary>What the page of devices shows.</summary>

@@ -7,7 +7,7 @@ using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Devices;
 
-/// <summary>The page of a link that works once. Looking at it uses nothing up: mail programs and cameras do that by themselves.</summary>
+/// <summary>The page of a one-time link. Only a POST redeems it, because mail programs and camera apps open links by themselves.</summary>
 internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, IOptions<MailOptions> mail, IOptions<BrandOptions> brand) : IPortalArea
 {
     private const string ProfilePath = "/pim.mobileconfig", ProfileParameter = "for";
@@ -49,7 +49,7 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
         return guest.Show<SetupPage>(new SetupChoices(setup, $"{ProfilePath}?{ProfileParameter}={guest.Supplies.Envelope.Close(ProfilePath, setup)}"));
     }
 
-    // By GET, which Safari may repeat when it hands the profile on.
+    // A GET that works more than once, because Safari may repeat the download when it passes the profile on.
     private IResult SendProfile(Guest guest)
     {
         if (guest.Supplies.Envelope.Open<PhoneSetup>(ProfilePath, guest.Query(ProfileParameter)) is not { } setup || guest.Words.Now >= setup.Until)
@@ -61,5 +61,5 @@ internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, I
     private static IResult Over(Guest guest) => guest.Trouble(StatusCodes.Status410Gone, "link.over");
 }
 
-/// <summary>A phone's new password, and where its profile is.</summary>
+/// <summary>A phone's new password, and the URL of its Apple configuration profile.</summary>
 internal sealed record SetupChoices(PhoneSetup Setup, string ProfileAddress);

@@ -4,7 +4,7 @@ using System.Xml.Linq;
 
 namespace OrleansPim.Portal.Devices;
 
-/// <summary>What a phone has to be told, in the forms that phones take.</summary>
+/// <summary>A phone's account settings, as a DAVx5 link or an Apple configuration profile.</summary>
 /// <param name="Site">The gateway's URL.</param>
 /// <param name="User">The subscriber.</param>
 /// <param name="Password">The phone's password.</param>

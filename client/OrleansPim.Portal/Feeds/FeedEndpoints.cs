@@ -23,7 +23,7 @@ internal sealed class FeedEndpoints(FeedsView view, FeedProbe probe, OutsideCale
         routes.Post("/feeds/remove", RemoveAsync);
     }
 
-    /// <summary>Adds an address that is typed, or one that a phone has had kept; only if it leads to a calendar now.</summary>
+    /// <summary>Adds a feed from a typed URL, or from one that a phone has stored as a subscription. The URL must return a calendar now.</summary>
     private async Task<IResult> AddAsync(Visit visit)
     {
         var kept = visit.Info.Collections.FirstOrDefault(one => KeptAddress.Is(one) && one.Id.Name == visit.Field("kept"));
@@ -44,7 +44,7 @@ internal sealed class FeedEndpoints(FeedsView view, FeedProbe probe, OutsideCale
         var put = new PutFeed { Id = Feed.AddressOf(visit.Request), Source = address.AbsoluteUri, Properties = Named(name, colour) };
         var refusal = await ChangeAsync(visit, put);
 
-        // Or the phone would show it twice.
+        // The feed replaces the phone's stored subscription; otherwise the phone would show the calendar twice.
         if (kept is not null && refusal is null or RefusalReason.CollectionExists)
             await visit.Subscriber.ChangeAsync(visit.Author, [new DeleteCollection { Collection = kept.Id, MustBeEmpty = true }], visit.Cancellation);
         else if (refusal is not null)
@@ -104,7 +104,7 @@ internal sealed class FeedEndpoints(FeedsView view, FeedProbe probe, OutsideCale
 
     private static Task<RefusalReason?> ChangeAsync(Visit visit, FeedChange change) => visit.Subscriber.Feeds.ChangeAsync(visit.Request, visit.Author, change, visit.Cancellation);
 
-    // Under an id of its own: a form that is sent again after the back button has to set it again.
+    // Uses a new request id, not the form's: a form that is sent again after the back button must take effect again.
     private Task<RefusalReason?> SetAsync(Visit visit, PutFeed put) => visit.Subscriber.Feeds.ChangeAsync(requestIds.Next(), visit.Author, put, visit.Cancellation);
 
     private static CollectionId IdOf(Visit visit) => new(CollectionKind.Calendar, visit.Field("feed"));

@@ -55,7 +55,7 @@ internal sealed record BrandFile(byte[] Bytes, string ContentType)
             reader.MoveToContent();
             var isSvg = reader is { LocalName: "svg", NamespaceURI: "http://www.w3.org/2000/svg" };
 
-            // Browsers show nothing of an image that is not well-formed.
+            // Reads the rest, which throws if it is not well-formed. Browsers show nothing of such an image.
             reader.Skip();
             return isSvg;
         }

@@ -11,7 +11,7 @@ namespace OrleansPim.Portal.Frame;
 /// <summary>What all requests for pages share.</summary>
 internal sealed record PageSupplies(Vocabulary Vocabulary, Envelope Envelope, TimeProvider Time);
 
-/// <summary>One request for a page, of whom nothing is known. Components get it as a cascading parameter.</summary>
+/// <summary>One request for a page, from a visitor who need not be signed in. Components get it as a cascading parameter.</summary>
 internal class Guest
 {
     /// <summary>The longest form without files, in bytes.</summary>
@@ -48,16 +48,16 @@ internal class Guest
 
     public CancellationToken Cancellation => Http.RequestAborted;
 
-    /// <summary>The address that was asked for, without the message of something that was done.</summary>
+    /// <summary>The request's path and query, without the parameter that carries the previous form's notice.</summary>
     public string Here => Http.Request.Path.ToUriComponent() + QueryString.Create(Http.Request.Query.Where(parameter => parameter.Key != Notice.Parameter));
 
-    /// <summary>The id that the form carries: sent twice, it has one effect.</summary>
+    /// <summary>The form's request id, by which a form that is sent twice takes effect once.</summary>
     /// <exception cref="BadHttpRequestException">It carries none.</exception>
     public RequestId Request => Guid.TryParseExact(Field("request"), "N", out var id) && id != Guid.Empty
         ? new RequestId(id)
         : throw new BadHttpRequestException("The form has no id.");
 
-    /// <summary>For whom the forms of its answer are made.</summary>
+    /// <summary>The account to which the forms in the response are bound.</summary>
     protected virtual FormAccount Account => new(Id: null);
 
     /// <summary>Whether a request is a browser's navigation to a page.</summary>
@@ -85,14 +85,14 @@ internal class Guest
     public IResult Show<TPage>(object model, int status = StatusCodes.Status200OK)
         where TPage : IComponent => new PageResult(typeof(TPage), Words, Brand, this, Account, model) { Status = status };
 
-    /// <summary>A page that says why there is no other one.</summary>
+    /// <summary>An error page.</summary>
     /// <param name="status">The HTTP status; with 503 it offers to try again, with all that was typed.</param>
-    /// <param name="key">Of its heading; the sentence below is <c>key.text</c>.</param>
+    /// <param name="key">The text key of its heading; the sentence below is <c>key.text</c>.</param>
     public IResult Trouble(int status, string key) => Show<TroublePage>(new Trouble(key, status == StatusCodes.Status503ServiceUnavailable), status);
 
     public IResult NotFound() => Trouble(StatusCodes.Status404NotFound, "trouble.not-found");
 
-    /// <summary>Goes on with a form that was kept while somebody signed in.</summary>
+    /// <summary>Replaces the request's form, for example with one that was kept during a sign-in.</summary>
     public void Resume(IFormCollection form) => Form = form;
 
     /// <summary>Reads the form, if the route takes one. Its memory is charged to the sender's address or, if that share is used up, to the session.</summary>
@@ -132,7 +132,7 @@ internal class Guest
     }
 }
 
-/// <summary>Why a page cannot be shown.</summary>
+/// <summary>Why a page cannot be shown, as a text key. <c>IsPassing</c> means that the failure is transient, so the page offers a retry.</summary>
 internal sealed record Trouble(string Key, bool IsPassing)
 {
     /// <summary>A sentence that names the limit which was exceeded, if one was.</summary>

@@ -5,10 +5,10 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Frame;
 
-/// <summary>Turns a failure into a page. Whatever cannot be read now is said to be safe, and never shown as empty.</summary>
+/// <summary>Turns a failure into a page. If data cannot be read now, the page says that it is safe, and never shows it as empty.</summary>
 internal sealed class PageFailures(FailureAnswer failures)
 {
-    /// <summary>Whether this failure is one that has an answer; a form beyond the limits of the server is one, and one that ends before its last boundary.</summary>
+    /// <summary>Whether there is an error page for this failure. That includes a form that exceeds the server's limits or is truncated.</summary>
     public static bool CanAnswer(Exception exception, HttpContext http) =>
         exception is InvalidDataException or OtherAccountException or ItemTooLargeException or ProviderRequiredException
         || (exception is IOException && http.Request.HasFormContentType) || FailureAnswer.CanAnswer(exception, http);

@@ -34,7 +34,7 @@ internal sealed class PortalBrand : IPortalArea
 
     public void Map(PortalRoutes routes) => routes.GetOpen("/brand/{name}", guest => Task.FromResult(Send(guest)));
 
-    // The stripe has the exact colour, which may be unreadable as text.
+    // Only the stripe at the top of the page has the exact colour. Text uses the palette, because the exact colour may be unreadable.
     private static BrandFile WriteStylesheet(Rgb colour) => new(
         Encoding.UTF8.GetBytes($$"""
             :root { {{Declare(Palette.Light(colour))}} }
@@ -58,7 +58,7 @@ internal sealed class PortalBrand : IPortalArea
         if (!_files.TryGetValue(guest.Route("name"), out var file))
             return Results.NotFound();
 
-        // While the settings change, a gateway may be asked for the file of another.
+        // While the settings change, the URL may come from a gateway with another version of the file. That response must not be cached.
         var headers = guest.Http.Response.Headers;
         headers.CacheControl = guest.Query("v") == file.Version ? "public, max-age=31536000, immutable" : "no-cache";
         (headers.XContentTypeOptions, headers.ContentSecurityPolicy) = ("nosniff", FilePolicy);

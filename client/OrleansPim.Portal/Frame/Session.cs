@@ -7,7 +7,7 @@ namespace OrleansPim.Portal.Frame;
 /// <summary>The content of a session cookie.</summary>
 /// <param name="Subscriber">The subscriber id.</param>
 /// <param name="Device">The device whose password was given.</param>
-/// <param name="CreatedAt">When that was made.</param>
+/// <param name="CreatedAt">When that device was created.</param>
 /// <param name="Stamp">Its <see cref="DeviceInfo.Stamp"/>.</param>
 /// <param name="Since">When the password was given.</param>
 /// <param name="IsTyped">Whether the password was typed at sign-in.</param>
@@ -22,7 +22,7 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
     /// <summary>The language that was chosen at the form.</summary>
     public string? Language { get; init; }
 
-    /// <summary>The reader's zone as it was known or guessed then.</summary>
+    /// <summary>The reader's time zone as it was known or guessed at sign-in.</summary>
     public string? Zone { get; init; }
 
     /// <summary>The id of the remembered browser, whose revocation ends this session too.</summary>
@@ -49,7 +49,7 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
 
     public RememberedBrowser? FindBrowser(SubscriberInfo info) => info.SignIn?.Browsers.FirstOrDefault(browser => browser.Id.Value == Browser);
 
-    /// <summary>Whether a device is the session's, and not another with the same label. A silo of an older release reports no stamp.</summary>
+    /// <summary>Whether a device is the session's, and not another with the same label. Stamp 0, from a silo of an older release, matches any.</summary>
     public bool IsOf(DeviceInfo device) =>
         device.Id.Value == Device && device.CreatedAt == CreatedAt && (device.Stamp == Stamp || device.Stamp == 0 || Stamp == 0);
 

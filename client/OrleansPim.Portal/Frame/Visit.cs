@@ -6,14 +6,14 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Frame;
 
-/// <summary>One request for a page, of somebody who is signed in.</summary>
+/// <summary>One request for a page, from a signed-in subscriber.</summary>
 /// <param name="guest">The request.</param>
-/// <param name="subscriber">Whose pages they are.</param>
+/// <param name="subscriber">The client for the subscriber's account.</param>
 /// <param name="session">How they signed in.</param>
-/// <param name="info">What the subscriber had when the request came.</param>
+/// <param name="info">The account's state at the start of the request.</param>
 internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session session, SubscriberInfo info) : Guest(guest, session.WordsOf(guest, info.Profile))
 {
-    /// <summary>The property that has what people call a collection.</summary>
+    /// <summary>The property that holds a collection's display name.</summary>
     public const string DisplayName = "{DAV:}displayname";
 
     private SubscriberShares? _shares;
@@ -28,22 +28,22 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
 
     public Session Session => session;
 
-    /// <summary>Whether times are told in UTC for want of anything better.</summary>
+    /// <summary>Whether the reader's time zone is unknown, so that times are shown in UTC.</summary>
     public bool LacksZone => info.Profile?.TimeZone is null && session.Zone is null;
 
-    /// <summary>In whose name changes are made: the history tells the browser from the phone whose password it has.</summary>
+    /// <summary>The author of this request's changes. The history distinguishes a browser from the phone whose password it used.</summary>
     public DeviceId Author => Device.InBrowser();
 
-    /// <summary>What the subscriber had when the request came.</summary>
+    /// <summary>The account's state at the start of the request.</summary>
     public SubscriberInfo Info => info;
 
     /// <summary>The subscriber's address and options for invitations; <see langword="null"/> while scheduling is off.</summary>
     public SchedulingInfo? Scheduling => info.Scheduling is { IsEnabled: true } scheduling ? scheduling : null;
 
-    /// <summary>What others share, as far as the subscriber has accepted it.</summary>
+    /// <summary>The shares that the subscriber has accepted.</summary>
     public IReadOnlyList<ReceivedShare> Shared { get; private set; } = [];
 
-    /// <summary>The outside calendars that are on.</summary>
+    /// <summary>The external calendars (feeds) that are switched on.</summary>
     public IReadOnlyList<ShownFeed> Outside { get; set; } = [];
 
     /// <summary>The collections that are not in the subscriber's ledger.</summary>
@@ -68,30 +68,30 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
 
     private string NoticePurpose => $"notice {subscriber.Id}";
 
-    /// <summary>What one person typed does not go into the account of the next one at the same computer.</summary>
-    /// <param name="account">For whom a form was made; empty if it does not say, as those of older releases.</param>
-    /// <exception cref="OtherAccountException">That is somebody else.</exception>
+    /// <summary>Refuses another account's form, so that one person's input never reaches the next account at the same computer.</summary>
+    /// <param name="account">The account for which the form was rendered; empty in the forms of older releases.</param>
+    /// <exception cref="OtherAccountException">The form belongs to another account.</exception>
     public void CheckAccount(string? account)
     {
         if (!string.IsNullOrEmpty(account) && account != Account.Id)
             throw new OtherAccountException();
     }
 
-    /// <summary>Asks the owners of what is shared; costs no call where nothing is.</summary>
+    /// <summary>Loads the accepted shares from their owners. Without shares, it makes no grain call.</summary>
     public async Task FindSharedAsync(SubscriberShares shares)
     {
         _shares = shares;
         Shared = await ListSharesAsync(link => link.State == ShareState.Accepted);
     }
 
-    /// <summary>Asks the owners of some of the subscriber's links, and names the collections in the reader's language.</summary>
+    /// <summary>Loads the selected shares from their owners, and names the collections in the reader's language.</summary>
     public async Task<IReadOnlyList<ReceivedShare>> ListSharesAsync(Func<ShareLink, bool> isWanted) =>
         _shares is null ? [] : await _shares.ListAsync(info.Shares?.Links.Where(isWanted) ?? [], Words.Language.Code, Cancellation);
 
     /// <summary>The accepted share at an address; <see langword="null"/> for any other collection.</summary>
     public ReceivedShare? FindShare(CollectionId id) => Shared.FirstOrDefault(share => share.Collection.Id == id);
 
-    /// <summary>The calls that serve one collection, whoever's it is.</summary>
+    /// <summary>The client that serves a collection: the subscriber's own, a share or a feed.</summary>
     public SubscriberClient SubscriberOf(CollectionId id) =>
         Outside.FirstOrDefault(feed => feed.Collection.Id == id) is { } shown ? subscriber.With(info, shown.Source)
         : ShareId.Of(id) is null || _shares is null || info.Collections.Any(own => own.Id == id) ? subscriber : subscriber.With(info, _shares.Open(info, id));
@@ -124,7 +124,7 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     {
         ProfileEdit.Announce(read, edited);
 
-        // An aborted request must not change the address without the notice to the old one.
+        // Not cancellable: an aborted request must not change the mail address without the notice to the old one.
         await subscriber.SetProfileAsync(requestId, Author, edited, CancellationToken.None);
     }
 
@@ -135,23 +135,23 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     /// <param name="text">A sentence more.</param>
     public IResult Done(string address, string title, Undo? undo, string? text = null) => Tell(address, new Notice(title, text, undo));
 
-    /// <summary>The same for any message.</summary>
+    /// <summary>Redirects to a page that shows a notice at its top.</summary>
     public IResult Tell(string address, Notice notice)
     {
         var closed = Supplies.Envelope.Close(NoticePurpose, notice.Shortened() with { Undo = notice.Undo?.In(ChangedShares) });
         return new SeeOther($"{QueryHelpers.AddQueryString(address, Notice.Parameter, closed)}#{NextFocus ?? notice.Kind}");
     }
 
-    /// <summary>What the person calls an address book, calendar or folder.</summary>
+    /// <summary>The display name of an address book, calendar or folder.</summary>
     public string NameOf(CollectionId id) => NameOf(id, AllCollections.FirstOrDefault(collection => collection.Id == id)?.Properties);
 
     /// <summary>The name of a collection that another subscriber shares, in the reader's language.</summary>
     public string NameOf(ShareLink link) => SharedNames.Of(link, Words.Language.Code);
 
-    /// <summary>What the person called one while it had some properties.</summary>
+    /// <summary>The display name of a collection with the given properties, which may be former ones.</summary>
     public string NameOf(CollectionId id, IReadOnlyDictionary<string, string>? properties) => NameOf(id, properties, Words);
 
-    /// <summary>The same for a message.</summary>
+    /// <summary>The same without a request, in the given language.</summary>
     public static string NameOf(CollectionId id, IReadOnlyDictionary<string, string>? properties, Words words) =>
         properties?.GetValueOrDefault(DisplayName) is { } name && DeadPropertyCodec.TextOf(name).Trim() is { Length: > 0 } text ? text
         : id == CollectionId.Contacts ? words["nav.contacts"]

@@ -75,7 +75,7 @@ internal static class ChangeAction
 
         public bool IsWithinKeys(params IEnumerable<string> keys) => IsWithin(keys.Select(key => Words[key]));
 
-        // "Has a new note" is wrong for a note that was removed.
+        // No action applies if a field was emptied: "has a new note" is wrong for a note that was removed.
         public string? Find((string Label, string Action)[] actions) => Fields.Any(one => one.After.Length == 0)
             ? null
             : actions.GroupBy(one => one.Action, one => one.Label).FirstOrDefault(same => IsWithinKeys(same))?.Key;

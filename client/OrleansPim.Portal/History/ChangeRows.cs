@@ -9,8 +9,8 @@ using OrleansPim.Portal.Items;
 namespace OrleansPim.Portal.History;
 
 /// <summary>One change of one item or collection, in the reader's words.</summary>
-/// <param name="Change">What it is.</param>
-/// <param name="Name">Of the contact, event, task, photo or collection.</param>
+/// <param name="Change">The change.</param>
+/// <param name="Name">The name of the contact, event, task, photo or collection.</param>
 /// <param name="Fields">What differs; empty where that was not asked for.</param>
 internal sealed record NamedChange(ChangeDetail Change, string Name, IReadOnlyList<(string Label, string Before, string After)> Fields)
 {
@@ -22,15 +22,15 @@ internal sealed record NamedChange(ChangeDetail Change, string Name, IReadOnlyLi
 }
 
 /// <summary>One event of the history, in the reader's words.</summary>
-/// <param name="Event">What it is.</param>
-/// <param name="By">Who did it.</param>
-/// <param name="Samples">Those of its first changes that are worth telling.</param>
+/// <param name="Event">The history event.</param>
+/// <param name="By">The display name of its author.</param>
+/// <param name="Samples">Its first changes, of the kinds that <c>ChangeWords.Sum</c> counts.</param>
 internal sealed record ChangeRow(HistoryEvent Event, string By, IReadOnlyList<NamedChange> Samples)
 {
-    /// <summary>How many changes are worth telling.</summary>
+    /// <summary>The number of changes that the row reports.</summary>
     public int Count { get; } = ChangeWords.Sum(Event.Counts).Sum(sum => sum.Count);
 
-    /// <summary>The only one; <see langword="null"/> if there are several.</summary>
+    /// <summary>The row's only change; <see langword="null"/> if there are several.</summary>
     public NamedChange? Single => Count == 1 && Samples is [var only] ? only : null;
 
     /// <summary>The change that the title names: the only one of the title's kind of change; otherwise <see langword="null"/>.</summary>
@@ -156,7 +156,7 @@ internal static class ChangeRows
         string PlaceOf(Item item) => change.What.Kind == ItemKind.Photo ? $"{visit.NameOf(item.Info.Collection)} / {item.Info.Name}" : visit.NameOf(item.Info.Collection);
     }
 
-    /// <returns><see langword="null"/> for a photo, and for what is damaged everywhere: the other changes are told all the same.</returns>
+    /// <returns><see langword="null"/> for a photo, and for a body that is damaged in all regions, so that the other changes are still shown.</returns>
     public static async Task<byte[]?> ReadBodyAsync(Visit visit, ChangeDetail change, Item? item)
     {
         if (item is null || change.What.Kind == ItemKind.Photo)

@@ -24,7 +24,7 @@ internal sealed class FieldUndo(ItemWriter writer)
             return null;
         }
 
-        // Old values are restored data too: they must not reach a share that never covered them.
+        // Gives up if a full undo would pause a share. Old values are restored data too, and must not reach a share that never covered them.
         var history = visit.HistoryOf(request.Spans[0].Author);
         if ((await history.PreviewUndoAsync(request with { Overwrites = true }, visit.Cancellation)).Paused is not [])
             return null;

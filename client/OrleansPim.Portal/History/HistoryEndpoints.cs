@@ -6,7 +6,7 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.History;
 
-/// <summary>What changed, what was deleted, and what going back would do.</summary>
+/// <summary>Serves the history: the lists of changes and of deletions, and the preview of going back to an earlier state.</summary>
 internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
 {
     /// <summary>The events of one page.</summary>
@@ -97,7 +97,7 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
         page is { Earlier: not null, Events: [.., var oldest] } ? oldest.At : DateTimeOffset.MinValue,
         request.Before is null ? request.Until : await FindTimeAsync(visit, request));
 
-    /// <summary>Where the page before ended.</summary>
+    /// <summary>The time at which the previous, newer page ended.</summary>
     private static async Task<DateTimeOffset?> FindTimeAsync(Visit visit, HistoryRequest request) =>
         (await visit.Subscriber.History.ReadAsync(new HistoryRequest { Before = request.Before + 1, Limit = 1 }, visit.Cancellation)).Events is [var last, ..]
             ? last.At : null;
@@ -105,7 +105,7 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
 
 /// <summary>One page of the history.</summary>
 /// <param name="Request">What was asked for.</param>
-/// <param name="Authors">Who there is.</param>
+/// <param name="Authors">The display names of the authors.</param>
 /// <param name="Rows">Newest first.</param>
 /// <param name="Orders">What staff did in that time.</param>
 /// <param name="Earlier">The address of the next page; <see langword="null"/> at the end.</param>

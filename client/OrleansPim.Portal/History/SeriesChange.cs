@@ -15,7 +15,7 @@ internal sealed record SeriesChange(string? Action, IReadOnlyList<string> Values
     /// <summary>The most exceptions that are compared. The newest are last in a body.</summary>
     private const int MaximumCompared = 40;
 
-    /// <summary>Each comparison reads the series' own lines again, so long lines allow fewer. Two suffice to tell one change from several.</summary>
+    /// <summary>The bytes of the series' own lines that all comparisons together may read. At least two are made, to tell one change from several.</summary>
     private const int ComparedBytes = 200_000;
 
     /// <summary>How far from the new series' start the first occurrence that it replaces is looked for.</summary>
@@ -82,7 +82,7 @@ internal sealed record SeriesChange(string? Action, IReadOnlyList<string> Values
 
     private static EventSeries Read(Words words, byte[] body) => new(body, new DatabaseClock(words.Zone));
 
-    /// <summary>The changed occurrences with their components, and the deleted ones without.</summary>
+    /// <summary>The exceptions by recurrence id: the component of a changed occurrence, or <see langword="null"/> for a deleted one.</summary>
     private static Dictionary<DateTime, Component?> ExceptionsOf(EventSeries series)
     {
         var exceptions = new Dictionary<DateTime, Component?>();

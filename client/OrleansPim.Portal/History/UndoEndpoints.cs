@@ -8,7 +8,7 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.History;
 
-/// <summary>Takes changes back, and says what came of it.</summary>
+/// <summary>Undoes changes and mass deletions, and shows the result.</summary>
 internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortalArea
 {
     // The fields that name an undo; a preview repeats them.
@@ -87,7 +87,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             return visit.Tell(BackOf(visit), new Notice(visit.Words["history.not-undone"], visit.Words["history.share-full"], null) { Kind = "wrong" });
         }
 
-        // One change is what the person has looked at; for more, going back shows first what it would do.
+        // If a later edit blocked the undo of one item, its fields are reset or "undo anyway" is offered. Several items need the preview of going back.
         if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })
             return await AnswerAsync(visit, result, author, anyway: null, await FindEditedNameAsync(visit, author, result));
         var anyway = isShared ? null : new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = visit.Words["history.anyway"] };

@@ -8,7 +8,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.History;
 
-/// <summary>The events of an undo about which guests or organizers know something else.</summary>
+/// <summary>The events that an undo has changed without notifying their guests or organizers.</summary>
 /// <param name="Span">The entries of the undo.</param>
 /// <param name="Events">At most <see cref="UndoNotifications.MaximumEvents"/>.</param>
 /// <param name="MayHaveMore">Whether the undo was too large to be searched in full.</param>
@@ -35,7 +35,7 @@ internal sealed class UndoNotifications : IPortalArea
     /// <param name="visit">The form.</param>
     /// <param name="notice">The notice.</param>
     /// <param name="span">The entries of the undo.</param>
-    /// <param name="author">An author of the undone changes, which tells the ledger.</param>
+    /// <param name="author">An author of the undone changes. It selects the history: the subscriber's own or a share's.</param>
     public static async Task<Notice> OfferAsync(Visit visit, Notice notice, ChangeSpan span, DeviceId? author)
     {
         try
@@ -48,7 +48,7 @@ internal sealed class UndoNotifications : IPortalArea
             var text = isReply ? visit.Words["undone.organizer"] : visit.Words["undone.guests"];
             var label = (isReply ? visit.Words["undone.notify-organizer"] : visit.Words["undone.notify"]) + (events.Count > 1 ? "…" : string.Empty);
 
-            // Only the owner's grain compares an event with its version before an undo.
+            // A share gets no button, because only the owner's grain compares an event with its version before an undo.
             var offer = share is null ? new Undo(Address, new Dictionary<string, string> { ["changes"] = SpanText.Of(span) }) { Label = label } : null;
             return notice with { Text = $"{text} {notice.Text}", Offer = offer };
         }

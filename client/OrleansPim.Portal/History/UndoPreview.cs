@@ -33,7 +33,7 @@ internal sealed record UndoPreview(string Title, IReadOnlyList<(string Name, str
     /// <exception cref="BadHttpRequestException">A row is malformed.</exception>
     public static List<UndoPart> ReadUnticked(Visit visit) => [.. visit.Form[ListedField].Except(visit.Form[TickedField]).Select(SpanText.ReadPart)];
 
-    /// <summary>One row for each item of a small count, and one row for each large count. Removals come first.</summary>
+    /// <summary>One row for each item if all items of its group are among the samples, or else one row for the group. Removals come first.</summary>
     public static async Task<IReadOnlyList<PreviewRow>> ListAsync(Visit visit, UndoResult result)
     {
         if (result.Samples is null || result.Counts.Count > MaximumRows)

@@ -59,7 +59,7 @@ internal sealed record ImportDetails(
         if (visit.Supplies.Envelope.Open<ContentReference>(PurposeOf(visit, visit.Notice), text) is not { } content)
             return null;
 
-        // The bytes, the parsed strings and the page.
+        // The factor covers the stored bytes, the parsed strings and the rendered page.
         RequestBudget.Of(visit.Http).Reserve(6 * content.Length);
         using var json = new MemoryStream((int)content.Length);
         foreach (var chunk in content.Chunks)

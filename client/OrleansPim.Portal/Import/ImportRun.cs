@@ -31,6 +31,8 @@ internal sealed class ImportRun(Visit visit, ImportCall call, KeptFile file, Imp
         call.Progress.Checkpoint = tally => RecordAsync(tally, spool);
         var result = await import.ImportAsync(call, spool.File, choices, report);
         spool.IsKept = false;
+
+        // The entries are pairs: the first and the last sequence of each run.
         var runs = (result.Undo?.Entries ?? []).Chunk(2).Select(run => (run[0], run[1])).ToList();
         if ((_recorded is not null || UnfinishedImport.All(visit).Any(earlier => earlier.File.Name == file.Name))
             && await UnfinishedImport.RemoveAsync(call, file.Name) is > 0 and var last && runs.Count > 0)

@@ -17,7 +17,7 @@ internal sealed class RunningImports(ArchiveSpools spools, TimeProvider time, IH
     private readonly List<(SubscriberId Subscriber, string Name, ImportProgress Progress)> _active = [];
     private readonly Lock _lock = new();
 
-    /// <summary>Imports once for an intention, and again only after a failure.</summary>
+    /// <summary>Imports once for each request id (the intention), and again only after a failure.</summary>
     public Task<ImportOutcome> RunAsync(Visit visit, RequestId intention, string name, Func<ImportCall, Task<ImportOutcome>> import)
     {
         var id = visit.Subscriber.Id;

@@ -12,7 +12,7 @@ namespace OrleansPim.Portal.Import;
 /// <param name="Gateway">The <see cref="GatewayOf"/> that runs the import.</param>
 /// <param name="At">When the record was last renewed.</param>
 /// <param name="Items">How many items were done by then.</param>
-/// <param name="Percent">The same as a part of an archive.</param>
+/// <param name="Percent">The same progress as a percentage of an archive, if it is known.</param>
 internal sealed record UnfinishedImport(KeptFile File, Dictionary<string, string> Choices, string Gateway, DateTimeOffset At, int Items, int? Percent)
 {
     public static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(15);

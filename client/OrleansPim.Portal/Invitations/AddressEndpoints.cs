@@ -7,7 +7,7 @@ using OrleansPim.Portal.Messages;
 
 namespace OrleansPim.Portal.Invitations;
 
-/// <summary>Adds, confirms and removes the further and former addresses. A confirmation takes both the mailed link and a session of the account.</summary>
+/// <summary>Adds, confirms and removes a subscriber's other e-mail addresses, current or former. Confirming needs the mailed link and a session.</summary>
 internal sealed partial class AddressEndpoints(LinkMail mail, ILogger<AddressEndpoints> logger) : IPortalArea
 {
     public const string Address = "/settings/addresses", Removal = $"{Address}/remove", ConfirmationPath = $"{Address}/confirm/";

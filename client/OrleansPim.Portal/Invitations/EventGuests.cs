@@ -6,7 +6,7 @@ using OrleansPim.Portal.Calendars;
 
 namespace OrleansPim.Portal.Invitations;
 
-/// <summary>The people of a stored event or of one of its instances, as the person sees them for whom the reader acts.</summary>
+/// <summary>The organizer and guests of a stored event or instance, from the viewpoint of the person for whom the reader acts.</summary>
 /// <param name="Owner">That person.</param>
 /// <param name="Event">The whole event.</param>
 /// <param name="Part">The component that is shown.</param>
@@ -37,7 +37,7 @@ internal sealed record EventGuests(CalendarOwner Owner, ScheduledEvent Event, Ev
     /// <summary>The owner's own entries among the guests, as they are written.</summary>
     public IEnumerable<string> OwnValues => Part.LinesOf(Event.OwnAddress).Select(own => EventFields.GuestOf(own.Line));
 
-    /// <summary>A longer event sends nothing, so the page need not edit a copy to find out what it would send.</summary>
+    /// <summary>Whether the event is short enough for scheduling. A longer one sends nothing, so the page need not plan its messages.</summary>
     private bool IsScheduled => Event.Body.Length <= SchedulingLimits.BodyLength;
 
     private Words Words => Owner.Visit.Words;

@@ -39,7 +39,7 @@ internal sealed class GuestEndpoints(ItemWriter writer) : IPortalArea
         var instance = visit.Field("which") == "one" ? ItemAddress.InstanceOf(visit) : null;
         byte[]? before = null;
 
-        // An answer holds only for the time that the guest has seen.
+        // An answer applies only to the version that the guest has seen, so it is not saved if the event has changed.
         var edit = new ItemEdit(Kind, Apply, Done) { IsScheduled = true, Gone = NotAnswered, Impossible = NotAnswered, Changed = NotAnswered };
         return await writer.SaveAsync(visit, edit);
 
@@ -76,7 +76,7 @@ internal sealed class GuestEndpoints(ItemWriter writer) : IPortalArea
             return refusal is null ? Sent() : NotSent(visit, visit.Words["guests.nothing-to-send"]);
         }
 
-        // A share recipient can only change items, and so asks for the messages in the body.
+        // A share recipient cannot use NotifyGuests, and can only change items. So the edited body itself requests the messages.
         var edit = new ItemEdit(Kind, stored => isAgain ? GuestEdit.ForceRequests(stored, user) : GuestEdit.Invite(stored, user), (_, _) => Sent())
         {
             IsScheduled = true,

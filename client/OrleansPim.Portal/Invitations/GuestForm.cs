@@ -20,7 +20,7 @@ internal static partial class GuestForm
     public static string[] Split(string text) => text.Split(['\n', ',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>The guests that have a checkbox. A form whose event was deleted knows them only by their checkboxes.</summary>
-    /// <remarks>An orphan's guests are unchecked, because saving it would invite them in the name of the editor, who may have been a guest.</remarks>
+    /// <remarks>If the event was deleted, no guest is checked: saving would invite them in the name of the editor, who may have been a guest.</remarks>
     public static IEnumerable<(string Address, bool IsKept)> Listed(ItemForm form)
     {
         var (shown, kept) = (Split(form.Shown[AllField]), Kept(form.Typed));

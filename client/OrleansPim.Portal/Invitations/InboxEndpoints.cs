@@ -14,11 +14,11 @@ namespace OrleansPim.Portal.Invitations;
 
 /// <summary>The invitations that wait for an answer.</summary>
 /// <param name="Events">Those that are in a calendar.</param>
-/// <param name="Waiting">Those of strangers.</param>
+/// <param name="Waiting">Those from strangers, which wait in the scheduling inbox.</param>
 /// <param name="More">How many are not listed.</param>
 internal sealed record OpenInvitations(IReadOnlyList<OpenEvent> Events, IReadOnlyList<WaitingInvitation> Waiting, int More)
 {
-    /// <summary>The questions whether to send.</summary>
+    /// <summary>The outbox's questions to the subscriber whether to send the messages that it holds.</summary>
     public IReadOnlyList<ShownQuestion> Questions { get; init; } = [];
 }
 

@@ -43,7 +43,7 @@ internal sealed class MailedInvitationEndpoints(PimClient client, PageSupplies s
 
     private readonly KeyedCounter<ClientAddress> _requests = new(TimeSpan.FromMinutes(1), MaximumClients, supplies.Time);
 
-    // Parsing a request takes many times its length. The organizer's grain returns the same bytes until the event changes.
+    // Cached, because parsing a request takes many times its length in memory. The organizer's grain returns the same bytes until the event changes.
     private readonly ConcurrentDictionary<(string Digest, string Guest, Language, RegionalFormat, LocalDate), Description> _descriptions = new();
 
     public void Map(PortalRoutes routes) => routes.MapSecret("/invitation/{token}", ServeAsync);

@@ -10,7 +10,7 @@ using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
 
-/// <summary>Stores what forms say, under the limits and locks that hold for phones. It overwrites nothing that its reader has not seen.</summary>
+/// <summary>Commits the changes of forms, under the same limits and locks as for phones. It overwrites no version that the user has not seen.</summary>
 internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> options)
 {
     /// <summary>How many <see cref="ItemEdit.Followers"/> one commit moves. With the longest names, they fit into an entry beside an inline body.</summary>
@@ -18,7 +18,8 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
 
     private static readonly ETag NoVersion = new(new string('0', ETag.Length));
 
-    /// <summary>Names what a form says under its id. A double click is one intention; the same form with other words, after the back button, is another.</summary>
+    /// <summary>A form's <i>intention</i>: a request id derived from the form's id and all its fields.</summary>
+    /// <remarks>A double click has one intention. The same form with other values, after the back button, has another.</remarks>
     /// <param name="visit">The form.</param>
     /// <param name="part">Tells several changes of one form apart.</param>
     public static RequestId IntentionOf(Visit visit, string part = "") =>
@@ -29,7 +30,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <summary>The UID of the item that a form creates; the same however often the form is sent.</summary>
     public static string UidOf(Visit visit) => $"{IntentionOf(visit).Value}";
 
-    /// <summary>The tag that a field of the form names; that of no item if it names none.</summary>
+    /// <summary>The ETag in a field of the form; if it is missing or malformed, one that matches no item.</summary>
     public static ETag VersionOf(Visit visit, string field = "version") => visit.Field(field) is { Length: ETag.Length } tag && tag.All(char.IsAsciiHexDigitLower) ? new ETag(tag) : NoVersion;
 
     /// <summary>The tag that forms carry. For an event with guests, it stays the same when a reply or a delivery status arrives.</summary>
@@ -38,7 +39,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <summary>Whether an item is still the version that the form names.</summary>
     public static bool IsAsShown(Visit visit, ItemInfo item) => VersionOf(visit) is var shown && (shown == item.ETag || shown == item.ScheduleTag);
 
-    /// <summary>Marks the put of an event as a person's change.</summary>
+    /// <summary>Marks the put of an event as a person's change, which may send invitations or replies.</summary>
     /// <param name="put">The change.</param>
     /// <param name="body">Its body, which may have been uploaded already.</param>
     /// <param name="replaced">The item that it replaces. Replies that arrive before the commit are kept, and are no conflict.</param>
@@ -67,8 +68,8 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             : result;
     }
 
-    /// <summary>Commits the changes of an edit, whose stamps depend on the clock.</summary>
-    /// <returns><see langword="null"/> if a simultaneous click has committed the same edit with other stamps.</returns>
+    /// <summary>Commits the changes of an edit. Their timestamps come from the clock, so two clicks may produce different bodies.</summary>
+    /// <returns><see langword="null"/> if a simultaneous click has committed the same edit with other timestamps.</returns>
     public async Task<ChangeResult?> CommitEditAsync(Visit visit, IReadOnlyList<Change> changes)
     {
         try
@@ -92,11 +93,11 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     }
 
     /// <summary>The change that stores a body, which is checked as that of a phone is.</summary>
-    /// <param name="visit">Who asks.</param>
-    /// <param name="collection">Where to.</param>
-    /// <param name="name">Under which name.</param>
-    /// <param name="body">What.</param>
-    /// <param name="inline">How long it may be without being uploaded first.</param>
+    /// <param name="visit">The request.</param>
+    /// <param name="collection">The target collection.</param>
+    /// <param name="name">The item's name.</param>
+    /// <param name="body">The item's body.</param>
+    /// <param name="inline">The longest body that is sent inline, in bytes. A longer one is uploaded first.</param>
     public async Task<PutItem> NewPutAsync(Visit visit, CollectionId collection, ItemName name, byte[] body, int inline = PutItem.MaximumInlineLength)
     {
         if (body.Length > options.Value.MaximumItemLength)
@@ -113,7 +114,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
 
     /// <summary>Stores a new item, once however often its form is sent.</summary>
     /// <param name="visit">The form.</param>
-    /// <param name="collection">Where to.</param>
+    /// <param name="collection">The target collection.</param>
     /// <param name="create">Makes its body with a UID.</param>
     /// <param name="isScheduled">Whether it is an event whose guests are invited.</param>
     /// <returns>The item; its sequence is that of the entry which made it.</returns>
@@ -123,7 +124,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         var body = create(UidOf(visit));
         var put = await NewPutAsync(visit, collection, name, body) with { MustNotExist = true };
 
-        // There is no result if the first click has stored the same, stamped a second earlier.
+        // The result is null if the first click of a double click has stored the same item with an earlier timestamp.
         var result = await CommitEditAsync(visit, [isScheduled ? AsScheduled(put, body) : put]);
         var item = await WholeItem.FindAsync(visit, collection, name) ?? throw HttpRefusal.NotFound();
 
@@ -151,7 +152,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             item = await WholeItem.FindAsync(visit, edit.Kind);
         }
 
-        // The first click has split the item already.
+        // The item is no longer as shown. If the new part of a split series exists, an earlier click on this form has made it.
         if (edit.Remainder is not null
             && await WholeItem.FindAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind)) is { } part)
         {
@@ -164,7 +165,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         if (sequence is not null)
             return await FinishAsync(visit, source, edit, now!, sequence.Value);
 
-        // The first click's entry cannot be found if a delivery status has changed the event since, or if the followers are others now.
+        // An earlier click has committed, but cannot be replayed: a delivery status has changed the event, or the items that move with it differ now.
         if (wasCommitted && now is not null && (VersionOf(now.Info) != now.Info.ETag || (item is null && edit.Followers.Count > 0)))
             return edit.Done(now, null);
         if (item is null)
@@ -176,8 +177,8 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
 
     /// <summary>Deletes the item that the address names, if it is still the version that the form names.</summary>
     /// <param name="visit">The form; it tells the item's title as well, since that is gone when a second click comes.</param>
-    /// <param name="kind">Of its collection.</param>
-    /// <param name="list">Where it was listed.</param>
+    /// <param name="kind">The kind of its collection.</param>
+    /// <param name="list">The URL of the list that is shown afterwards.</param>
     /// <param name="scheduled">For an event whose deletion notifies others: its condition, and the sentence that says so.</param>
     public async Task<IResult> DeleteAsync(Visit visit, CollectionKind kind, string list, (SchedulingIntent Intent, string? Text)? scheduled = null)
     {
@@ -197,11 +198,12 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     public static IResult NotDeleted(Visit visit, ItemInfo item) =>
         visit.Tell(ItemAddress.Of(item), new Notice(visit.Words["item.not-deleted"], visit.Words["item.not-deleted.text"], null) { Kind = "wrong" });
 
-    /// <summary>Asks whether this very form has made an item what it is: the ledger answers a known request as it did the first time, and refuses any other for its tag.</summary>
+    /// <summary>Finds out whether this form has produced the item's current version, by repeating its request with an ETag that matches nothing.</summary>
+    /// <remarks>The ledger answers a known request id with its first result, and refuses a new one because of that ETag.</remarks>
     /// <param name="visit">The form.</param>
     /// <param name="collection">Where it stored the item.</param>
     /// <param name="item">The item as it is now.</param>
-    /// <param name="others">What it changed after that.</param>
+    /// <param name="others">The changes that followed the put in the form's request.</param>
     /// <returns>The sequence of its entry; <see langword="null"/> if it has not.</returns>
     public async Task<long?> FindEntryAsync(Visit visit, CollectionId collection, WholeItem item, IEnumerable<Change> others) =>
         (await ReplayAsync(visit, collection, item, others)).Sequence;
@@ -227,12 +229,12 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         }
         catch (InvalidException other) when (other.Reason == InvalidReason.RequestId)
         {
-            // It has made an earlier version.
+            // The request id is known with other changes: this form has committed an earlier version of the item.
             return (null, true);
         }
     }
 
-    /// <summary>Moves the followers for which the edit's own commit had no room, and answers the form.</summary>
+    /// <summary>Moves the followers (subtasks that move with their task) that did not fit into the edit's own commit, and answers the form.</summary>
     private async Task<IResult> FinishAsync(Visit visit, CollectionId source, ItemEdit edit, WholeItem item, long sequence)
     {
         List<(long First, long Last)> entries = [(sequence, sequence)];

@@ -11,10 +11,10 @@ namespace OrleansPim.Portal.Photos;
 /// <summary>One photo, or any other file among the photos, with its <see cref="PhotoRecord"/>.</summary>
 /// <param name="Collection">Its folder.</param>
 /// <param name="Name">Its name there.</param>
-/// <param name="Version">Its tag.</param>
+/// <param name="Version">Its ETag, which is the same for files with equal content.</param>
 /// <param name="Length">In bytes.</param>
 /// <param name="Time">Its date, by the clock of its camera or in UTC.</param>
-/// <param name="IsPicture">Whether a thumbnail is made of its kind. No stored picture is ever shown: an SVG may hold a script.</param>
+/// <param name="IsPicture">Whether it can have a thumbnail. The stored file itself is never shown: an SVG may hold a script.</param>
 internal sealed record PhotoDigest(CollectionId Collection, ItemName Name, ETag Version, long Length, EventTime Time, bool IsPicture)
     : ItemDigest(Collection, Name)
 {
@@ -74,7 +74,7 @@ internal sealed record PhotoDigest(CollectionId Collection, ItemName Name, ETag 
         static bool IsVideoType(string type) => type.StartsWith("video/", StringComparison.Ordinal);
     }
 
-    /// <summary>This file with the record of a copy.</summary>
+    /// <summary>This file with the metadata of another file that has equal content.</summary>
     public PhotoDigest WithRecordOf(PhotoDigest other) => this with
     {
         HasCopies = true,

@@ -25,7 +25,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     private static CollectionId? FindFolder(Visit visit, string name) =>
         visit.Info.Collections.FirstOrDefault(folder => folder.Id == new CollectionId(CollectionKind.Photos, name))?.Id;
 
-    // A form or its undo may have removed what its page showed. The message then stands on the list above it.
+    // A form or its undo may have removed the album or photo that its page showed. Its notice then appears on the enclosing list, not on a 404 page.
     private async Task<IResult> ShowAsync(Visit visit, CollectionId folder)
     {
         if ((PhotoScope.Read(visit, folder) ?? (visit.Notice is null ? null : PhotoScope.Albums)) is not { } scope)
@@ -112,7 +112,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         if (!result.IsCommitted)
             return ChosenView.Refuse(visit, scope, "photo.changed");
 
-        // Otherwise a copy would take the place of the deleted photo. One that has changed meanwhile stays, and is shown.
+        // Copies with equal content are deleted too, or one would replace the photo in the list. A copy that has changed meanwhile stays.
         var entries = new List<long> { result.Sequence };
         foreach (var part in Read(visit, folder, ChosenView.CopyField).Chunk(TimelineView.PageSize))
         {

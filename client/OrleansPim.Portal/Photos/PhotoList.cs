@@ -3,7 +3,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Photos;
 
-/// <summary>The photos of a <see cref="PhotoScope"/>, equal content once, the newest first by the reader's clock.</summary>
+/// <summary>The photos of a <see cref="PhotoScope"/>, newest first in the reader's time zone. Files with equal content appear once.</summary>
 /// <param name="Photos">The photos.</param>
 /// <param name="Bytes">Their size.</param>
 /// <param name="Months">The months that have photos, each with the number of photos before it.</param>
@@ -12,7 +12,7 @@ internal sealed record Timeline(List<PhotoDigest> Photos, long Bytes, List<(Year
 /// <summary>All photos of a subscriber, the newest first. Files with equal content share one record. Thread-safe.</summary>
 internal sealed class PhotoList(IReadOnlyList<PhotoDigest> all) : IDigestList<PhotoList>
 {
-    /// <summary>Each takes 8 bytes for a photo, which the digests' size covers.</summary>
+    /// <summary>The most cached timelines. Each takes 8 bytes for a photo, which the digests' size covers.</summary>
     private const int MaximumTimelines = 4;
 
     private static readonly Comparer<PhotoDigest> ByPlace = Comparer<PhotoDigest>.Create((one, other) =>

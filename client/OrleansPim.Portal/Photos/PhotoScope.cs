@@ -6,7 +6,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Photos;
 
-/// <summary>The photos that a page shows. Parameters select them, because any path below <c>/photos</c> may be a folder's.</summary>
+/// <summary>The photos that a page shows. Query parameters select albums and views, because any path below <c>/photos</c> may name a folder.</summary>
 /// <param name="Folder">The folder, with those below it.</param>
 /// <param name="Kind">Which of its photos, or which overview.</param>
 internal sealed record PhotoScope(CollectionId Folder, PhotoScopeKind Kind = PhotoScopeKind.All)

@@ -12,7 +12,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Photos;
 
-/// <summary>Stores the files of a form as they come, one chunk in memory. None replaces another, and one that is refused costs the others nothing.</summary>
+/// <summary>Streams the files of a form into storage, with one chunk in memory. No file replaces another, and a refused one does not stop the rest.</summary>
 /// <remarks>
 /// <c>upload.js</c> sends the same form once for each file or piece, with a field <c>step</c>, and gets a <see cref="FileOutcome"/>: <c>whole</c> has a
 /// file, <c>ask</c> only its name and size, and <c>piece</c> the bytes from an offset. The last step, <c>report</c>, has all outcomes, and gets the notice.
@@ -86,13 +86,13 @@ internal sealed class PhotoUpload(ItemWriter writer, ResumableUploads uploads, I
         var key = SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{folder.Name}\n{name}\n{size}\n{form.Field("modified")}")));
         var id = new UploadId(visit.Author, Convert.ToHexStringLower(key));
 
-        // The page itself shows a refusal, with the status 200. So only a broken piece is listed, in case the page is closed before the file is whole.
+        // Refusals have the status 200 and appear on the page. So only a broken piece is recorded as a failed upload, in case the page is closed early.
         PhotoAttempt.Announce(visit.Http, subscriber, visit.Device, folder, name, size);
         var upload = await subscriber.Uploads.FindAsync(id, visit.Cancellation);
         if (upload is { Stored: { } stored, Name: { } taken }
             && (await subscriber.GetItemAsync(folder, taken, visit.Cancellation))?.Info.ETag == stored.Outcomes[0].ETag)
         {
-            // Only the response was lost, if this page has sent a piece.
+            // The file is stored. If this page has sent a piece of it, only the response was lost, so it counts as added.
             return form.Field("sent").Length > 0 ? new FileOutcome(FileOutcome.Added, stored.Sequence) : new FileOutcome(FileOutcome.Known);
         }
 
@@ -109,7 +109,7 @@ internal sealed class PhotoUpload(ItemWriter writer, ResumableUploads uploads, I
         return outcome;
     }
 
-    /// <exception cref="HttpRefusal">It is not taken.</exception>
+    /// <exception cref="HttpRefusal">The photo is refused.</exception>
     private async Task<FileOutcome> CommitAsync(Visit visit, RequestId form, CollectionId folder, ItemName name, PhotoBody photo, UploadId? upload)
     {
         var put = new PutItem

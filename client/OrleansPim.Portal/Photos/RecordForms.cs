@@ -8,7 +8,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Photos;
 
-/// <summary>Commits what a form says about the records of the selected photos.</summary>
+/// <summary>Commits a form's changes to the metadata (records) of the selected photos: date, caption, albums, favourite and hidden.</summary>
 /// <param name="visit">The form.</param>
 /// <param name="scope">The page on which they were selected.</param>
 /// <param name="list">All photos.</param>
@@ -41,6 +41,8 @@ internal sealed class RecordForms(Visit visit, PhotoScope scope, PhotoList list,
         var (day, time, caption) = (visit.Field("day"), visit.Field("time"), PhotoText.Clean(visit.Field("caption"), int.MaxValue));
         if (caption.Length > PhotoRecord.MaximumCaptionLength)
             return ChosenView.Show(visit, scope, list, chosen, "edit", ("caption", "photo.caption.long"));
+
+        // Null leaves the date unchanged, and an empty text resets it.
         var date = $"{day}T{time}" == visit.Field(ShownDate) ? null
             : day.Length == 0 && (time.Length == 0 || chosen.Count == 1) ? string.Empty
             : $"{day}T{(time.Length == 0 ? "12:00" : time)}:00";

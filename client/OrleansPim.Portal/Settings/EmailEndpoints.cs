@@ -6,7 +6,7 @@ using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Settings;
 
-/// <summary>Confirms the e-mail address. That takes both the mailed link and an owner's password, because a confirmed address can own the account.</summary>
+/// <summary>Confirms the e-mail address. That needs the mailed link and an owner's password, because sign-in links to it give an owner's rights.</summary>
 internal sealed partial class EmailEndpoints(PimClient client, LinkMail mail, ILogger<EmailEndpoints> logger) : IPortalArea
 {
     /// <summary>The form that mails a confirmation link.</summary>

@@ -11,7 +11,7 @@ using OrleansPim.Portal.SignIn;
 
 namespace OrleansPim.Portal.Settings;
 
-/// <summary>The account itself: who its owner is, the ways back in, taking everything along, and deleting it.</summary>
+/// <summary>The account's settings: the profile, the account password and recovery codes, the export of all data, and deletion.</summary>
 internal sealed class SettingsEndpoints(
     BasicAuthenticator authenticator, Sessions sessions, ExportEndpoint export, EmailEndpoints email, AccountMail mail, IOptions<GatewayOptions> options)
     : IPortalArea
@@ -48,7 +48,7 @@ internal sealed class SettingsEndpoints(
         if (form.FindErrors(before, visit.Words) is { Count: > 0 } errors)
             return await ShowAsync(visit, form, errors);
 
-        // Links to the account's own password are sent there.
+        // Changing the address needs the owner's password, because links that yield a new account password are mailed to it.
         if (profile.Email != before.Email && SignInGate.Demand(visit, Need.OwnerPassword) is { } prompt)
             return prompt;
         await visit.EditProfileAsync(ItemWriter.IntentionOf(visit), before, profile);
@@ -56,7 +56,7 @@ internal sealed class SettingsEndpoints(
         // A new address ends a browser that was remembered by a sign-in link. The password that was just entered is still valid.
         var after = profile.Email == before.Email ? visit : sessions.WithoutBrowser(visit);
 
-        // The very same words were saved and taken back before, and are not saved twice.
+        // The profile is unchanged if this form was saved and undone before: its request id is known, so it has no second effect.
         if (profile != before && await after.Subscriber.GetProfileAsync(CancellationToken.None) == before)
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before");
         var isForgotten = profile.Email != before.Email && sessions.DetachMailBrowser(visit);
@@ -82,7 +82,7 @@ internal sealed class SettingsEndpoints(
         return export.SendAsync(visit.Http, visit.Subscriber);
     }
 
-    // By way of a link, whose page gives the same password to a second click: with the first one, who asks here stops owning the account.
+    // Uses a one-time link, which gives a second click the same password. A direct request would fail then: the first ends the session's ownership.
     private static async Task<IResult> MakePasswordAsync(Visit visit) =>
         (await visit.Access().MakeLinkAsync(new LinkRequest(LinkPurpose.Account, visit.Device), visit.Cancellation)).Link is { } link
             ? OneTimeLinks.Open(visit, link, remembers: visit.Session.FindBrowser(visit.Info)?.Device == visit.Device)
@@ -102,7 +102,7 @@ internal sealed class SettingsEndpoints(
         {
             var newest = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation);
 
-            // A second click ends the first one's request, and must not leave half of it undone. A silo before 0.5.0 relies on this check of the owner.
+            // Not cancellable: a second click aborts this request, and must not leave it half done. A silo before 0.5.0 relies on this check of the owner.
             if (newest.Devices.Any(device => visit.Session.IsOf(device) && device.OwnsAccount))
                 await visit.Subscriber.DeleteAccountAsync(CancellationToken.None);
         }
@@ -114,7 +114,7 @@ internal sealed class SettingsEndpoints(
         return new SeeOther(Address);
     }
 
-    // The one page of earlier releases, which took Basic. A browser without it gets the form instead of a prompt.
+    // /account was the only page of earlier releases, and used Basic authentication. A browser that sends none gets the sign-in form, not a prompt.
     private async Task<IResult> OpenBookmarkAsync(Guest guest)
     {
         var header = guest.Http.Request.Headers.Authorization.ToString();
@@ -137,7 +137,7 @@ internal sealed class SettingsEndpoints(
 /// <summary>What the settings show.</summary>
 /// <param name="Form">The profile, or what was typed for it.</param>
 /// <param name="Errors">By the names of the fields.</param>
-/// <param name="Access">The ways in; <see langword="null"/> on a silo of an older release.</param>
+/// <param name="Access">The account's credentials; <see langword="null"/> on a silo of an older release.</param>
 /// <param name="Quota">How much may be stored, in bytes.</param>
 /// <param name="Inbox">The blocked senders and the forwarding address; <see langword="null"/> while scheduling is off.</param>
 internal sealed record SettingsView(

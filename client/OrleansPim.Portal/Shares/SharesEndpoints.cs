@@ -7,7 +7,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Shares;
 
-/// <summary>All shares at one glance, and what is wrong with a new one.</summary>
+/// <summary>The shares that the subscriber has given and received, and the errors in the form for a new one.</summary>
 internal sealed record SharesView(IReadOnlyList<ShareGrant> Given, IReadOnlyList<ReceivedShare> Received, IReadOnlyDictionary<string, string> Errors)
 {
     /// <summary>The received shares whose owners' accounts are deleted.</summary>
@@ -97,7 +97,7 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
         if (CollectionForm.FindError(visit, type, share.Collection) is { } error)
             return await ShowAsync(visit, new() { ["title"] = error });
 
-        // A second click counts the first one's colour, and so would choose another.
+        // A second click skips the creation: it would find the first click's colour in use, and send another under the same request id.
         if (visit.Info.Collections.All(collection => collection.Id != share.Collection))
             await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "create"), [CollectionForm.Creation(visit, type, CollectionForm.NextColour(visit))]);
         if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)

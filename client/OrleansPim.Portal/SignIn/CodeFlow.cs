@@ -82,7 +82,7 @@ internal sealed class CodeFlow(SubscriberProvider provider, PageSupplies supplie
             MapInboundClaims = false,
             DisableTelemetry = true,
 
-            // In the code flow, a provider may release every claim but the subject only there.
+            // In the code flow, a provider may release every claim but the subject only at its UserInfo endpoint.
             GetClaimsFromUserInfoEndpoint = claim != ProviderClaims.Subject,
         };
         options.ProtocolValidator.NonceLifetime = Lifetime;
@@ -92,7 +92,7 @@ internal sealed class CodeFlow(SubscriberProvider provider, PageSupplies supplie
         options.ClaimActions.MapJsonKey(claim, claim);
         options.ClaimActions.MapJsonKey(ProviderClaims.VerificationOf(claim), ProviderClaims.VerificationOf(claim));
 
-        // The handler accepts an unsigned token from the token endpoint.
+        // The handler alone would accept an unsigned token from the token endpoint, so this check refuses one.
         options.Events.OnTokenValidated = context =>
         {
             if (string.IsNullOrEmpty(context.SecurityToken.RawSignature))

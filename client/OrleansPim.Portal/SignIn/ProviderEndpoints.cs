@@ -9,7 +9,7 @@ using OrleansPim.Portal.Frame;
 namespace OrleansPim.Portal.SignIn;
 
 /// <summary>Signing in and out through the identity provider.</summary>
-/// <remarks>Links lead there, because the content security policy does not let a form redirect to another site.</remarks>
+/// <remarks>Pages reach these routes by links, because the content security policy does not let a form redirect to another site.</remarks>
 internal sealed class ProviderEndpoints(SubscriberProvider provider, CodeFlow flow, Sessions sessions, FailureAnswer failures, TimeProvider time) : IPortalArea
 {
     /// <summary>The routes that redirect to the provider.</summary>
@@ -97,7 +97,7 @@ internal sealed class ProviderEndpoints(SubscriberProvider provider, CodeFlow fl
 
     private async Task<IResult> SignInAsync(Guest guest, ClaimsPrincipal person, Dictionary<string, string?> state, string next)
     {
-        // Without it, the provider's session of a thief would look like a new authentication.
+        // Without the time of the authentication, a stolen session at the provider would look like a new authentication.
         var authenticatedAt = ProviderClaims.FindTime(person, ProviderClaims.AuthenticationTime)
             ?? throw HttpRefusal.Forbidden($"The ID token has no claim {ProviderClaims.AuthenticationTime}.");
         var (id, result) = await provider.SignInAsync(guest.Http, person);

@@ -5,7 +5,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.SignIn;
 
-/// <summary>Who is signed in: a cookie that counts for as long as its device does. No gateway remembers anything.</summary>
+/// <summary>Issues and checks session cookies. A cookie is valid only while its device is. Gateways store no session state.</summary>
 /// <remarks>
 /// A remembered browser has a second, lasting cookie, which counts only while the ledger lists the browser. It keeps its own device, so an owner's password
 /// that is entered for one action does not give the browser an owner's rights for months.
@@ -23,10 +23,10 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
     /// <param name="id">The subscriber.</param>
     /// <param name="password">The password.</param>
     /// <param name="isTyped">Whether somebody has entered it now, or the browser remembered it.</param>
-    /// <returns><see langword="null"/> if it has ended since.</returns>
+    /// <returns><see langword="null"/> if the password has been revoked since.</returns>
     public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, string password, bool isTyped = true)
     {
-        // The devices first: one that is made again in between must not lend its stamp to the password of the one before.
+        // The devices are read before the password is checked. Otherwise a device recreated in between would lend its new stamp to the old password.
         var info = await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation);
         var label = (await client.CheckPasswordAsync(id, password, isForPerson: true, guest.Cancellation)).Device;
 
@@ -36,7 +36,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
             : null;
     }
 
-    /// <summary>Signs a browser in as the device that a sign-in link has named. That counts as entering its password, until the address ends.</summary>
+    /// <summary>Signs a browser in as the device that a sign-in link has named. That counts as its password until the e-mail address changes.</summary>
     /// <returns><see langword="null"/> if the device has ended since.</returns>
     public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, DeviceInfo owner, long mailStamp)
     {
@@ -60,7 +60,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         if (!info.Devices.Any(session.IsOf))
             return null;
 
-        // A request from the provider's site lacks this cookie, which may be another account's.
+        // Always deleted: the browser may have another account's cookie, which it does not send with a request from the provider's site.
         BrowserCookie.Delete(guest.Http);
         Write(guest, SessionCookie, session);
         return new Visit(guest, ClientOf(session), session, info);
@@ -75,7 +75,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         if ((Read(guest, BrowserCookie) ?? Read(guest, SessionCookie)) is not { Browser: { } browser } session)
             return;
 
-        // A second click aborts this request after the cookies are gone. The service revokes, because the account may refuse the credential for now.
+        // Not cancellable, since a second click aborts this request. It uses the operator's client: the account may refuse the credential for now.
         var subscriber = client.Operator.Subscriber(SubscriberId.Parse(session.Subscriber));
         if ((await FindInfoAsync(subscriber, CancellationToken.None))?.SignIn is not null)
             await subscriber.Access.ForgetBrowserAsync(new RequestId(browser), new DeviceId(session.Device), CancellationToken.None);
@@ -98,9 +98,9 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
     /// <summary>What the cookies say, whether or not they still count.</summary>
     public Session? Read(Guest guest) => Read(guest, SessionCookie) ?? Read(guest, BrowserCookie);
 
-    /// <summary>Asks the subscriber's grain whether a cookie's device, and its remembered browser, still stand.</summary>
+    /// <summary>Asks the subscriber's grain whether a cookie's device, and its remembered browser, are still valid.</summary>
     /// <returns>The visit, or why there is none.</returns>
-    /// <exception cref="PimException">It cannot be told now.</exception>
+    /// <exception cref="PimException">The session cannot be checked now.</exception>
     public async Task<(Visit? Visit, SessionEnd End)> FindAsync(Guest guest)
     {
         var end = SessionEnd.Other;

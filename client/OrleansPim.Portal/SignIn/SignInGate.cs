@@ -7,10 +7,10 @@ using OrleansPim.Portal.Messages;
 
 namespace OrleansPim.Portal.SignIn;
 
-/// <summary>Stands before every page of an account, and asks for a password where one is needed.</summary>
+/// <summary>Checks the session before every page of an account, and asks for a password where one is needed.</summary>
 /// <remarks>
-/// A form that comes too late is not lost: the sign-in form carries it in one field, goes to the same address, and is taken off again here. So it needs no memory, and
-/// reaches any gateway.
+/// A form that needs a new sign-in is not lost: the sign-in form carries it in one field and posts to the same URL, where this class unpacks it.
+/// So no gateway stores the form, and any gateway can resume it.
 /// </remarks>
 internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sessions, RequestCredentials credentials) : ISignInGate
 {
@@ -51,7 +51,7 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
         if (guest.Form.Count > 0)
             return Ask(guest, SignInReason.Expired, account.Length > 0 ? account : sessions.Read(guest)?.Subscriber);
 
-        // Files cannot be kept: whoever sent some comes back to the page on which they were chosen.
+        // Uploaded files cannot be kept during a sign-in, so the user returns to the page on which they were chosen.
         var next = HttpMethods.IsPost(guest.Http.Request.Method) ? guest.Http.Request.GetTypedHeaders().Referer is { IsAbsoluteUri: true } page ? page.PathAndQuery : "/" : guest.Here;
         return new SeeOther($"/sign-in?next={Uri.EscapeDataString(next)}{(end == SessionEnd.AddressChanged ? $"&{AddressChangedParameter}=1" : null)}");
     }
@@ -60,7 +60,7 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
 
     IResult? ISignInGate.Demand(Visit visit, Need need) => Demand(visit, need);
 
-    /// <summary>The page that asks for what is lacking, and then goes on with the form; <see langword="null"/> if nothing is.</summary>
+    /// <summary>The page that asks for the required password and then resumes the form; <see langword="null"/> if the session suffices.</summary>
     public static IResult? Demand(Visit visit, Need need) =>
         need >= Need.Owner && !visit.DeviceInfo.OwnsAccount ? Ask(visit, SignInReason.Owner, visit.Session.Subscriber)
         : need == Need.OwnerPassword && visit.Session.MailStamp != 0 ? Ask(visit, SignInReason.Address, visit.Session.Subscriber)
@@ -72,7 +72,7 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
     {
         ProviderOffer.RequirePasswords(guest);
 
-        // Pages show passwords in groups, and people write them down so.
+        // Spaces are ignored, because pages show passwords in groups of characters and users copy them that way.
         var password = string.Concat(guest.Field("password").Where(letter => !char.IsWhiteSpace(letter)));
         if (password.Length == 0)
             return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.empty"] }, StatusCodes.Status403Forbidden);
@@ -131,7 +131,7 @@ internal enum SignInReason
 /// <summary>What the sign-in form shows.</summary>
 internal sealed record SignInForm(SignInReason Reason, string User)
 {
-    /// <summary>The form that goes on afterwards.</summary>
+    /// <summary>The encrypted form that is resumed after the sign-in.</summary>
     public string? Kept { get; init; }
 
     public string? Error { get; init; }

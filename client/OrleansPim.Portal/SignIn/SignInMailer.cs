@@ -46,7 +46,7 @@ internal sealed partial class SignInMailer(PimClient client, LinkMail mail, Page
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // While one subscriber cannot be read, every unknown address waits for the directory. So only a request that sends mail takes a sender.
+        // While one subscriber cannot be read, every unknown address waits for the directory. So the semaphore limits only the sending, not the lookup.
         using var senders = new SemaphoreSlim(AtOnce);
         await Task.WhenAll(
             ServeAsync(_byName, AtOnce, request => SendAsync(SubscriberId.Parse(request.User), onlyTo: null, request.Language, stoppingToken)),
@@ -126,7 +126,7 @@ internal sealed partial class SignInMailer(PimClient client, LinkMail mail, Page
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The boundary of the host: no mail may stop the process.
+            // An exception that leaves a BackgroundService stops the host, which no mail may do.
             LogNotSent(exception.Message);
         }
     }

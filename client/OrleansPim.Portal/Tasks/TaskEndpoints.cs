@@ -42,7 +42,7 @@ internal sealed record TaskEditView(ItemForm Form, ItemInfo? Item, EventFields? 
     public IReadOnlyList<TaskDigest>? Subtasks { get; init; }
 }
 
-/// <summary>Lists, ticks, edits and deletes tasks. When they are due is told on the reader's clock.</summary>
+/// <summary>Lists, ticks, edits and deletes tasks. Due times are in the reader's time zone.</summary>
 internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IPortalArea
 {
     private const string One = "/tasks/{collection}/{item}";

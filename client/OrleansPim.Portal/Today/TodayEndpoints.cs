@@ -11,7 +11,7 @@ using OrleansPim.Portal.Photos;
 
 namespace OrleansPim.Portal.Today;
 
-/// <summary>The first few of everything that is near.</summary>
+/// <summary>What the Today page shows: the next events, tasks and birthdays, and the newest photos.</summary>
 /// <param name="Days">The events of today and the next two days.</param>
 /// <param name="MoreEvents">How many of them are not listed.</param>
 /// <param name="Tasks">Those that are due within a week, or late.</param>
@@ -39,7 +39,7 @@ internal sealed record TodayView(
     public required IReadOnlyList<AccountNotice>? Notices { get; init; }
 }
 
-/// <summary>The first page.</summary>
+/// <summary>Serves Today, the portal's start page.</summary>
 internal sealed class TodayEndpoints(DigestCache digests, PageTurns turns) : IPortalArea
 {
     /// <summary>The form that dismisses the welcome, or shows it again.</summary>
@@ -71,7 +71,7 @@ internal sealed class TodayEndpoints(DigestCache digests, PageTurns turns) : IPo
         return visit.Done("/", visit.Words["notices.dismissed"], undo: null);
     }
 
-    // The storage has its own note, which shows the present figures.
+    // Storage notices are left out, because the page shows the current usage itself.
     private static async Task<IReadOnlyList<AccountNotice>?> ReadNoticesAsync(Visit visit)
     {
         try
