@@ -52,7 +52,7 @@ public static class QuorumRegionsServiceCollectionExtensions
             provider.GetRequiredService<SupervisorOptions>(),
             provider.GetRequiredService<ILogger<RegionScrubber>>()));
 
-        // Started before the silo or client, which needs regions that vote, whichever was added first.
+        // Inserted first, so that it starts before the silo or client in any order of registration. Those need regions that vote.
         services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => new QuorumRegionsWatch(
             options,
             provider.GetRequiredService<RegionSupervisor>(),

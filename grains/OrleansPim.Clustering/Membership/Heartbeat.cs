@@ -5,8 +5,8 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>When a silo last said that it lives.</summary>
-/// <param name="Silo">Whose it is.</param>
+/// <summary>A silo's periodic report that it is alive, with the formats that it reads.</summary>
+/// <param name="Silo">The silo's address.</param>
 /// <param name="AliveAt">UTC, by that silo's own clock.</param>
 internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
 {
@@ -21,7 +21,7 @@ internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
     /// <summary>The id of the silo's first integrity key; empty if it has none, and <see langword="null"/> from releases before 0.6.0.</summary>
     public string? FirstKey { get; init; }
 
-    /// <summary>Its bytes.</summary>
+    /// <summary>Serializes the heartbeat.</summary>
     public byte[] ToBytes()
     {
         var message = new HeartbeatMessage
@@ -37,7 +37,7 @@ internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
         return message.ToByteArray();
     }
 
-    /// <summary>Reads one.</summary>
+    /// <summary>Parses a stored heartbeat.</summary>
     /// <exception cref="CorruptReplicasException">These bytes are no heartbeat that this release may read.</exception>
     public static Heartbeat Read(ReadOnlyMemory<byte> bytes)
     {

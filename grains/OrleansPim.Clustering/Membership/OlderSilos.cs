@@ -29,7 +29,7 @@ internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider 
         return found;
     }
 
-    /// <summary>Finds the silos that have not reported that they read a storage format. A silo counts from joining until its first heartbeat.</summary>
+    /// <summary>Finds the silos that have not reported that they read a storage format. That includes any silo before its first heartbeat.</summary>
     /// <returns>Their hosts and addresses.</returns>
     /// <exception cref="ReplicationException">A register cannot be read now.</exception>
     /// <exception cref="RegionUnavailableException">A region cannot be listed now.</exception>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Withholds this silo's votes against a silo that is still joining or warming up.</summary>
+/// <summary>Withholds this silo's votes to declare another silo dead while that one is still joining or warming up.</summary>
 /// <remarks>
 /// A new silo compiles code while it answers its first probes and requests. With little CPU, that takes longer than the probes allow, and Orleans has no
 /// option for new silos. A joining silo hosts no grains, so waiting for it delays no request. An active silo gets extra time only if its slow start has

@@ -14,7 +14,7 @@ namespace OrleansPim.Clustering.Reminders;
 /// <param name="documents">The registers.</param>
 internal sealed class QuorumReminderTable(string service, DocumentPool documents) : IReminderTable
 {
-    /// <summary>How many registers there are; part of the stored format.</summary>
+    /// <summary>The number of registers, each of which holds one share (shard) of the reminders; part of the stored format.</summary>
     public const int Shares = 256;
 
     private const uint Reader = 1;

@@ -5,7 +5,7 @@ using OrleansPim.Replication.Register;
 namespace OrleansPim.Clustering.Storage.Moving;
 
 /// <summary>Records in a register that grain states may still be in the former provider, so that no state is treated as missing.</summary>
-/// <remarks>Bytes: magic <c>PIMM</c>, format (1), stage (1). Thread-safe.</remarks>
+/// <remarks>Layout: the magic <c>PIMM</c>, one byte for the format, and one for the stage. Thread-safe.</remarks>
 internal sealed class MoveRecord(string storage, RegisterName register, DocumentPool documents)
 {
     private const byte Format = 1;
