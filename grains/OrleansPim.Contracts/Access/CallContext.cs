@@ -14,7 +14,7 @@ public sealed record CallContext
     private const string PurposeKey = "pim.purpose", UploadKey = "pim.upload", OmissionKey = "pim.push-omission", FieldsKey = "pim.profile-fields";
     private const string CompletionKey = "pim.completes-deletion", CheckedKey = "pim.just-checked", PhotosKey = "pim.photos";
 
-    // A call reads its context several times, and then finds the same string.
+    // Caches the last parsed credential, because a call reads its context several times.
     [ThreadStatic]
     private static (string? Text, CallerCredential? Credential) _parsed;
 
@@ -110,7 +110,7 @@ public sealed record CallContext
 
     private static int BitOf(ProfileField field) => 1 << (int)field;
 
-    // Each change copies the whole request context.
+    // Skips unchanged values, because each change copies the whole request context.
     private static void Write(string key, object? value)
     {
         if (Equals(RequestContext.Get(key), value))

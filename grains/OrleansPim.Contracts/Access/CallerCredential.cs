@@ -43,7 +43,7 @@ public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public void Announce() => (CallContext.Current with { Credential = this }).Enter();
 
-    /// <summary>Determines whether this is the credential of a device, and not of an earlier device with the same label.</summary>
+    /// <summary>Determines whether this is a device's credential, and not that of an earlier one with the same label. Stamp 0 matches any.</summary>
     public bool IsOf(DeviceInfo device) => device.Id == Device && (device.Stamp == Stamp || Stamp == 0 || device.Stamp == 0);
 
     /// <summary>Determines whether the credential is valid according to its subscriber's information.</summary>

@@ -7,8 +7,8 @@ namespace OrleansPim.Contracts.Scheduling;
 
 /// <summary>Names the organizer, the event and the guest of a mailed invitation. It is part of the reply address and of the link in the mail.</summary>
 /// <remarks>
-/// The token has three digests, and a MAC of 80 bits under the organizer's secret. It is short enough for the local part of an address, and survives mail
-/// servers that change the case.
+/// The token has digests of the organizer, the event and the guest, and a MAC of 80 bits under the organizer's secret. It is short enough for the local
+/// part of an address, and survives mail servers that change the case.
 /// </remarks>
 [GenerateSerializer, Immutable, Alias("pim.GuestToken")]
 public sealed record GuestToken

@@ -57,7 +57,7 @@ public interface ISchedulingGrain : IGrainWithStringKey
         Task.FromResult(ForwardingOutcome.UnknownToken);
 
     /// <summary>Continues the deliveries of the outbox. The silo calls it for each entry in the index of pending outboxes.</summary>
-    /// <param name="round">The round that the index names.</param>
+    /// <param name="round">The outbox round that the index names. A round ends when the outbox is empty.</param>
     /// <param name="cancellationToken">A token that cancels the wait, but not the deliveries.</param>
     /// <returns>The time until the next call is useful, or <see langword="null"/> if the round has ended.</returns>
     [Alias("Deliver")]

@@ -24,7 +24,7 @@ public sealed record SchedulingInfo
     [Id(4)]
     public bool SendsNothing { get; init; }
 
-    /// <summary>Gets a value indicating whether all subscribers may read the busy time. Otherwise a recipient sees that of the shared calendars.</summary>
+    /// <summary>Gets a value indicating whether all subscribers may read the busy time. Otherwise only that of shared calendars is visible.</summary>
     [Id(5)]
     public bool SharesBusyTime { get; init; }
 

@@ -21,7 +21,7 @@ public static class SchedulingLimits
     /// <summary>The most events of one request that send messages. A request with more is refused.</summary>
     public const int EventsOfRequest = 20;
 
-    /// <summary>The most bytes of events that one subscriber's jobs hold in a UTC day (64 MiB). A further change is refused as unavailable.</summary>
+    /// <summary>The most bytes of events that one subscriber's outbox accepts in a UTC day (64 MiB). A further change is refused as unavailable.</summary>
     public const int DailyBytes = 64 * 1024 * 1024;
 
     /// <summary>The most messages that one subscriber sends to other subscribers in a UTC day. Further ones wait for the next day.</summary>
@@ -39,7 +39,7 @@ public static class SchedulingLimits
     /// <summary>The part of <see cref="DailyReceivedFromStrangers"/> after which one stranger's further messages wait for the next day.</summary>
     public const int DailyReceivedOfStranger = 80;
 
-    /// <summary>A received message counts once more for each 16 KiB that it or its event has, which bounds the storage that others can fill.</summary>
+    /// <summary>For the daily limits, a received message counts once more for each 16 KiB of it or its event. That bounds what others can store.</summary>
     public const int CountedLength = 16 * 1024;
 
     /// <summary>The most responses of guests by mail that one subscriber records in a UTC day.</summary>
@@ -48,7 +48,7 @@ public static class SchedulingLimits
     /// <summary>The most of <see cref="DailyResponses"/> that one guest can use for one event.</summary>
     public const int DailyResponsesOfGuest = 20;
 
-    /// <summary>The most notices about forwarded mail that cannot be used, in a UTC day. Mail with a calendar file has twice as many.</summary>
+    /// <summary>The most notices about unusable forwarded mail in a UTC day. For mail with a calendar file, the limit is twice as high.</summary>
     public const int DailyForwardingNotices = 50;
 
     /// <summary>The most processed messages in an inbox. A further one displaces the oldest.</summary>

@@ -5,7 +5,7 @@ namespace OrleansPim.Contracts.Subscribers;
 /// </summary>
 /// <param name="Device">The device.</param>
 /// <param name="Collection">The collection from which items were deleted.</param>
-/// <param name="Before">The newest entry before the first deletion.</param>
+/// <param name="Before">The sequence number of the newest entry before the first deletion.</param>
 /// <param name="At">The time of the first deletion.</param>
 /// <param name="Items">The number of deleted items, including those that were added while the deletion was in progress.</param>
 /// <param name="OutOf">The number of items when the deletion began.</param>

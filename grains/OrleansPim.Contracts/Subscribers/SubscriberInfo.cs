@@ -75,7 +75,7 @@ public sealed record SubscriberInfo
     [Id(11)]
     public DateTimeOffset? DeletedAt { get; init; }
 
-    /// <summary>Gets the suspension, or <see langword="null"/> if there is none. It outlasts a deletion and a return.</summary>
+    /// <summary>Gets the suspension, or <see langword="null"/> if there is none. It stays if the account is deleted and restored.</summary>
     [Id(120)]
     public AccountSuspension? Suspension { get; init; }
 
