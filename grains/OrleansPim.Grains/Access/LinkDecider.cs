@@ -7,10 +7,10 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>Decides which links that work once there are. Pure: the secret is made before.</summary>
+/// <summary>Decides the creation, validity and revocation of one-time links. Pure: the caller generates the secret.</summary>
 internal static class LinkDecider
 {
-    /// <summary>The most links that devices have open at once, and the most that the service has: a further one takes the place of the oldest.</summary>
+    /// <summary>The most open links of all devices together, and separately of the service. A further one replaces the oldest.</summary>
     public const int MaximumLinks = 4;
 
     /// <summary>Checks a request.</summary>
@@ -28,8 +28,8 @@ internal static class LinkDecider
             throw new InvalidException(InvalidReason.Argument, "A one-time link must have a known scope, and only a phone link can be limited to photos.");
     }
 
-    /// <summary>Checks for how long a link is to work.</summary>
-    /// <exception cref="InvalidException">No link does.</exception>
+    /// <summary>Validates a link's lifetime.</summary>
+    /// <exception cref="InvalidException">The lifetime is out of range.</exception>
     public static void Check(TimeSpan lifetime)
     {
         if (lifetime <= TimeSpan.Zero || lifetime > LinkRequest.MaximumLifetime)
@@ -104,12 +104,12 @@ internal static class LinkDecider
     }
 
     /// <summary>The links that issue a password and work at a time.</summary>
-    /// <remarks>A link ends with the device that made it, and with its epoch: among the entries that were given up may be the one that used it.</remarks>
+    /// <remarks>A link ends with the device that made it. It also ends with its epoch, because the entry that redeemed it may have been lost.</remarks>
     public static IEnumerable<StoredLink> Open(SubscriberState state, DateTimeOffset time) => state.Access().Links.Where(link =>
         !link.IsOfPortal() && link.IsCurrent(state, time)
         && (IsOfService(link) || state.FindDevice(new DeviceId(link.By)) is { } maker && maker.Stamp == link.ByStamp && MayAsk(maker, (LinkPurpose)link.Purpose)));
 
-    /// <summary>Whether neither its expiry, a new epoch, the end of its mailbox nor the deletion of the account has ended it.</summary>
+    /// <summary>Whether a link is unexpired, of the current epoch and of an undeleted account, and any mail stamp of it is still valid.</summary>
     public static bool IsCurrent(this StoredLink link, SubscriberState state, DateTimeOffset time) =>
         state.Stored.Deletion is null && link.UntilUnixMs > time.ToUnixTimeMilliseconds() && link.Epoch == state.Stored.Epoch
         && state.HasMailStamp(link.MailStamp);
@@ -147,7 +147,7 @@ internal static class LinkDecider
         if (request.By != DeviceId.Administration && !(state.FindDevice(request.By) is { } by && MayAsk(by, request.Purpose)))
             return RefusalReason.NotAllowed;
 
-        // With a phone's password in its place, the account might be left without an owner.
+        // A device that owns the account cannot be replaced: its successor would be a phone, and the account might have no owner left.
         if (request.Replaces is { } replaced)
             return state.FindDevice(replaced) is not { } phone ? RefusalReason.ItemMissing : phone.Owns() ? RefusalReason.NotAllowed : null;
         var needsRoom = request.Purpose == LinkPurpose.Phone || request.IsSeenByStaff;

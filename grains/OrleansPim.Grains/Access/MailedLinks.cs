@@ -75,7 +75,7 @@ internal static class MailedLinks
     /// <summary>Uses a confirmation link. It needs an owner too: otherwise the reader of a mistyped address could confirm it, and take the account.</summary>
     public static Decision<bool> DecideConfirmation(SubscriberState state, string secret, DeviceId by, DateTimeOffset time)
     {
-        // A session of a device with that label would act with the rights of staff.
+        // The label "administration" is refused, because a session of such a device would act with the rights of staff.
         if (by == DeviceId.Administration || !state.FindDevice(by).Owns() || Find(state, secret, time) is not { Purpose: (int)LinkPurpose.ConfirmEmail })
             return Decision<bool>.Nothing(FindConfirmer(state) is not null);
         return AccessEntry.Commit(state, true, access =>

@@ -23,7 +23,7 @@ internal static class PortalLinks
         ProviderIdentity = state.Access().Provider is { Subject.Length: 16 } provider ? new Guid(provider.Subject.Span) : null,
     };
 
-    /// <summary>The records that have not ended, oldest first.</summary>
+    /// <summary>The stored browsers and mailed links that are still valid, oldest first.</summary>
     public static IEnumerable<StoredLink> Current(SubscriberState state, DateTimeOffset time) => state.Access().Links.Where(link =>
         link.IsOfPortal() && link.IsCurrent(state, time) && (link.Purpose != Browser || FindDevice(state, link) is not null));
 
@@ -31,7 +31,7 @@ internal static class PortalLinks
     public static StoredLink Create(SubscriberState state, int purpose, DateTimeOffset until) =>
         new() { Purpose = purpose, UntilUnixMs = until.ToUnixTimeMilliseconds(), Epoch = state.Stored.Epoch };
 
-    /// <summary>Replaces these records, and keeps all other links.</summary>
+    /// <summary>Replaces all stored browsers and mailed links with the given ones, and keeps the other links.</summary>
     public static void Replace(StoredAccess access, IEnumerable<StoredLink> records)
     {
         List<StoredLink> all = [.. records, .. access.Links.Where(link => !link.IsOfPortal())];

@@ -6,7 +6,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Access;
 
-/// <summary>Decides a sign-in through the identity provider. Pure: the secrets are made before.</summary>
+/// <summary>Decides a sign-in through the identity provider. Pure: the caller generates the secrets.</summary>
 /// <remarks>
 /// <para>
 /// A token names the account by a claim that can pass to another person, such as a phone number. So the first sign-in links the account to the provider's
@@ -52,7 +52,7 @@ internal static class ProviderDecider
         if (state.IsDeleted)
             return Refuse(ProviderRefusal.NoAccount).EvenIfDeleted();
 
-        // Only an operator can change the issuer, and the subjects of one provider mean nothing at another.
+        // A token of another issuer links the account again. Only an operator can change the issuer, and subjects of two providers are not comparable.
         if (link.Issuer == issuer && !link.Subject.IsEmpty && link.Subject != subject)
             return Refuse(ProviderRefusal.OtherIdentity);
         if (IsBefore(request.IssuedAt, state.BornUnixMs) || IsBefore(request.AuthenticatedAt, link.NotBeforeUnixMs))
@@ -62,7 +62,7 @@ internal static class ProviderDecider
         (link.Issuer, link.Subject, link.Salt) = (issuer, subject, link.Salt.IsEmpty ? Hash(unseen.Text) : link.Salt);
         List<Mutation> mutations = link.Equals(stored) ? [] : [AccessEntry.Change(state, access => Link(access, link))];
 
-        // The time is part of the secret, so a repeated request never issues a revoked password again.
+        // The time of the last revocation is part of the secret, so a repeated request never issues a revoked password again.
         var result = request.DeviceName is { } name
             ? AddApp(state, name.Trim(), derive(FormattableString.Invariant($"{link.Salt.ToBase64()} {link.NotBeforeUnixMs}")), mutations)
             : AddBrowsers(state, unseen, mutations);

@@ -5,8 +5,8 @@ namespace OrleansPim.Grains.Access;
 
 /// <summary>Ends a device's password and everything derived from it. Every sign-out, revocation and renewal goes through here. Pure.</summary>
 /// <remarks>
-/// Recovery codes and one-time links always end with their device; sessions and push registrations are bound to its stamp. Devices and secret
-/// calendar links end only with a password that staff made: a subscriber who replaces a phone expects the tablet and the club's link to keep working.
+/// Recovery codes and one-time links always end with their device; sessions and push registrations are bound to its stamp. The devices and secret calendar
+/// URLs that it created end only if staff made its password: a subscriber who replaces a phone expects the tablet and a published calendar to keep working.
 /// </remarks>
 internal sealed class Revocation
 {
@@ -48,7 +48,7 @@ internal sealed class Revocation
     /// <param name="change">A further change for that entry.</param>
     public IEnumerable<Mutation> SignOut(Action<StoredAccess>? change = null) => Apply(_devices, change ?? (_ => { }));
 
-    /// <summary>Ends the same for a device that the same entry gives a new password.</summary>
+    /// <summary>Revokes what was derived from the device, but keeps the device, which gets a new password in the same entry.</summary>
     /// <param name="change">A further change for that entry.</param>
     public IEnumerable<Mutation> Renew(Action<StoredAccess> change) => Apply(_devices[1..], change);
 

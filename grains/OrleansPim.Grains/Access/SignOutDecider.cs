@@ -6,7 +6,7 @@ namespace OrleansPim.Grains.Access;
 /// <summary>Decides that one device signs another out, or lets it in again. Pure.</summary>
 internal static class SignOutDecider
 {
-    /// <summary>The most signed-out devices that are remembered beside the history.</summary>
+    /// <summary>The most signed-out devices that the account record lists. Older ones are only in the history.</summary>
     public const int Remembered = 8;
 
     /// <summary>Signs a device out. The account password is only ever replaced, and only an owner signs another owner out.</summary>
@@ -45,7 +45,7 @@ internal static class SignOutDecider
         if (state.Requests.Find(requestId) is { } done)
             return Decision<bool>.Nothing(RequestKinds.Expect(done.Result, RequestKind.RevokeDevice).Revoked);
 
-        // That there was none is remembered as well: an earlier attempt that reaches its silo later would revoke a device that was added since.
+        // An entry is committed even if there is no such device. Otherwise a delayed attempt of this request could revoke a device that was added since.
         var found = state.Devices.GetValueOrDefault(device.Value);
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null } };
         if (found is not null)
@@ -53,7 +53,7 @@ internal static class SignOutDecider
         return Decision<bool>.Commit(content, _ => found is not null).EvenIfDeleted();
     }
 
-    /// <summary>Unlinks the account from its identity at the provider. No revocation does that, because anyone who has the claim can link it next.</summary>
+    /// <summary>Unlinks the account from its identity at the provider. A revocation never does, since anyone whose token names it can link it next.</summary>
     public static Decision<int> DecideUnlink(SubscriberState state, RequestId requestId, DateTimeOffset time)
     {
         if (IsDone(state, requestId) || state.Access().Provider is null)
@@ -61,7 +61,7 @@ internal static class SignOutDecider
         return AccessEntry.Commit(0, Revocation.OfIdentity(state, time).SignOut(ProviderDecider.Unlink));
     }
 
-    /// <summary>Those that are remembered and have not come back, newest first.</summary>
+    /// <summary>The listed signed-out devices that have not been reinstated, newest first.</summary>
     public static IReadOnlyList<SignedOutDevice> List(SubscriberState state) =>
         [.. state.Access().SignedOut.Where(one => !state.Devices.ContainsKey(one.Device.Id)).Select(one => Describe(state, one))];
 

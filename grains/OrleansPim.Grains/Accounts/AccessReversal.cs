@@ -72,7 +72,7 @@ internal sealed class AccessReversal(SubscriberLedger subscriber, SubscriberChan
     {
         var (revoked, present) = (past.State.Devices[device.Value], state.Devices.GetValueOrDefault(device.Value));
 
-        // The next sign-in adds the device of the identity provider again.
+        // Nothing to do if the password is back already, or for the identity provider's device, which the next sign-in adds again.
         if (present?.Salt == revoked.Salt || revoked.Kind == (int)DeviceKind.Provider)
             return Decision<int>.Nothing(0);
         var hasSuccessor = revoked.Kind == (int)DeviceKind.Account
@@ -119,9 +119,9 @@ internal sealed class AccessReversal(SubscriberLedger subscriber, SubscriberChan
 
     private static Decision<int> Refuse(string reason) => new(null, _ => throw Refusal(reason));
 
-    /// <summary>What the history says about an order.</summary>
+    /// <summary>What the history says about the admin action that is reversed.</summary>
     /// <param name="State">The state before its entry.</param>
-    /// <param name="At">When it was given.</param>
+    /// <param name="At">The time of the action.</param>
     /// <param name="IsOverruled">Whether the subscriber has signed that device out, or changed the profile, since.</param>
     /// <param name="LaterAccountPassword">The newest account password that was added since.</param>
     private sealed record Past(SubscriberState State, DateTimeOffset At, bool IsOverruled, StoredDevice? LaterAccountPassword);

@@ -19,7 +19,7 @@ internal sealed class AccountDevices(
     /// <inheritdoc cref="ISubscriberGrain.AuthenticateAsync"/>
     public async Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken)
     {
-        // The password is the proof here.
+        // The password alone authenticates this call, so any credential in the context is ignored.
         CallContext.DropCredential();
         if (await subscriber.TryReadOutlineAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return AuthenticationResult.Denied;
@@ -35,7 +35,8 @@ internal sealed class AccountDevices(
         if (TotalLossHold.IsSet(state) && !CallContext.Current.IsForPerson)
             throw TotalLossHold.Refusal();
 
-        // A caller that is not bound, such as version 0.5.0, may go on with an operator's rights. And a person's session is for the whole account.
+        // A password that is limited to photos (scope not 0) is refused where its scope would be lost: a caller that is not bound, such as
+        // version 0.5.0, may continue with an operator's rights, and a person's session is for the whole account.
         if (device.Scope != 0 && CallContext.Current is not { IsBound: true, IsForPerson: false })
             throw PhotoScope.Refusal();
         var id = new DeviceId(device.Id);
@@ -51,7 +52,7 @@ internal sealed class AccountDevices(
             Scope = StateViews.ToScope(device.Scope),
             IsOnHold = TotalLossHold.IsSet(state),
 
-            // Every request passes here, so the confirmation is not verified. The password is, and the address only locates the account.
+            // The confirmation is not verified, to keep every request cheap. That is safe: the address only locates the account, and the password is checked.
             ConfirmedEmail = state.Access().EmailConfirmation.IsEmpty ? null : state.Stored.Profile?.Email,
         };
     }
@@ -80,7 +81,7 @@ internal sealed class AccountDevices(
         catch (Exception exception) when (exception is UnavailableException or CorruptReplicasException
             && subscriber is { Hold: { } hold, Revocations: { } revocations } && CallContext.Current.Credential is null)
         {
-            // A state on hold can vouch for no credential, and may lack a device that returns with the lost data.
+            // Only an operator can revoke during a hold: the state can verify no credential. It may also lack the device, so any label is stored.
             await revocations.AddAsync(device, hold, cancellationToken);
             return subscriber.Holds.KnownDevices is not { Count: > 0 } known || known.Contains(device.Value);
         }

@@ -73,7 +73,7 @@ internal static class TermsDecider
         return Decision<int>.Commit(AccountRecord.ToEntry(record, RequestKind.Account), _ => 0);
     }
 
-    // The round goes on until the sweeper finds the outbox empty.
+    // Removes only the jobs. The outbox's round stays open until the sweeper finds the outbox empty.
     private static Decision<int> Drop(SubscriberState state, DateTimeOffset time)
     {
         var jobs = state.Scheduling.AllJobs().Where(job => !job.IsNotice).ToList();

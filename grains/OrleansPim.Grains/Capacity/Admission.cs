@@ -23,7 +23,7 @@ internal sealed class Admission(SiloCapacity capacity, MemoryBudget.Account acco
     /// <summary>The priority at which the work was refused; <see langword="null"/> if it was not.</summary>
     public OpenPriority? RefusedAt { get; private set; }
 
-    /// <summary>A call of this priority waits for the same work.</summary>
+    /// <summary>Raises the priority, because a call of the given priority now waits for the same work.</summary>
     public void Promote(OpenPriority other)
     {
         if (other <= _priority)
@@ -48,7 +48,7 @@ internal sealed class Admission(SiloCapacity capacity, MemoryBudget.Account acco
         if (length - (head.ReplayLength / 2) <= capacity.Memory.Limit || _priority >= OpenPriority.Deletion)
             return BeforeLoadAsync(length);
 
-        // Without a wait, so that the gateway logs the reason.
+        // The exception has no RetryAfter, so that the gateway logs its reason.
         RefusedAt = _priority;
         capacity.CountRefusal(_priority);
         throw new UnavailableException(

@@ -26,7 +26,7 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
 
     private readonly Lock _gate = new();
 
-    // Both by priority.
+    // The waiting loads of one unit and of several units, each indexed by priority.
     private readonly Line[] _small = NewLines(), _large = NewLines();
     private int _running;
     private int _runningLarge;

@@ -12,7 +12,7 @@ namespace OrleansPim.Grains.Capacity;
 /// <code>
 /// group                             share   beyond the share
 /// subscribers above SmallBytes      3/4     their reservations wait, and their excess does not count against small subscribers
-/// activations kept by a hold        1/8     the oldest is ended, unless it has the only copy of a mark
+/// activations kept by a hold        1/8     the oldest is ended, unless it has the only copy of a mark (a high-water mark that shows a rollback)
 /// activations kept by long polls    1/2     the newest polls are closed; any are closed for a reservation that has waited
 /// </code>
 /// <para>
@@ -164,7 +164,7 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
         }
     }
 
-    // If marks fill the budget, only an operator's examination of a hold can lead to free memory.
+    // Besides revocations, an operator's examination of a hold may exceed the budget: once marks fill it, nothing else can lead to free memory.
     private bool MayOverdraw(Account account, OpenPriority priority) =>
         priority == OpenPriority.Revocation || (priority == OpenPriority.Background && account.Pin == Pin.Mark && MarkExcess > 2 * limit);
 
@@ -184,7 +184,7 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
         _released = null;
     }
 
-    // A pinned activation with a ledger is evicted like any other, and then keeps only itself.
+    // A pinned activation with a loaded ledger is evicted like any other: it drops the ledger, but stays active.
     private LinkedList<Account> ListOf(long bytes, Pin pin) => bytes != ActivationBytes ? (bytes > SmallBytes ? _large : _small) : pin switch
     {
         Pin.LongPoll => _polled,

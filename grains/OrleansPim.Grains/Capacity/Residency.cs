@@ -56,8 +56,8 @@ internal sealed class Residency : IDisposable
 
     /// <summary>Reserves memory until the result is disposed.</summary>
     /// <remarks>
-    /// It may be kept for minutes, so it raises the charge to at most half of the share of large subscribers. The others need the rest. Only one subscriber
-    /// at a time gets more than that, uncounted.
+    /// The memory may be kept for minutes, so the charge rises to at most half of the share of large subscribers; the others need the rest. Only one
+    /// subscriber at a time may borrow more, and its excess is not charged.
     /// </remarks>
     /// <exception cref="UnavailableException">The silo is overloaded.</exception>
     public async Task<IDisposable> BorrowAsync(long bytes, OpenPriority priority)

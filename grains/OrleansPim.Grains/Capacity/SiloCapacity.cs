@@ -47,7 +47,7 @@ internal sealed class SiloCapacity
 
     public AdmissionQueue Queue { get; }
 
-    /// <summary>The uploads that no commit has named yet.</summary>
+    /// <summary>The limit on uploaded content that no commit refers to yet.</summary>
     public UploadAllowance Uploads { get; }
 
     /// <summary>The logins that wait for a commit.</summary>
@@ -64,7 +64,7 @@ internal sealed class SiloCapacity
     /// <summary>The same for a restore or an undo. It is higher, so that a subscriber at the limit can undo a deletion.</summary>
     public long MaximumRestoredLength => Memory.Limit * 5 / 8;
 
-    /// <summary>The most units that the processors can work on and the budget can carry.</summary>
+    /// <summary>The default capacity of the admission queue, in its units: as many as the processors and the memory budget allow.</summary>
     /// <remarks>A unit stands for up to 256 KiB of memory, so the loads in progress need about half of the budget at most.</remarks>
     public static int DefaultOpenCapacity(long budget, int processors) => (int)Math.Clamp(budget / (512 * 1024), 16, 64 * processors);
 

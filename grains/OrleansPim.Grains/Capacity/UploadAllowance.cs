@@ -1,6 +1,6 @@
 namespace OrleansPim.Grains.Capacity;
 
-/// <summary>Limits the uploaded bytes that no commit has named. They count for no quota, and stay in the regions until garbage is collected.</summary>
+/// <summary>Limits the uploaded bytes that no commit refers to. They count for no quota, and stay in the regions until garbage is collected.</summary>
 /// <remarks>
 /// Each device has a leaky bucket, and each account has one that is <see cref="AccountFactor"/> times as large. A chunk fills both, and a commit that
 /// names it empties them again. A full bucket refuses new uploads. The largest uploads, running or interrupted, are not counted, and an upload that has
@@ -101,7 +101,7 @@ internal sealed class UploadAllowance(TimeProvider time)
                 _uploads.Remove(_uploads.MinBy(upload => upload.Bytes));
         }
 
-        // Returns what is left.
+        // Returns the bytes that remain in the bucket.
         public double Release(IReadOnlyList<ContentReference> contents)
         {
             foreach (var content in contents.Where(content => content.Chunks.Count > 0))

@@ -6,7 +6,7 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Feeds;
 
-/// <summary>Decides which secret links and feeds there are. Pure.</summary>
+/// <summary>Decides changes of secret calendar URLs and of feeds. Pure.</summary>
 internal static class FeedDecider
 {
     /// <summary>Checks a change.</summary>
@@ -33,7 +33,7 @@ internal static class FeedDecider
             ChangeRules.Check(properties);
     }
 
-    /// <summary>Decides one that was checked.</summary>
+    /// <summary>Decides a change that has passed <c>Check</c>. The result is the reason for a refusal, or <see langword="null"/>.</summary>
     public static Decision<RefusalReason?> Decide(SubscriberState state, RequestId requestId, DeviceId device, FeedChange change, DateTimeOffset time)
     {
         if (state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Feed) is not null)
@@ -57,7 +57,7 @@ internal static class FeedDecider
         return refusal is null ? Commit(state, subscriber) : Decision<RefusalReason?>.Nothing(refusal);
     }
 
-    /// <summary>Writes down that a link was read, unless it has ended meanwhile.</summary>
+    /// <summary>Records that a secret calendar URL was read, unless it has been revoked meanwhile.</summary>
     public static Decision<RefusalReason?> DecideUse(SubscriberState state, string hash, DateTimeOffset time)
     {
         var subscriber = AccountRecord.Copy(state);

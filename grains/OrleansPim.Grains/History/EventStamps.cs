@@ -30,7 +30,7 @@ internal static class EventStamps
         if (lineCount + added > MaximumLines)
             return null;
 
-        // An exception must not look older than its series.
+        // All components get the same SEQUENCE and stamp, because an exception must not look older than its series.
         List<Part> all = [.. stored, .. restored];
         var (sequence, stamp) = (Math.Min(all.Max(part => part.Number) + 1L, int.MaxValue).ToString(CultureInfo.InvariantCulture), StampAfter(all, now));
         using var output = new MemoryStream(earlier.Length + (added * 32));
@@ -56,7 +56,7 @@ internal static class EventStamps
         static int At(Dictionary<string, int> all, string instance) => all.GetValueOrDefault(instance, all.GetValueOrDefault(string.Empty));
     }
 
-    // The stamp advances even within one second, or after a phone whose clock is somewhat ahead.
+    // The new stamp is at least a second after all old ones, even those of a phone whose clock is ahead by less than a day.
     private static string StampAfter(List<Part> parts, DateTime now) => parts.SelectMany(part => part.Lines).Where(line => line.Name == Stamp)
         .Select(line => DateTime.TryParseExact(line.Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : default)
         .Where(old => old < now.AddDays(1)).Select(old => old.AddSeconds(1)).Append(now).Max().ToString(TimeFormat, CultureInfo.InvariantCulture);

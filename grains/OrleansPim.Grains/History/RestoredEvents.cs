@@ -14,7 +14,7 @@ namespace OrleansPim.Grains.History;
 /// <see cref="LaterReplies"/>.
 /// </summary>
 /// <remarks>
-/// It edits the past before the first entry, so the entries are ordinary puts. An edited item keeps the tag of its version
+/// It edits the target state (the past) before the restore writes anything, so its entries are ordinary puts. An edited item keeps the tag of its version
 /// (<see cref="ItemTag.OfVersion"/>), so retries, previews and later undos still recognize it.
 /// </remarks>
 /// <param name="chunks">The subscriber's content.</param>
@@ -82,7 +82,7 @@ internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSee
         var marked = earlier.Clone();
         marked.Version = ItemTag.OfVersion(earlier).ToStored();
 
-        // Only the name or the properties go back.
+        // The restore changes only the name or the properties, so the present body stays.
         if (RestoreComparison.IsSameVersion(present, earlier) && !scope.TakesBackAnswers(present, earlier))
             return WithBody(marked, ItemTag.Of(present), present.Length, present.Body, present.Content);
         if (await TryReadAsync(present, cancellationToken) is not { } stored || await TryReadAsync(earlier, cancellationToken) is not { } old)

@@ -7,17 +7,18 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Takes back chosen changes, as a restore like any other: in the same queue, once for each order, and undone in the same way.</summary>
+/// <summary>Undoes chosen changes. An undo is a restore: it uses the same queue, takes effect once for each request id, and can itself be undone.</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges changes, HistoryRestore restore, RestoreQueue restores)
 {
     private const int MaximumCachedOffers = 8;
 
-    // Pages preview open mass deletions on every view, and each preview replays history. Valid until the next entry; if closed, the next restore.
+    // Cached previews of undoing mass deletions: pages ask on every view, and each replays history. A preview is valid until the next entry.
+    // A closed one (nothing is left to undo, and the deletion's time window is over) is valid until the next restore.
     private readonly List<(UndoRequest Request, UndoResult Result, bool IsClosed)> _offers = [];
     private (Guid Epoch, long Sequence) _offersAt;
 
-    // The plan of the newest order, for the caller that waits for its end.
+    // The planned result of the newest undo, for the caller that waits for its end.
     private (RequestId Order, UndoResult? Result) _newest;
 
     public Task<UndoResult> RunAsync(UndoRequest request, CancellationToken cancellationToken) => RunAsync(request, share: null, cancellationToken);
@@ -96,7 +97,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         }
     }
 
-    // An item that has come back counts again only after a restore or an undo. Beyond the remembered requests, there may have been one.
+    // Only a restore or an undo can reopen a closed offer. If more entries have passed than requests are remembered, there may have been one.
     private void DropOutdatedOffers(SubscriberState state)
     {
         if (_offers.Count > 0 && _offersAt != (state.Epoch, state.Sequence))
@@ -133,7 +134,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var now = subscriber.StateOf(ledger);
         var (first, start) = (Math.Max(request.Spans.Min(span => span.First), (share?.View ?? 0) + 1), EntryWalk.StartOf(ledger));
 
-        // An order that was begun before is planned as it was then, so that it has the same effect and the same answer.
+        // An undo that was begun before is planned against the state of that time, so that it has the same effect and the same answer.
         var seen = new RestoreIdentity(request.Order, IsNamed: true).FindEarlier(now, subscriber.Settings.Time.GetUtcNow())?.Restore.SeenSequence;
         if (first <= start)
             throw new InvalidException(InvalidReason.HistoryLost, $"The history was pruned: individual changes are only available from entry {start + 1} on.");

@@ -65,7 +65,7 @@ internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, Gr
     {
         var mark = marks.Select(one => (LedgerSighting?)one).FirstOrDefault();
 
-        // A restore by 0.3.0 reports no outlook, and writes heads in its second phase too.
+        // A restore by 0.3.0 has no Outlook (its time estimate), and writes heads in its second phase too.
         if (restore is not ({ Cause: RecoveryCause.Restored } or { Outlook: null }))
             return Place(HeldReason.Lost, mark: mark);
         settings.Regions.Waiting.Add(id.Value);

@@ -111,7 +111,7 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
             return true;
         }
 
-        // A hold protects only one subscriber's devices, so its token is a claim too. A token of another epoch does not decide the first key.
+        // The claim is stored even if a hold follows, since that protects only one subscriber. A token of another epoch does not decide the first key.
         void Note(HoldRecord current)
         {
             if (isOfCurrentEpoch || current.TokenKey != 0)

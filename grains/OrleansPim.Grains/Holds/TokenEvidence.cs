@@ -6,8 +6,8 @@ namespace OrleansPim.Grains.Holds;
 /// <summary>What a silo has seen of the sync token key, and what that means for tokens with a wrong signature. <see cref="HoldRegister"/> stores it.</summary>
 /// <remarks>
 /// A recorded change of the key lets such tokens place holds. But the change may be unknown, because the regions and the key were rolled back together. The
-/// only sign is then a token that claims entries which its ledger lacks. Any device can make one up, so it places no hold. It only stops the service from
-/// refusing other such tokens, since a refused device deletes the items that the server lacks. Thread-safe.
+/// only sign is then a <i>claim</i>: a token that names entries which its ledger lacks. Any device can make one up, so it places no hold. It only stops the
+/// service from refusing other such tokens, since a refused device deletes the items that the server lacks. Thread-safe.
 /// </remarks>
 internal sealed class TokenEvidence(TimeProvider time)
 {

@@ -26,7 +26,7 @@ internal static class UnprovenToken
     /// <summary>An account with this many items is never nearly empty.</summary>
     public const int SettledItems = 100;
 
-    /// <summary>Nor is an account with at least one item, and one for every this many entries that the mark claims.</summary>
+    /// <summary>An account is also not nearly empty if it has any items, and at least one for every this many entries that the mark claims.</summary>
     public const int ChangesPerItem = 10;
 
     // Two random epochs differ in 61 bits on average, and practically never in so few. One garbled character changes at most six.

@@ -21,10 +21,10 @@ namespace OrleansPim.Grains.Hosting;
 /// <summary>Extension methods that register the grains and their services.</summary>
 public static class PimGrainsServiceCollectionExtensions
 {
-    /// <summary>The resting ballots take at most this fraction of the heap limit.</summary>
+    /// <summary>The heap limit divided by this number is the most memory for resting ballots.</summary>
     private const int HeapPerBallots = 64;
 
-    /// <summary>The kept heads take this fraction by default.</summary>
+    /// <summary>The heap limit divided by this number is the default memory for kept heads.</summary>
     private const int HeapPerKeptHeads = 8;
 
     /// <summary>Adds the grains to a silo, whose service collection must contain a <see cref="RegionSet"/>.</summary>
@@ -63,8 +63,8 @@ public static class PimGrainsServiceCollectionExtensions
         services.TryAddSingleton<ILedgerWitness, NoWitness>();
         services.TryAddSingleton<MembershipWatch>();
 
-        // Orleans gives up looking for a grain with an exception of Polly's and sends that to the caller, or tries to: one that cannot be
-        // written down becomes another that says nothing of a silo that is gone.
+        // When Orleans gives up locating a grain, it sends a Polly exception to the caller. If that type could not be serialized, the caller would get
+        // another exception, which does not show that a silo is gone.
         services.Configure<ExceptionSerializationOptions>(serialization => serialization.SupportedNamespacePrefixes.Add("Polly"));
         services.AddMetrics();
         services.TryAddSingleton<GrainInstruments>();
