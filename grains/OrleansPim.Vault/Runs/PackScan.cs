@@ -6,12 +6,12 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Runs;
 
-/// <summary>Reads packs in parallel, a small one with one request, and hands on their pieces by subscriber.</summary>
+/// <summary>Reads packs in parallel, and passes their pieces to a sort or a callback.</summary>
 /// <param name="reader">Reads the packs.</param>
 /// <param name="seals">The vault's seals.</param>
 /// <param name="deployment">The vault's deployment.</param>
 /// <param name="findings">Receives what the footers say about the packs.</param>
-/// <remarks>Not thread-safe.</remarks>
+/// <remarks>A <em>copy</em> is the bytes of a short piece, kept with its record so that a reader need not fetch the pack. Not thread-safe.</remarks>
 internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deployment, PackFindings findings)
 {
     /// <summary>The most bytes of copies that scratch files keep together for one subscriber.</summary>
@@ -29,7 +29,7 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
     /// <summary>Days are read together until they have this many packs, so that days with few are read in parallel too.</summary>
     private const int BatchPacks = 1_000;
 
-    /// <summary>A longer piece is not copied: its own request costs little beside its bytes. Content is never copied.</summary>
+    /// <summary>The longest piece that is copied, in bytes. For a longer one, a separate request adds little. Content is never copied.</summary>
     public int MaximumCopy { get; init; } = CopyLength;
 
     /// <summary>A pack of at most this many bytes is read whole, with one request. A longer one may consist of photos.</summary>
@@ -41,7 +41,7 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
     /// <summary>Has the footers of some packs, which are then not read. Only for a scan that copies nothing.</summary>
     public PackLists? Lists { get; init; }
 
-    /// <summary>Finds a further reason for which a pack is unusable.</summary>
+    /// <summary>An extra check of each pack. It returns why the pack is unusable, or <see langword="null"/>.</summary>
     public Func<Pack, DamagedPackException?>? Refuses { get; init; }
 
     /// <summary>Receives each usable pack, in order.</summary>
@@ -53,7 +53,7 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
     /// <summary>The number of packs that were read so far. Any thread may read this.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Whether a piece changes how earlier pieces count, so that a pruning of those has to know it.</summary>
+    /// <summary>Whether a piece changes the meaning of earlier pieces, so that a pruning of those must read it too.</summary>
     public static bool IsMilestone(PackPiece piece) => piece.Kind is not (PieceKind.Entries or PieceKind.Content);
 
     /// <summary>Creates a sort for what <see cref="ToParts"/> returns.</summary>
@@ -97,7 +97,7 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
 
     /// <summary>Reads packs, and calls back once for each usable one, in order.</summary>
     /// <param name="packs">The packs to read, in the order of their names.</param>
-    /// <param name="day">All files of their days, among which a forged twin may be.</param>
+    /// <param name="day">All packs of the same days. Packs with the same time in their names are twins, of which one may be forged.</param>
     /// <param name="takeAsync">Receives the selected pieces of one pack, in the order of its footer.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="Storage.VaultRefusedException">A newer version wrote a pack.</exception>

@@ -10,7 +10,7 @@ internal static class PieceCodec
 {
     private static readonly MessageParser<PackReferences> References = PackReferences.Parser.WithDiscardUnknownFields(true);
 
-    /// <summary>The packs that the payloads of runs or bases refer to, without a copy of anything else.</summary>
+    /// <summary>The packs that the payloads of runs or bases refer to. <c>HasName</c> means that the record has the pack's whole name.</summary>
     public static IEnumerable<(PackId Id, bool HasName)> PacksOf(IEnumerable<ReadOnlyMemory<byte>> payloads) => payloads
         .Select(payload => References.ParseFrom(payload.Span)).SelectMany(all => all.Pieces.Concat(all.Content))
         .Select(one => (new PackId(one.PackUnixMs, one.PackHash), one.PackLength > 0));
@@ -82,7 +82,7 @@ internal static class PieceCodec
 
     public static ReadOnlyMemory<byte> Write(IEnumerable<StoredPiece> pieces) => new RunRecord { Pieces = { pieces.Select(ToRecord) } }.ToByteArray();
 
-    /// <summary>Joins a subscriber's payloads. Copies beyond a limit are dropped, so that one busy subscriber cannot exhaust a reader's memory.</summary>
+    /// <summary>Joins a subscriber's payloads. Inline copies of pieces beyond a byte limit are dropped, to bound a reader's memory.</summary>
     public static ReadOnlyMemory<byte> Join(IEnumerable<ReadOnlyMemory<byte>> payloads, int maximumCopied)
     {
         var (joined, at) = (new byte[payloads.Sum(payload => payload.Length)], 0);

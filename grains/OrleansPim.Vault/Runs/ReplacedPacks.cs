@@ -4,11 +4,11 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Runs;
 
-/// <summary>The names of the packs that prunings have replaced (P3). Beyond a limit, it remembers only the packs whose footers have the names.</summary>
-/// <remarks>Not thread-safe.</remarks>
+/// <summary>The names of the packs that prunings have replaced (rule P3).</summary>
+/// <remarks>Beyond a limit, it remembers only the replacing packs, whose footers list the names. Not thread-safe.</remarks>
 internal sealed class ReplacedPacks
 {
-    /// <summary>These take 10 MB in memory, and 5 MB in the manifest of a run.</summary>
+    /// <summary>This many names take 10 MB in memory, and 5 MB in the manifest of a run.</summary>
     private const int MaximumNames = 50_000;
 
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
@@ -21,7 +21,7 @@ internal sealed class ReplacedPacks
     /// <summary>The packs that replace others.</summary>
     public IReadOnlyCollection<ReplacingPack> Sources => _sources;
 
-    /// <summary>Those whose names are not in memory.</summary>
+    /// <summary>The sources whose lists of replaced packs are not in memory.</summary>
     public IReadOnlyCollection<ReplacingPack> Unread => _unread;
 
     /// <summary>Reads the names in the footer of one of the <see cref="Sources"/>.</summary>
@@ -38,8 +38,8 @@ internal sealed class ReplacedPacks
     }
 
     /// <summary>Adds what the manifest of a run says.</summary>
-    /// <param name="names">All names of the sources, or none.</param>
-    /// <param name="sources">The packs that replace others; <see langword="null"/> if the names must be kept, as those of version 0.4.0.</param>
+    /// <param name="names">The names of all packs that the sources replace; empty if the manifest omits them.</param>
+    /// <param name="sources">The packs that replace others. With <see langword="null"/>, as from version 0.4.0, the names are kept despite the limit.</param>
     public void Add(IReadOnlyList<string> names, IReadOnlyList<ReplacingPack>? sources)
     {
         if (sources is null || (names.Count > 0 && _names.Count + names.Count <= MaximumNames))
@@ -57,6 +57,6 @@ internal sealed class ReplacedPacks
 /// <param name="Last">The highest.</param>
 internal sealed record ReplacingPack(string Name, long Length, string First, string Last)
 {
-    /// <summary>Whether the footer may have a name.</summary>
+    /// <summary>Whether a pack's name is in the range of the names in the footer.</summary>
     public bool MayName(string pack) => string.CompareOrdinal(First, pack) <= 0 && string.CompareOrdinal(pack, Last) <= 0;
 }

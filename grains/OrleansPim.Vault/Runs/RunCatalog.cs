@@ -4,7 +4,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Runs;
 
-/// <summary>Finds the run of a day. Runs are caches: a day without a usable one is read from its packs.</summary>
+/// <summary>Finds a day's run: its packs' pieces, sorted by subscriber. Runs are caches: a day without a usable one is read from its packs.</summary>
 /// <remarks>Thread-safe, apart from <see cref="Reject"/>.</remarks>
 internal sealed class RunCatalog
 {
@@ -32,7 +32,7 @@ internal sealed class RunCatalog
     /// <summary>The manifests that claim to be of a day's packs, newest first. They are not authenticated yet.</summary>
     public IEnumerable<VaultFile> CandidatesOf(PackDay day) => _byKey[day.Key].Where(file => !_rejected.Contains(file.Name));
 
-    /// <summary>Never returns a manifest again.</summary>
+    /// <summary>Excludes a manifest from the candidates of its day.</summary>
     public void Reject(string manifest) => _rejected.Add(manifest);
 
     /// <summary>Finds the newest authentic run of each day, in parallel.</summary>
@@ -83,7 +83,7 @@ internal sealed record DayRun(PackDay Day, string? Name, RunManifest? Manifest)
     /// <summary>The number of the day's packs that the run does not contain.</summary>
     public int Uncovered => Manifest?.Skipped.Count ?? Day.Count;
 
-    /// <summary>Selects those packs from all of the day.</summary>
+    /// <summary>Selects, from all packs of the day, those that the run does not contain.</summary>
     public IEnumerable<Pack> UncoveredOf(IEnumerable<Pack> day) =>
         Manifest is null ? day : day.IntersectBy(Manifest.Skipped, pack => pack.Name.ToString(), StringComparer.Ordinal);
 }

@@ -31,7 +31,7 @@ internal sealed record RunManifest(
 
     public const int CurrentFormat = 1;
 
-    /// <summary>The format if <see cref="Replaced"/> is left out. Version 0.4.0 ignores it, and would otherwise report those packs as missing.</summary>
+    /// <summary>The format if <see cref="Replaced"/> is left out. Version 0.4.0 skips such a manifest, and so does not report those packs as missing.</summary>
     public const int ShortenedFormat = 2;
 
     private const int MaximumLength = 16 * 1024 * 1024;
@@ -72,7 +72,7 @@ internal sealed record RunManifest(
         return name;
     }
 
-    /// <summary>Adds what the day's footers said.</summary>
+    /// <summary>Adds the findings that the manifest recorded from the footers of the day's packs.</summary>
     public void AddTo(PackFindings findings)
     {
         findings.Add(PackName.TryParse(Newest, out var name) ? name : null, Named);

@@ -6,11 +6,11 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Runs;
 
-/// <summary>Writes a run for each past day that has none. It needs no subscriber's key, and only adds files.</summary>
+/// <summary>Writes a run (a day's pieces, sorted by subscriber) for each past day that has none. It needs no subscriber's key, and only adds files.</summary>
 /// <remarks>It runs beside the backups. Two mergers at once write a day twice, which is harmless. One <see cref="RunAsync"/> at a time.</remarks>
 internal sealed class RunMerger(IVaultStore store, ScratchSpace scratch, TimeProvider time)
 {
-    /// <summary>The most bytes of copies for one subscriber in one run.</summary>
+    /// <summary>The most bytes of one subscriber's pieces that are copied into one run. The rest is read from the packs.</summary>
     private const int MaximumCopied = 128 * 1024;
 
     /// <summary>A day is merged this long after its end. A pack that arrives later still counts: its day is merged again.</summary>

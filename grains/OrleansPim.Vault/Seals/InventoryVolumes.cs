@@ -3,7 +3,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Seals;
 
-/// <summary>The sheets of a large inventory, each with consecutive packs. A sheet is read only when one of its packs is opened.</summary>
+/// <summary>A large inventory (a sealed list of pack checksums), split into sheets of consecutive packs, called volumes. Each is read on demand.</summary>
 /// <param name="files">Reads the sheets.</param>
 /// <param name="volumes">Their files, which are not authenticated yet.</param>
 /// <param name="secrets">The secrets that may have sealed them.</param>

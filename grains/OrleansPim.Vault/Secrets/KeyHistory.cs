@@ -42,12 +42,12 @@ internal sealed record KeyHistory(int Format, DateTimeOffset WrittenAt, long Con
         return this with { Entries = [.. Entries.Where(other => !other.Is(entry.Kind, entry.Values)), merged] };
     }
 
-    /// <summary>Adds what a process uses.</summary>
+    /// <summary>Records the values that a process uses as the current ones of their kind.</summary>
     /// <param name="kind">The kind.</param>
     /// <param name="values">The values.</param>
     /// <param name="usedSince">Since when the process has them. Former values become current again only if that is after the last change.</param>
     /// <param name="now">The current time.</param>
-    /// <remarks>So a running process with outdated settings never undoes a change, and two such processes do not take turns.</remarks>
+    /// <remarks>Because of that condition, a running process with outdated settings never undoes a change, and the current values do not alternate.</remarks>
     public KeyHistory WithCurrent(string kind, IReadOnlyList<string> values, DateTimeOffset usedSince, DateTimeOffset now)
     {
         var changedAt = Of(kind).FirstOrDefault()?.CurrentSince;

@@ -9,7 +9,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Vault.Secrets;
 
 /// <summary>The stored versions of the <see cref="KeyHistory"/>. They exist only under a recovery key, and each has two files.</summary>
-/// <remarks>Versions before 0.6.0 neither read nor prune these names, so a rollback loses no key.</remarks>
+/// <remarks>Software before 0.6.0 neither reads nor prunes these files, so a rollback loses no key.</remarks>
 /// <param name="Versions">The authenticated versions that have an intact file.</param>
 internal sealed record KeyHistoryFiles(IReadOnlyList<KeyHistoryVersion> Versions)
 {
@@ -20,7 +20,7 @@ internal sealed record KeyHistoryFiles(IReadOnlyList<KeyHistoryVersion> Versions
     public KeyHistory History => Versions.Aggregate(KeyHistory.Empty, (history, version) => history.Merge(version.History));
 
     /// <summary>Reads all versions.</summary>
-    /// <exception cref="VaultRefusedException">The recovery key is missing, or a newer version wrote one.</exception>
+    /// <exception cref="VaultRefusedException">The recovery key is missing, or a file has a newer format.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static async Task<KeyHistoryFiles> ReadAsync(IVaultStore store, VaultSeals seals, CancellationToken cancellationToken)
     {
@@ -69,7 +69,7 @@ internal sealed record KeyHistoryFiles(IReadOnlyList<KeyHistoryVersion> Versions
         await vault.TryCreateAsync($"{Place}-{BlobHash.Of(bytes)}.copy.json", [bytes], cancellationToken);
     }
 
-    /// <summary>The files of the versions that a later, safe version has covered since a given time.</summary>
+    /// <summary>The files of each version whose entries are all in a later version that has two intact files and was written by the given time.</summary>
     public IEnumerable<string> FindSuperseded(DateTimeOffset since) => Versions
         .Where(old => Versions.Any(later => later.IsSafe && later.History.WrittenAt > old.History.WrittenAt && later.History.WrittenAt <= since
             && later.History.Covers(old.History)))

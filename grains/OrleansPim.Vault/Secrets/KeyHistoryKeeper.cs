@@ -4,7 +4,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Secrets;
 
-/// <summary>Adds what one process has to the vault's <see cref="KeyHistory"/>. It writes nothing to a vault without a recovery key.</summary>
+/// <summary>Adds one process's keys and region list to the vault's <see cref="KeyHistory"/>. It writes nothing to a vault without a recovery key.</summary>
 /// <remarks>It remembers the history, and writes it again if its files are damaged or deleted. Not thread-safe.</remarks>
 /// <param name="observe">Returns what the process has now.</param>
 internal sealed class KeyHistoryKeeper(Func<KeyFacts> observe)
@@ -15,7 +15,7 @@ internal sealed class KeyHistoryKeeper(Func<KeyFacts> observe)
     /// <summary>The <see cref="KeyFacts.Missing"/> of the last run; empty without a recovery key.</summary>
     public IReadOnlyList<string> Missing { get; private set; } = [];
 
-    /// <summary>Adds a version, unless a safe one has everything.</summary>
+    /// <summary>Stores the history, unless a stored version has all its entries in two intact files under the newest recovery key.</summary>
     /// <exception cref="VaultRefusedException">The process's recovery key has been replaced, or a newer version wrote the history.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task KeepAsync(IVaultStore store, VaultSeals seals, DateTimeOffset now, CancellationToken cancellationToken)
@@ -27,7 +27,7 @@ internal sealed class KeyHistoryKeeper(Func<KeyFacts> observe)
         history = Add(history, facts, now)
             .WithFormer(KeyKinds.Recovery, (await vault.FindFormerKeysAsync(cancellationToken)).Select(former => former.Text), now);
 
-        // The version falls after a full restore.
+        // A full restore lowers the configuration version, which is recorded even if no entry is new.
         if (facts.ConfigurationVersion < history.ConfigurationVersion || !stored.Versions.Any(version => version.IsSafe && version.History.Covers(history)))
         {
             // Otherwise a process that has missed a change of the recovery key would reveal newer keys to the holders of the former one.
@@ -58,7 +58,7 @@ internal sealed class KeyHistoryKeeper(Func<KeyFacts> observe)
     }
 }
 
-/// <summary>What the process that keeps the vault has.</summary>
+/// <summary>The keys and the region list of the process that keeps the vault.</summary>
 /// <param name="Current">The values in use, by <see cref="KeyKinds"/>.</param>
 /// <param name="ConfigurationVersion">The version of the regions' configuration.</param>
 internal sealed record KeyFacts(IReadOnlyDictionary<string, IReadOnlyList<string>> Current, long ConfigurationVersion)
@@ -66,7 +66,7 @@ internal sealed record KeyFacts(IReadOnlyDictionary<string, IReadOnlyList<string
     /// <summary>Whether it is a single node, whose values are never outdated.</summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>The secrets in its settings and its data folder that it may not use.</summary>
+    /// <summary>Further secrets in its settings and its data folder, which are not necessarily in use.</summary>
     public IReadOnlyList<(string Kind, string Value)> Others { get; init; } = [];
 
     /// <summary>The settings that it lacks, so that the vault cannot hold those secrets.</summary>

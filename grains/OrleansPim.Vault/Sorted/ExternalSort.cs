@@ -3,7 +3,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Sorted;
 
-/// <summary>Sorts any number of parts in bounded memory: a merge sort whose intermediate runs are scratch files.</summary>
+/// <summary>Sorts parts (payloads of one subscriber each) in bounded memory: a merge sort whose intermediate runs are scratch files.</summary>
 /// <param name="scratch">Where the intermediate runs go. A small input never reaches it.</param>
 /// <param name="combine">Joins the payloads of one subscriber.</param>
 /// <remarks>Not thread-safe, and unusable after a failure.</remarks>
@@ -64,7 +64,7 @@ internal sealed class ExternalSort(ScratchSpace scratch, Func<IEnumerable<ReadOn
         }
         catch (VaultUnavailableException)
         {
-            // The files go with the scratch folder, and this must not hide the failure that ended the sort.
+            // The files are deleted later with the scratch folder. This exception must not hide the failure that ended the sort.
         }
 
         _runs.Clear();

@@ -78,6 +78,7 @@ internal readonly record struct IdRange(long From, long To)
     {
         var range = this;
         while (range.To - range.From > 1 && estimate(range) is var size && size > budget)
+            // The range shrinks in proportion to the excess, and by at least a tenth in each step.
             range = range with { To = From + Math.Max(1, (long)((range.To - From) * Math.Min(0.9, budget / size))) };
         return range;
     }

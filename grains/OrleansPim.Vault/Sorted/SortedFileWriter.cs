@@ -11,7 +11,7 @@ namespace OrleansPim.Vault.Sorted;
 /// <param name="seals">Authenticates them.</param>
 /// <param name="prefix">The beginning of their names. It must be new, so that a damaged file does not take the name of its replacement.</param>
 /// <param name="suffix">The end of their names.</param>
-/// <param name="from">The beginning of the range.</param>
+/// <param name="from">The first position (hash of a subscriber's id) of the range.</param>
 /// <remarks>The parts of one position are never split between blocks or files. Not thread-safe.</remarks>
 internal sealed class SortedFileWriter(IVaultStore store, VaultSeals seals, string prefix, string suffix, long from)
 {
@@ -44,7 +44,7 @@ internal sealed class SortedFileWriter(IVaultStore store, VaultSeals seals, stri
     }
 
     /// <summary>Writes the last file.</summary>
-    /// <param name="to">The end of the range.</param>
+    /// <param name="to">The exclusive end of the range.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>All files, in order.</returns>
     /// <exception cref="VaultUnavailableException">The file cannot be written.</exception>

@@ -5,7 +5,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Sorted;
 
-/// <summary>Reads ranges of subscribers from sorted files, with one request for each file once its table is known.</summary>
+/// <summary>Reads ranges of subscribers from sorted files, with one request for each file once its table (the index of its blocks) is known.</summary>
 /// <param name="store">Where the files are.</param>
 /// <param name="files">In order, without overlap. A range may be narrower than what its file holds.</param>
 /// <param name="seals">Authenticates each file; <see langword="null"/> if the names come from a trusted source, since a name has the table's hash.</param>
@@ -77,7 +77,7 @@ internal sealed class SortedFiles(IVaultStore store, IReadOnlyList<SortedFile> f
     }
 }
 
-/// <summary>A sorted file, and the range of subscribers that it answers for.</summary>
+/// <summary>A sorted file, its length in bytes, and the range of subscribers that is read from it.</summary>
 internal sealed record SortedFile(string Name, long Length, IdRange Range);
 
 /// <summary>The sparse index at the end of a sorted file.</summary>

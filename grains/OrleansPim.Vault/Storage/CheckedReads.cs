@@ -4,8 +4,8 @@ namespace OrleansPim.Vault.Storage;
 /// <param name="store">The vault.</param>
 /// <param name="maximumUnreadable">If more files than this fail, the cause is taken to be the storage, such as a missing permission.</param>
 /// <remarks>
-/// A restore, a repair or a pruning acts on the finding for good, so <see cref="PacedVault"/> takes minutes for it. Other callers, such as the vault process,
-/// read the file again in their next run. For them it is unreadable if it fails twice while the storage answers. Thread-safe.
+/// A restore, a repair or a pruning gives up an unreadable file permanently, so <see cref="PacedVault"/> first retries for minutes. Other callers, such as
+/// the vault process, read the file again in their next run. For them it is unreadable if it fails twice while the storage answers. Thread-safe.
 /// </remarks>
 internal sealed class CheckedReads(IVaultStore store, int maximumUnreadable = CheckedReads.DefaultMaximum) : IVaultStore
 {

@@ -15,12 +15,12 @@ internal sealed class PacedVault(IPrunableVault store, TimeProvider time, IIdSou
 
     private const int MaximumRemembered = 10_000;
 
-    /// <summary>A file that fails this often is probably not just unlucky, so the storage is examined.</summary>
+    /// <summary>After this many failures of a file, other files are read to distinguish an unreadable file from an outage.</summary>
     private const int FailuresBeforeProbing = 3;
 
     private readonly Lock _gate = new();
 
-    // These files get one attempt, because a pack is read once for each subscriber in it.
+    // Files known to be unreadable are not retried: a pack is read once for each subscriber in it, and each read would take minutes.
     private readonly HashSet<string> _unreadable = new(StringComparer.Ordinal);
     private string? _failing;
 
@@ -47,6 +47,7 @@ internal sealed class PacedVault(IPrunableVault store, TimeProvider time, IIdSou
 
     public async Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
     {
+        // How long this file has failed while others could be read (alone), and while they failed too (inOutage).
         var (alone, inOutage) = (TimeSpan.Zero, TimeSpan.Zero);
         for (var failures = 0; ; failures++)
         {
@@ -62,7 +63,7 @@ internal sealed class PacedVault(IPrunableVault store, TimeProvider time, IIdSou
                     throw Conclude(name, failure, isUnreadable: inOutage < StorePace.Outage);
                 _failing = $"The file {name} cannot be read, and is tried again. {failure.Message}";
 
-                // A read that waited while the storage was busy has not failed for that long.
+                // The duration of an attempt is capped, because it includes waits for a busy storage, which say nothing about the file.
                 var (attempt, pause) = (time.GetElapsedTime(began), Pace.PauseAfter(failures, failure.RetryAfter));
                 await Task.Delay(pause, time, cancellationToken);
                 var failing = pause + (attempt < StorePace.Silence ? attempt : StorePace.Silence);

@@ -46,7 +46,7 @@ internal sealed class ScratchFolder(string parent) : IPrunableVault, IDisposable
         }
     }
 
-    // A folder with a subfolder had its lock taken before. If the lock is free again, its process has ended.
+    // A process locks its folder before it creates the subfolder "sort". So if such a folder can be locked, its process no longer uses it.
     private static void TryRemove(string path)
     {
         try

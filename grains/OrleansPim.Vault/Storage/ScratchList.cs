@@ -99,7 +99,7 @@ internal sealed class ScratchList<T>(ScratchSpace scratch) : IReadOnlyList<T>, I
         return null;
     }
 
-    // A changed file must not make a pack or a chunk look present.
+    // Each block has a checksum: the rows say which packs and chunks exist, so a damaged row could make a missing one look present.
     private byte[] ReadBlock(int number)
     {
         _block ??= new byte[BlockLength];

@@ -146,7 +146,7 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         }
     });
 
-    /// <summary>Removes the drafts of an interrupted writer. The caller holds the lock.</summary>
+    /// <summary>Removes the drafts (files that do not have their final name yet) of an interrupted writer. The caller holds the lock.</summary>
     public void RemoveDrafts() => Try("written", () =>
     {
         var accessible = new EnumerationOptions { IgnoreInaccessible = true };
@@ -205,7 +205,7 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         GiveToOwner(owner => owner.TryGive(path));
     }
 
-    // The root itself says nothing: a mount point often belongs to root.
+    // The owner is not taken from the vault's top folder, because a mount point often belongs to the user root.
     private void GiveToOwner(Func<FileOwner, string?> tryGive)
     {
         if ((FileOwner.Of(Path.Combine(_root, "vault.json")) ?? FileOwner.Of(Path.Combine(_root, "packs"))) is { } owner
@@ -253,7 +253,7 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         return result;
     }
 
-    // The folder may be new, so its own name in the root counts too.
+    // The folder may be new, so the top folder, which holds its name, needs a sync too.
     private void MarkUnsynced(string folder) => _unsynced[Path.Combine(_root, folder)] = _unsynced[_root] = true;
 
     private void SyncFolders()
@@ -261,7 +261,7 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         if (SyncFolder is null)
             return;
 
-        // A caller that finds no mark must still wait for the sync that removed it.
+        // A folder leaves _unsynced before its sync ends. The lock makes other callers wait for that sync.
         lock (_syncing)
         {
             foreach (var folder in _unsynced.Keys)

@@ -9,7 +9,7 @@ namespace OrleansPim.Vault.Verifying;
 /// <summary>Reads all packs in rounds, oldest first, so that bit rot is found while the regions still have the data.</summary>
 /// <remarks>
 /// A round is spread over most of the interval, and includes the packs that are written meanwhile. Its progress is stored in the vault, so a restart
-/// resumes it. Without that note, packs count as unverified since they were written. Not thread-safe.
+/// resumes it. Without stored progress, packs count as unverified since they were written. Not thread-safe.
 /// </remarks>
 internal sealed class PackRound
 {
@@ -72,7 +72,7 @@ internal sealed class PackRound
     {
         var (now, startedAt) = (_time.GetUtcNow(), _time.GetTimestamp());
 
-        // Times in the future would stall the round. A small vault is simply read again after each start.
+        // Progress that is dated in the future would stall the round. A small vault stores no progress, and is read again after each start.
         if (_note.IsAhead(now) || (!_hasStepped && index.Length <= pace.MinimumStep))
             _note = VerificationNote.Begin(now);
         _hasStepped = true;
@@ -153,7 +153,7 @@ internal sealed class PackRound
         }
         catch (DamagedPackException exception)
         {
-            // It stays among the known ones.
+            // The pack still fails, so it stays listed as damaged.
             if (!exception.IsUnreadable)
                 _lost.Add(exception.Pack);
         }
@@ -179,7 +179,7 @@ internal sealed class PackRound
             }
             catch (DamagedPackException)
             {
-                // The finding stands.
+                // The pack still fails, so it stays listed as damaged.
             }
         }
     }
