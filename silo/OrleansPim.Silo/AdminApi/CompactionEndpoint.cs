@@ -79,7 +79,7 @@ internal static class CompactionEndpoint
         return null;
     }
 
-    // The region that was just compacted has missed writes. A region that fails before the first compaction is not waited for.
+    // Waits until the region that was just compacted has caught up on the writes that it missed. Before the first compaction, a failed region ends the wait.
     private static async Task<bool> WaitForRegionsAsync(RegionReporter reporter, TimeProvider time, bool isFirst, CancellationToken cancellationToken)
     {
         for (var begun = time.GetTimestamp(); time.GetElapsedTime(begun) < CatchUpLimit; await Task.Delay(Pause, time, cancellationToken))

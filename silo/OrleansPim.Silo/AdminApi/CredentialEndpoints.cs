@@ -12,10 +12,10 @@ using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Grants a program its share, and undoes the actions of a program or a person, for owners.</summary>
+/// <summary>Owners' routes that set a program's share (how many accounts it may lock out in 24 hours), and undo a program's or person's actions.</summary>
 internal static class CredentialEndpoints
 {
-    /// <summary>The accounts that one request of an undo treats.</summary>
+    /// <summary>The most accounts that one undo request processes.</summary>
     public const int BatchLength = 500;
 
     private static readonly RoundPace Pace = new(SubscriberListEndpoints.MaximumParallel, SubscriberListEndpoints.Patience);
@@ -33,7 +33,7 @@ internal static class CredentialEndpoints
         if (accounts is not { } share || share is < 0 or > ProgramShare.Maximum)
             throw new InvalidException(InvalidReason.Limit, $"The parameter accounts must be 0 to {ProgramShare.Maximum}.");
 
-        // One owner may lower a share at once.
+        // Only raising a share needs a second owner's approval.
         var raises = share > (await operators.GetAsync(stop)).ShareOf(name, time.GetUtcNow());
         var approval = raises ? ApprovalRule.Always : ApprovalRule.Never;
         var kind = new ActionKind($"let the program {name} lock out {share} accounts a day", Approval: approval);

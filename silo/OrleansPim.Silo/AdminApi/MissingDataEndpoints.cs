@@ -10,7 +10,7 @@ using OrleansPim.Silo.Subscribers;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>The data that the regions name and lack, for operators.</summary>
+/// <summary>Lets operators list, and give up, the data that ledgers refer to but no region has.</summary>
 internal static class MissingDataEndpoints
 {
     private static readonly ActionKind GiveUp = new("give up the data that is missing after a full restore", AuditRule.LogAndNotify, ApprovalRule.Always);

@@ -46,7 +46,7 @@ internal static class ResyncEndpoint
         },
     };
 
-    // An older version refuses a stamped ETag with 412, at which most phones discard their edit.
+    // A resync adds a suffix to ETags. An older version refuses such an ETag with 412, at which most phones discard their edit.
     private static string? FindObstacle(UpgradeWatch? upgrade) => upgrade?.Report switch
     {
         null => "This process does not know whether the upgrade is finalized. Use the admin API of a silo that is ready.",

@@ -27,7 +27,7 @@ internal sealed partial class UpgradeWatch(
 
     private volatile IReadOnlyList<string> _obstacles = ["This silo has not yet checked for older processes."];
 
-    /// <summary>Each check lists a folder in every region.</summary>
+    /// <summary>The time between checks, each of which lists a folder in every region.</summary>
     public TimeSpan Period => TimeSpan.FromSeconds(30);
 
     /// <summary>The result of the last check; <see langword="null"/> until the configuration has been read.</summary>
@@ -60,7 +60,7 @@ internal sealed partial class UpgradeWatch(
         return new UpgradeReport(Finalized: true, []);
     }
 
-    // A check that fails is an obstacle too: no answer never counts as "no older process".
+    // A failed check is an obstacle too, because an older process may still be running.
     private async Task<IReadOnlyList<string>> CheckAsync(CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(CheckTimeout, time);
@@ -79,7 +79,7 @@ internal sealed partial class UpgradeWatch(
 
     private async Task<IReadOnlyList<string>> FindObstaclesAsync(CancellationToken cancellationToken)
     {
-        // An older silo may host the list of processes, and could not answer for the gateways.
+        // Silos are checked first: an older one may host the process list, and could not report the gateways' formats.
         if (await silos.FindWithoutFormatAsync(RegionSet.NewestBlobFormat, cancellationToken) is { Count: > 0 } older)
             return [$"These silos run an older version, or are still starting: {string.Join(", ", older)}."];
         string?[] obstacles = [await CheckGatewaysAsync(cancellationToken), await CheckVaultAsync(cancellationToken)];

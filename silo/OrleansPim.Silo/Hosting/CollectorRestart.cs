@@ -22,7 +22,7 @@ internal static partial class CollectorRestart
         var isVault = Enum.TryParse<NodeRole>(configuration[$"{NodeOptions.Section}:Role"], ignoreCase: true, out var role) && role.WorksOnVault();
         var corrections = isVault ? CollectorSettings.Current.Corrections : CollectorSettings.Current.ServingCorrections;
 
-        // An operator's variable wins. So does one that the first start has set, which is why there is no third.
+        // Variables that are already set are kept. That respects the operator's choice, and keeps the restarted program from restarting again.
         var missing = corrections.Where(variable => !IsSet(variable.Name)).ToList();
         if (missing.Count == 0 || !missing.TrueForAll(variable => SetVariable(Prefixes[0] + variable.Name, variable.Value, overwrite: 1) == 0))
             return;
@@ -46,7 +46,7 @@ internal static partial class CollectorRestart
         return [program, .. Environment.GetCommandLineArgs().Skip(Path.GetFileName(program) == "dotnet" ? 0 : 1)];
     }
 
-    // Their names contain the process id. The next runtime could not create them again, and dotnet-dump or dotnet-counters would not find it.
+    // The endpoints' names contain the process id, which execv keeps. The new runtime could not create them, and dotnet-dump would not find it.
     private static void DeleteDiagnosticEndpoints()
     {
         try

@@ -26,10 +26,10 @@ internal sealed partial class StartKeys(
     private bool LacksSyncTokenKey => IsAlone && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey) && syncTokenKey.IsMissing;
 
     /// <summary>Refuses if the last inspection found the regions under a key that the node lacks.</summary>
-    /// <exception cref="StartRefusedException">It did.</exception>
+    /// <exception cref="StartRefusedException">The node lacks that key.</exception>
     public async Task RequireIntegrityKeyAsync(CancellationToken cancellationToken)
     {
-        // During a hold the node runs, so that it takes a quarantine.
+        // If a quorum is only on hold because of the missing key (KeyHold), the node must start, so that it can accept `pim region quarantine`.
         if (supervisor is not { KeyObstacle: { } obstacle, KeyHold: null, MissingKey: { } key })
             return;
         await RestoreAsync(key, cancellationToken);
@@ -58,7 +58,7 @@ internal sealed partial class StartKeys(
         {
             await RestoreAsync(key: null, cancellationToken);
 
-            // A restore from a vault without this key leaves a folder that has served, and no other copy is known.
+            // A new key is created only if the folder records an earlier start and the vault cannot have the key, as after a restore from such a vault.
             var found = await doctor.ObserveAsync(cancellationToken);
             if (isDamaged || !hasServed || found.Vault.MayHaveTokenKey || found.Vault.Condition == VaultCondition.Unreachable)
             {
@@ -72,7 +72,7 @@ internal sealed partial class StartKeys(
         syncTokenKey.Keep();
     }
 
-    // Restores an integrity key, or without one the sync token key, and then stops the node. It returns if that is impossible, or needs an operator's command.
+    // Restores the integrity key, or for null the sync token key, and then stops the node. It returns if that is impossible, or needs an operator's command.
     private async Task RestoreAsync(RecordKeyId? key, CancellationToken cancellationToken)
     {
         if (!IsAlone || (key is not null && settings.Replication.RecordKeys.Count > 0) || await TryReadVaultAsync(cancellationToken) is not { } keys
@@ -99,7 +99,7 @@ internal sealed partial class StartKeys(
         }
     }
 
-    // Without a quorum the deployment is not known, but only its own vault has its integrity key.
+    // The vault must be this deployment's. Without a quorum the deployment's id is unknown, so a matching integrity key serves as the proof.
     private bool HasSyncTokenKey(VaultKeys keys) => keys.HasSyncTokenKey && (supervisor.Configuration is { } known
         ? known.Deployment == keys.Deployment
         : keys.KeyIds.Intersect(VaultKeys.IdsOf(new KeyFiles(settings, keys).LocalIntegrityKeys)).Any());

@@ -36,15 +36,15 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     /// <summary>The version of each running silo and gateway, from the same check.</summary>
     public IReadOnlyList<string> Versions => _versions;
 
-    /// <summary>The silos and gateways in which a check has recently withheld a result, with their versions.</summary>
+    /// <summary>The silos and gateways in which a response check has recently withheld a result, with their versions.</summary>
     public IReadOnlyList<string> FailingChecks => _failingChecks;
 
-    /// <summary>Also the timeout of one check.</summary>
+    /// <summary>The time between two checks, and also the timeout of one.</summary>
     public TimeSpan Period => TimeSpan.FromSeconds(2);
 
     public int FailureEvent => 5505;
 
-    // The silo that hosts the list may be gone. The last report stays.
+    // Any failure is expected, because the silo that hosts the process list may be gone. The last report stays.
     public bool IsExpected(Exception failure) => true;
 
     /// <inheritdoc/>

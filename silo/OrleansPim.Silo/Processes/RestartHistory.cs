@@ -4,8 +4,8 @@ namespace OrleansPim.Silo.Processes;
 
 /// <summary>Counts how often the silos and gateways of a cluster have restarted lately, from the process list. Thread-safe.</summary>
 /// <remarks>
-/// A process succeeds one of the same role, host and version that ended before it started. So a rolling restart counts once for each process, even if all run
-/// on one machine, and a replaced pod does not count.
+/// A process counts as a restart of one with the same role, host and version that ended before it started. So a rolling restart counts once for each
+/// process, even if all run on one machine. A replacement pod with another host name does not count.
 /// </remarks>
 internal sealed class RestartHistory(TimeProvider time)
 {
@@ -38,7 +38,7 @@ internal sealed class RestartHistory(TimeProvider time)
                     _lives[key] = (now - seen.Silence, seen.HasEnded);
             }
 
-            // A silo's crash often restarts the list too, which then never reports that silo's end.
+            // A silent process counts as ended. A silo's crash often resets the process list too, which then never reports that silo's end.
             foreach (var (key, life) in _lives.Where(life => now - life.Value.HeardAt > MaximumSilence).ToList())
                 _lives[key] = life with { HasEnded = true };
         }
@@ -60,7 +60,7 @@ internal sealed class RestartHistory(TimeProvider time)
         }
     }
 
-    // Each process continues the line of succession that ended first.
+    // Returns the longest chain of restarts. A process extends the chain that ended first, or begins a new one if none had ended before its start.
     private static int CountRestarts(IEnumerable<(DateTimeOffset StartedAt, DateTimeOffset EndedAt)> lives)
     {
         var lines = new PriorityQueue<int, DateTimeOffset>();

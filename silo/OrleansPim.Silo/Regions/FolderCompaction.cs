@@ -32,7 +32,7 @@ internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSuperviso
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // The first run must not be skipped: a whole period later, a new file could have got plaintext and kept its mark.
+        // This waits instead of skipping the first run. By the next run, a new file could have received plaintext while still marked as free of it.
         ClusterConfiguration? configuration;
         while ((configuration = supervisor.Configuration) is null)
             await Task.Delay(ConfigurationPause, time, cancellationToken);
@@ -48,7 +48,7 @@ internal sealed class FolderCompaction(ConfiguredRegions stores, RegionSuperviso
         _unmarked = [.. unmarked];
     }
 
-    /// <summary>Claims the right to compact, which <see cref="End"/> returns. Two compactions could keep two regions from writing.</summary>
+    /// <summary>Begins a compaction unless one is running; call <see cref="End"/> afterwards. Two at once could block the writes of two regions.</summary>
     public bool TryBegin() => !Interlocked.Exchange(ref _isRunning, true);
 
     /// <summary>Allows the next compaction.</summary>

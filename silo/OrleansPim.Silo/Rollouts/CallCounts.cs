@@ -1,13 +1,13 @@
 namespace OrleansPim.Silo.Rollouts;
 
-/// <summary>Counts of a gateway's calls, for the cohort and for the other subscribers. Each side is divided into groups by a hash of the subscriber.</summary>
+/// <summary>A gateway's call counts for two sides: the rollout's cohort and the other subscribers. Each side is grouped by a hash of the subscriber.</summary>
 /// <param name="Values">The counts that version 0.5.0 knows. It accepts no other length.</param>
 [GenerateSerializer, Immutable, Alias("pim.CallCounts")]
 internal sealed record CallCounts([property: Id(0)] int[] Values)
 {
     public const int Groups = 64;
 
-    /// <summary>The length of all counts, which are at <see cref="IndexOf"/>. A later version may only append signals.</summary>
+    /// <summary>The length of the array of all counts, which <see cref="IndexOf"/> indexes. A later version may only append signals.</summary>
     public const int Length = 2 * Signals * Groups;
 
     public const int Signals = (int)CallSignal.SlowChange + LatencyLevels;
@@ -17,16 +17,17 @@ internal sealed record CallCounts([property: Id(0)] int[] Values)
 
     private const int FirstSignals = (int)CallSignal.Held + 1, FirstLength = 2 * FirstSignals * Groups;
 
-    /// <summary>The counts that follow <see cref="Values"/>; <see langword="null"/> from version 0.5.0.</summary>
+    /// <summary>The counts that follow <see cref="Values"/>; <see langword="null"/> if version 0.5.0 sent this.</summary>
     [Id(1)]
     public int[]? Further { get; init; }
 
-    /// <summary>All counts of the gateway's HTTP requests, on the side of the cohort; <see langword="null"/> from version 0.5.0.</summary>
+    /// <summary>The gateway's HTTP requests in the same layout, all on the cohort's side; <see langword="null"/> if version 0.5.0 sent this.</summary>
     [Id(2)]
     public int[]? Requests { get; init; }
 
     public static CallCounts Of(int[] all) => new(all[..FirstLength]) { Further = all[FirstLength..] };
 
+    // The signals of version 0.5.0 come first, ordered by side and then by signal. Later ones are ordered by signal and then by side.
     public static int IndexOf(bool isCohort, CallSignal signal, int group) => group + (Groups * ((int)signal < FirstSignals
         ? ((isCohort ? 0 : 1) * FirstSignals) + (int)signal
         : (2 * (int)signal) + (isCohort ? 0 : 1)));
@@ -37,7 +38,7 @@ internal sealed record CallCounts([property: Id(0)] int[] Values)
     /// <summary>Returns the <see cref="Length"/> counts that this version knows, from those of any version.</summary>
     public static int[] Fit(IEnumerable<int> counts) => [.. counts.Concat(Enumerable.Repeat(0, Length)).Take(Length)];
 
-    /// <summary>Whether all counts include a failed check on the side of the cohort.</summary>
+    /// <summary>Whether an array of all counts has a failed check on the cohort's side.</summary>
     public static bool HasFailedCheck(int[] all) => all.AsSpan(IndexOf(isCohort: true, CallSignal.FailedCheck, 0), Groups).ContainsAnyExcept(0);
 
     /// <summary>Returns all counts of calls.</summary>

@@ -118,7 +118,7 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, Kno
         if (!forces && (await ReportAsync(cancellationToken)).MissingEvidence is { Count: > 0 } missing)
             throw new RolloutRefusedException($"The step has too little evidence. {string.Join(' ', missing)} Wait, or advance with --force.");
 
-        // If another operator has advanced meanwhile, both have asked for the same step.
+        // If another operator has advanced meanwhile, both meant the same step, so the rollout is not advanced a second time.
         await store.ChangeAsync(
             stored => stored.Id != seen.Id ? throw new RolloutRefusedException("Another rollout has started meanwhile. See pim rollout status.")
                 : stored.Step != seen.Step || stored.State == RolloutState.None ? stored

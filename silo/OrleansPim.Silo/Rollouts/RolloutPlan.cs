@@ -24,7 +24,7 @@ internal sealed class RolloutPlan
         _new = [.. silos.Where(silo => rollout.IsNew(silo.Value)).Select(silo => silo.Key)];
         _old = [.. silos.Where(silo => silo.Value == rollout.Previous).Select(silo => silo.Key)];
 
-        // A third version hosts nobody, unless the old one needs its help. After an abort, it is simply the next version.
+        // Silos of a third version count as old ones only if too few old silos are left, or after an abort, when theirs is simply the next version.
         if (rollout.State == RolloutState.Aborted || _old.Count * MaximumLoad < silos.Count)
             _old = [.. silos.Keys.Except(_new)];
         var isRunning = rollout.State == RolloutState.Running;
@@ -69,7 +69,7 @@ internal sealed class RolloutPlan
     /// <summary>Whether a silo runs the old version, or stands in for it.</summary>
     public bool IsOld(SiloAddress silo) => _old.Contains(silo);
 
-    /// <summary>The number of silos of the new version that a share needs, beside the other silos that run now.</summary>
+    /// <summary>The number of silos of the new version that a percentage of the subscribers needs, beside the other silos that run now.</summary>
     public int CountSilosNeededFor(double share) => Math.Max(1, (int)Math.Ceiling(share * (Silos.Count - _new.Count) / ((100 * MaximumLoad) - share)));
 
     /// <summary>Whether enough silos of the new version run for a share.</summary>

@@ -67,7 +67,7 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
         };
     }
 
-    /// <summary>Makes the next run read the record. The members do not show that a gateway runs another version.</summary>
+    /// <summary>Makes the next run read the record. It is needed for a gateway of another version, because the membership lists only silos.</summary>
     public void ReadSoon() => Volatile.Write(ref _isAsked, 1);
 
     /// <inheritdoc/>
@@ -164,7 +164,7 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
         }
     }
 
-    // Without a record, the version that joined last is the suspect. The plan has no id, so it only places new activations and moves none.
+    // Without a record, the version that joined last is treated as aborted. That rollout has no id, so it only places new activations and moves none.
     private static Rollout? Assume(Dictionary<SiloAddress, string> silos) =>
         silos.OrderBy(silo => silo.Key.Generation).Select(silo => silo.Value).Distinct().ToList() is [var oldest, .., var newest]
             ? Rollout.None with { State = RolloutState.Aborted, Version = newest, Previous = oldest }

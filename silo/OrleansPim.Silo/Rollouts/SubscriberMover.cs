@@ -30,7 +30,7 @@ internal sealed class SubscriberMover(LocalSubscribers subscribers, RolloutWatch
         var isUrgent = !plan.IsOld(local);
         var misplaced = subscribers.All.Where(context => plan.IsMisplaced(context.GrainId.Key.ToString()!, local)).ToArray();
 
-        // Busy subscribers stay, and must not keep the same others waiting in every run.
+        // The starting point rotates. Busy subscribers do not move, and could otherwise fill every run's batch.
         _offset = (_offset + MaximumPlannedMoves) % Math.Max(1, misplaced.Length);
         foreach (var context in isUrgent ? misplaced : misplaced.Skip(_offset).Concat(misplaced.Take(_offset)).Take(MaximumPlannedMoves))
             context.Scheduler.QueueAction(() => (context.GrainInstance as SubscriberGrain)?.Move(isUrgent));

@@ -2,9 +2,9 @@ namespace OrleansPim.Silo.Runtime;
 
 /// <summary>Decides when a single node starts a job that deletes expired data, from the stored time of the job's last run.</summary>
 /// <remarks>
-/// A clock that jumps ahead makes recent data look expired, and makes the job due at the same moment. It cannot be told from a long downtime. So a job that
-/// seems far overdue waits until an operator has run it, or until all data from before has really expired. All waits use the monotonic clock.
-/// Not thread-safe.
+/// A clock that jumps ahead makes recent data look expired, and makes the job due at the same moment. Such a jump looks like a long downtime. So a job
+/// that seems far overdue waits until an operator has run it, or for one retention period, after which all earlier data has really expired.
+/// All waits use the monotonic clock. Not thread-safe.
 /// </remarks>
 /// <param name="job">The job's name in the log.</param>
 /// <param name="interval">The time between two runs.</param>

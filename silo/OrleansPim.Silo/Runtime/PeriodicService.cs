@@ -27,7 +27,7 @@ internal sealed class PeriodicService<TJob>(TJob job, IMeterFactory meters, Time
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // A rate does not see the first failure of a counter that starts with it.
+        // The counter is published as 0 first, because Prometheus sees no increase in a series that begins at 1.
         Count(0, isExpected: false);
         using var timer = new PeriodicTimer(job.Period, time);
         if (job.RunsAtStart)

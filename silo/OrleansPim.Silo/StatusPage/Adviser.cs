@@ -12,6 +12,7 @@ namespace OrleansPim.Silo.StatusPage;
 /// <remarks>Pure. The limits are those of the alerts in <c>k8s/monitoring/alerts.yaml</c>, which also wait for a fault to last.</remarks>
 internal static class Adviser
 {
+    // The share of commits that may fail. A finding needs more than FastBurn times that share, and at least FewFailures failures.
     private const double ErrorBudget = 0.000_5;
     private const double FastBurn = 14.4;
     private const double FewFailures = 10;
@@ -30,7 +31,7 @@ internal static class Adviser
 
     private static readonly string[] Urgencies = [HealthFinding.Now, HealthFinding.Soon, HealthFinding.Wait, HealthFinding.Warning];
 
-    // The state of the deployment, which a silo knows sooner than the vault process.
+    // These findings are not relayed from the vault process: they concern the whole deployment, and a silo knows them sooner.
     private static readonly FindingKind[] Shared =
     [
         Recovering, Restoring, RestoreUnfinished, OrderUnapproved, SpareTokenUsed, RegionQuarantined, RegionRebuilding, RegionCatchingUp, RegionWithoutVote,
@@ -74,7 +75,7 @@ internal static class Adviser
             ? wave.Recent
             : 0;
 
-    // A pruning opens the vault itself, so it has no --url.
+    // Points the finding's command at the vault process. `pim vault prune` is the exception: it opens the vault itself, and has no --url.
     private static HealthFinding Relay(HealthFinding finding, string url) => finding with
     {
         Sentence = finding.IsAboutVault && !NotReady.Matches(finding) ? finding.Sentence : $"The vault process reports: {finding.Sentence}",
@@ -209,7 +210,7 @@ internal static class Adviser
             if (kind is not null)
                 yield return kind.Report(sentence, region.Step);
 
-            // The diagnosis follows within a second, and none is made while a region is compared with the others.
+            // An incomplete region may have no diagnosis yet: that takes up to a second, and none is made while the region is compared with the others.
             if (!region.IsWhole && kind is null or { Urgency: HealthFinding.Warning } && view.IsStarted)
                 yield return RegionCatchingUp.Report($"Region {region.Name} is not known to be complete yet.");
             if (view.HoldsLedgers && view.Now - (region.LastScrub ?? view.Began) > DailyDeadline)
@@ -296,7 +297,7 @@ internal static class Adviser
     private static string Count(long count, string one, string many) =>
         string.Create(CultureInfo.InvariantCulture, $"{count} {(count == 1 ? one : many)}");
 
-    // Before the history is full, everything that was counted is from the last minutes.
+    // A counter's value at the start of the history. It is 0 until the history is full, because the history then covers the whole uptime.
     private static long Earlier(StatusView view, Func<NodeSample, long> figure) =>
         view.History.Count < NodeHistory.MaximumSamples ? 0 : figure(view.History[0]);
 }

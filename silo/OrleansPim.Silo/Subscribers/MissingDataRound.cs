@@ -13,17 +13,18 @@ using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Silo.Subscribers;
 
-/// <summary>Lists the data that the regions name and lack, and gives up pending histories. It reads no vault, which may be lost. Thread-safe.</summary>
+/// <summary>Lists the data that ledgers refer to but no region has, and gives up the histories that a full restore has not written.</summary>
+/// <remarks>It does not read the vault, which may be lost. Thread-safe.</remarks>
 internal sealed class MissingDataRound(SubscriberListing subscribers, LedgerSettings settings, IOptions<NodeOptions> node, IOptions<GatewayOptions> gateway)
 {
     private const int PageLength = 100;
 
-    /// <summary>Each lane replays a whole history, beside the phones' requests.</summary>
+    /// <summary>The subscribers that are examined at once. They are few, because each replays a whole history while phones are served.</summary>
     private const int Lanes = 4;
 
     private const int MaximumAttempts = 8;
 
-    /// <summary>Examines one page. It fails as a whole, because a list of losses must not be shorter because of a fault.</summary>
+    /// <summary>Examines one page of subscribers. Any failure fails the whole page, because a partial list would understate the losses.</summary>
     /// <exception cref="PimException">The id is invalid, or the regions cannot be read now.</exception>
     public async Task<MissingPage> FindAsync(string? after, CancellationToken cancellationToken)
     {
@@ -76,7 +77,7 @@ internal sealed class MissingDataRound(SubscriberListing subscribers, LedgerSett
         }
         catch (ReplicationException exception) when (exception.IsAbsence())
         {
-            // The ledger is damaged. That was listed, and is for pim subscriber accept-loss.
+            // The ledger itself is damaged. FindAsync lists that, and `pim subscriber accept-loss` handles it.
         }
     }
 }

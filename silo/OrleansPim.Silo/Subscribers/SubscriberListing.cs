@@ -26,7 +26,7 @@ internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
     /// <exception cref="UnavailableException">Too few regions answered.</exception>
     public async Task<SubscriberList> ListAsync(BlobKey? after, int limit, CancellationToken cancellationToken)
     {
-        // A page may contain only strays. A longer page then follows at once, so that the result always ends with an id.
+        // A page may contain only keys that are no subscriber's. A longer page is then read at once, so that the result always ends with an id.
         for (var length = limit; ; length = IRegionStore.MaximumPageSize)
         {
             var (keys, next, _) = await ReadAsync(after, length, cancellationToken);
@@ -89,7 +89,7 @@ internal static class ListingMerge
     /// <returns>The keys in order, and where the next page begins (exclusive); <see langword="null"/> when this was the last.</returns>
     public static (IReadOnlyList<BlobKey> Keys, BlobKey? After) Merge(IReadOnlyList<BlobPage> pages, int limit)
     {
-        // Beyond the end of the shortest page a key could be missing from the union although its store holds it.
+        // Keys after the earliest end of a truncated page are left out: that store may hold further keys there, which the union would miss.
         BlobKey? complete = pages.Any(page => page.After is not null)
             ? pages.Where(page => page.After is not null).Min(page => page.After!.Value)
             : null;

@@ -70,7 +70,7 @@ internal static class SubscriberServiceCollectionExtensions
             shared.Share<RecoveryRound>().Share<SubscriberVerification>().Share<SubscriberGarbage>().Share<GarbageSweep>().Share<MissingDataRound>();
     }
 
-    // A gateway holds no ledgers, and has no settings for them. These write none.
+    // ProfileSource gets its own LedgerSettings, because a gateway registers none. It writes no entries, so WriterRelease is empty.
     private static LedgerSettings NewSettings(IServiceProvider node)
     {
         var register = new RegisterOptions();

@@ -21,7 +21,7 @@ internal sealed class AccessReport(NodeOptions node)
         File.Delete(NodeFiles.LockedOut(node));
     }
 
-    /// <summary>Records those of one subscriber, in memory until <see cref="Save"/>.</summary>
+    /// <summary>Records the effects on one subscriber's access, in memory until <see cref="Save"/>.</summary>
     public void Add(IReadOnlyList<AccessEffect> effects)
     {
         foreach (var effect in effects)

@@ -35,7 +35,7 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
         var files = (keys.Secrets?.Files ?? new Dictionary<string, byte[]>())
             .Where(file => file.Key is not (OperatorCopy.FileName or KeyKinds.Integrity or KeyKinds.FormerIntegrity)).ToDictionary(StringComparer.Ordinal);
 
-        // A process with outdated settings may have written the newest copy of the secrets, but it cannot turn the history back.
+        // The key history takes precedence: a process with outdated settings may have written the newest copy of the secrets, but cannot revert the history.
         foreach (var kind in keys.RecoveryKeyId is null ? [] : (string[])[KeyKinds.SyncToken, KeyKinds.NodeToken])
         {
             if (keys.History.Current(kind) is [_, ..] current)
@@ -73,7 +73,7 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
 
     private static byte[] ToBytes(IEnumerable<string> lines) => Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => $"{line}\n")));
 
-    // Version 0.5.0 reads all of record.key as one key. That file comes last, because a node starts once it has it.
+    // Further keys go to former.keys, because version 0.5.0 reads all of record.key as one key. record.key is written last, since it lets a node start.
     private void WriteIntegrityKeys(IReadOnlyList<string> integrityKeys, IReadOnlyCollection<RecordKeyId> needed)
     {
         var (path, formerPath) = (NodeFiles.RecordKey(settings.Node), NodeFiles.FormerKeys(settings.Node));
@@ -87,7 +87,7 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
 
     private void PutSettings(string path, string[] wanted) => Put(path, ToBytes(wanted), lines => !wanted.Except(lines).Any());
 
-    // A node that has served may have changed a secret after the last backup. The beginning of a known secret is a truncated file.
+    // A secret that the vault does not know may be newer than the last backup, if this node has run before. A prefix of a known one is only truncated.
     private bool MayBeNewer(string kind, string[] lines) => File.Exists(new NodeMemoryFile(settings.Node.DataPath).Path)
         && lines.Any(line => line.Length >= AdministrationOptions.MinimumTokenLength
             && !keys.History.All(kind).Any(known => known.StartsWith(line, StringComparison.Ordinal)));

@@ -51,7 +51,7 @@ internal sealed class KeyObserver(NodeSettings settings)
             IsAlone = isAlone,
             Missing = [.. missing.OfType<string>()],
 
-            // A file that a setting overrides is in the copy of the secrets, from where it would count as current unless the history has it.
+            // Files that a setting overrides are recorded too. They are backed up with the secrets, and would count as current if the history lacked them.
             Others =
             [
                 .. keys.Select(key => (KeyKinds.Integrity, key)),
@@ -63,7 +63,7 @@ internal sealed class KeyObserver(NodeSettings settings)
 
     private static string[] Find(string? setting, string path) => string.IsNullOrEmpty(setting) ? [.. SecretFile.ReadLines(path).Take(1)] : [setting.Trim()];
 
-    // A rotation backs up its key before the process uses it, and a restore may find no later backup.
+    // Returns the new key of a starting rotation. It counts as current before the process uses it, because a restore may find no later backup.
     private IEnumerable<RecordKeyId> FindNextKey(ClusterConfiguration configuration, IReadOnlyList<RecordKeyId> used)
     {
         var hasMovedFirstKey = settings.Replication.RecordKeys.Count == 0 && used is [var first, ..]

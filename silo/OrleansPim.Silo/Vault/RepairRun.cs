@@ -16,8 +16,8 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary><c>pim vault repair</c>: copies from a vault what the regions name and lack, while phones are served.</summary>
-/// <remarks>For all subscribers of an unfinished full restore, this is its second phase, and shares its progress.</remarks>
+/// <summary><c>pim vault repair</c>: copies from a vault the data that ledgers refer to but no region has, while phones are served.</summary>
+/// <remarks>If it runs for all subscribers during an unfinished full restore, it acts as that restore's second phase, and shares its progress.</remarks>
 internal sealed class RepairRun(
     NodeSettings settings, PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, RegionRecoverer recoverer, DocumentPool documents,
     LedgerSettings regions, IOptions<GatewayOptions> gateway)
@@ -80,7 +80,7 @@ internal sealed class RepairRun(
         if (reader.View.Identity.Deployment != supervisor.Configuration?.Deployment)
             throw new VaultRefusedException($"The vault {vault.Place} belongs to another deployment than the regions. Nothing was changed.");
 
-        // Silos run beside it: a region may lose its vote, or get one.
+        // The supervisor keeps watching, because silos run meanwhile, and a region may lose or gain its vote.
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var watching = supervisor.RunAsync(done.Token);
         try

@@ -75,7 +75,7 @@ internal sealed class RestoreAllReport(TextWriter console)
         return string.Join(Environment.NewLine, lines);
     }
 
-    /// <summary>Names what a subscriber lacks at once, because a killed pod loses its data folder.</summary>
+    /// <summary>Prints a subscriber's missing data immediately, because a killed pod loses the list in its data folder.</summary>
     public void TellLack(string lack) => _console.WriteLine($"Incomplete: {lack}");
 
     /// <summary>Says why a step is repeated.</summary>

@@ -9,7 +9,7 @@ using OrleansPim.Vault.Sorted;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>Keeps the progress of a full restore in the regions, and repeats it in their configuration, where every silo sees it.</summary>
+/// <summary>Stores the progress of a full restore in the regions, and copies a summary into their configuration, where every silo sees it.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recoverer, RestoreAttempt attempt, RestoreShard shard, RestoreRetry retry)
     : IRestoreBoard
@@ -32,7 +32,7 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
     public Task<IReadOnlyList<string>> ReadWaitingAsync(RestorePhase phase, CancellationToken cancellationToken) =>
         WaitingPhones.In(documents, phase).ReadAsync(cancellationToken);
 
-    /// <summary>Repeats the report until a task ends, because one range with many photos can take hours.</summary>
+    /// <summary>Reports the progress as a heartbeat until a task ends, because one range of subscribers with many photos can take hours.</summary>
     public async Task KeepAliveAsync(Task running, CancellationToken cancellationToken)
     {
         while (await Task.WhenAny(running, Task.Delay(HeartbeatInterval, documents.Time, cancellationToken)) is { IsCanceled: false } first && first != running)
@@ -43,7 +43,7 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
             }
             catch (ReplicationException)
             {
-                // Only the status suffers. A lasting failure also stops the restore, which reports it.
+                // A missed heartbeat affects only the status. A lasting failure also stops the restore, which reports it.
             }
         }
     }

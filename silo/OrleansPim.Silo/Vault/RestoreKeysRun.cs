@@ -21,7 +21,7 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
     private string Data => Path.GetFullPath(settings.Node.DataPath);
 
     /// <summary>Checks everything, then writes the files, and prints the next command.</summary>
-    /// <exception cref="StartRefusedException">It must not or cannot, or the vault lacks the sync token key; the message says what to do.</exception>
+    /// <exception cref="StartRefusedException">The restore was refused or failed, or the vault lacks the sync token key.</exception>
     public Task RunAsync(TextWriter console, CancellationToken cancellationToken) =>
         RestoreFailures.RunAsync("restore of the keys", () => RestoreAsync(console, cancellationToken), console, time, cancellationToken);
 
@@ -67,7 +67,7 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         return keys.History.Entries.Count > 0 ? keys : throw Refuse($"The vault {vault.Place} has no intact key.", "Use another copy of the vault.");
     }
 
-    // The folders of former region lists are looked at too, because the settings may be lost or from another time.
+    // A claim is a store's own record of its deployment, regions and keys. Folders of former region lists are read too: the settings may be outdated.
     private async Task<List<RegionClaim>> ReadClaimsAsync(VaultKeys keys, CancellationToken cancellationToken)
     {
         var claims = await ReadClaimsAsync(settings.Node.Regions, cancellationToken);
@@ -105,7 +105,7 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         return claims;
     }
 
-    // The newest store says which regions belong together, and the vault where the others were. A list that nothing confirms may be forged.
+    // The names come from the newest store, and missing locations from the vault. A store's list may be forged, so one with a second source is preferred.
     private List<ListedRegion> ChooseRegions(VaultKeys keys, List<RegionClaim> claims)
     {
         List<ListedRegion> configured = [.. settings.Node.Regions.Select(ListedRegion.Of)];
@@ -121,7 +121,7 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         return [.. order.Union(names.Order(StringComparer.Ordinal)).Select(name => places.Find(region => region.Name == name) ?? ListedRegion.Parse(name))];
     }
 
-    // One region under an unknown key may have been tampered with, and must not stop the restore. The node then holds (rule V3a).
+    // A minority of regions under an unknown key may have been tampered with, and must not stop the restore. The node then applies rule V3a.
     private void CheckUnknown(VaultKeys keys, KeyChoice choice, int regions)
     {
         if (choice.Unknown is not [var (region, key), ..])
@@ -143,13 +143,13 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
     {
         DataFolder.Create(settings.Node.DataPath);
 
-        // Before 0.6.0, a vault did not record its holder, and only that of a single node could have a node token.
+        // The holder says where a deployment keeps its secrets. Vaults before 0.6.0 record none, but only a single node's could have a node token.
         if (holder == KeyObserver.ClusterSettings || (holder is null && keys.History.Current(KeyKinds.NodeToken).Count == 0))
             files.WriteSettings(choice.Keys);
         if (holder == KeyObserver.ClusterSettings)
             return;
 
-        // This comes first: once the node has its keys, it must not serve old copies of the regions without a hold.
+        // The file for rollback detection is written before the keys. Otherwise a node could start, and serve old copies of the regions without a hold.
         if (hasRegions)
             RegionNotes.RestoreFile(NodeFiles.RegionNotes(settings.Node), keys.Deployment, keys.History.ConfigurationVersion);
         if (holder != KeyObserver.ClusterFolder)

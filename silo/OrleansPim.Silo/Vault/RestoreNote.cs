@@ -5,12 +5,12 @@ using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary>That a restore into a data folder has begun and not ended, kept there as <c>restore.json</c>: no node starts on such a folder too early.</summary>
+/// <summary>The file <c>restore.json</c>, which marks an unfinished full restore into a data folder, so that no node starts there too early.</summary>
 /// <param name="Format">The version of this file's format: <see cref="CurrentFormat"/>.</param>
-/// <param name="Id">Random.</param>
-/// <param name="StartedAt">When it was begun first.</param>
+/// <param name="Id">The restore's random id.</param>
+/// <param name="StartedAt">When its first attempt began.</param>
 /// <param name="Release">The version that began it.</param>
-/// <param name="Vault">From where.</param>
+/// <param name="Vault">The location of the vault that it reads.</param>
 internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt, string Release, string Vault)
 {
     /// <summary>The format that this release writes.</summary>
@@ -21,7 +21,7 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
     /// <summary>Whether only history and photos are still to be restored.</summary>
     public bool IsServable { get; init; }
 
-    /// <summary>Reads it for a node that is about to start.</summary>
+    /// <summary>Reads the file for a node that is about to start.</summary>
     /// <returns><see langword="null"/> if no restore is under way.</returns>
     /// <exception cref="StartRefusedException">It is damaged, or a newer version wrote it.</exception>
     public static RestoreNote? Read(NodeOptions options) => TryRead(options) ?? (!File.Exists(NodeFiles.Restore(options)) ? null
@@ -29,7 +29,7 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
             NodeExitCode.DataMissing,
             $"{NodeFiles.Restore(options)} is damaged: a restore into this data folder is unfinished. Run pim vault restore --all again to resume it."));
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Reads the file, and treats a damaged one as absent.</summary>
     /// <returns><see langword="null"/> if it is absent or damaged.</returns>
     /// <exception cref="StartRefusedException">A newer version wrote it.</exception>
     public static RestoreNote? TryRead(NodeOptions options)
@@ -48,10 +48,10 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
         }
     }
 
-    /// <summary>Replaces the one that is there, durably.</summary>
+    /// <summary>Replaces the file durably.</summary>
     public void Replace(NodeOptions options) => AtomicFile.Replace(NodeFiles.Restore(options), JsonSerializer.SerializeToUtf8Bytes(this, Json), isSecret: true);
 
-    /// <summary>Writes it, durably.</summary>
+    /// <summary>Creates the file durably, and throws if it exists.</summary>
     public void Write(NodeOptions options)
     {
         var path = NodeFiles.Restore(options);

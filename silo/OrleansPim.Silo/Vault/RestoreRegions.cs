@@ -44,7 +44,7 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
             await supervisor.InspectAsync(cancellationToken);
         }
 
-        // A single process has no rival before silos may start, so a wrong setting stops it at once.
+        // Only shards retry, because they race to create the regions. A single process fails at once, so that a wrong setting shows early.
         var recovery = await (shard.Count == 1
             ? FormAsync(deployment, fresh, cancellationToken)
             : retry.RunAsync(() => FormAsync(deployment, fresh, cancellationToken), cancellationToken));

@@ -10,7 +10,7 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>It works only after a backup run has succeeded, so it never writes to a vault that another deployment or process owns.</remarks>
 internal sealed partial class VaultMerging : BackgroundService
 {
-    /// <summary>The least time between two passes, each of which lists all packs.</summary>
+    /// <summary>The least time between two passes of the merger.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
 
     private readonly Channel<bool> _wakes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -27,7 +27,7 @@ internal sealed partial class VaultMerging : BackgroundService
     /// <summary>The scratch space of this process.</summary>
     public ScratchSpace Scratch { get; }
 
-    /// <summary>A backup run has succeeded.</summary>
+    /// <summary>Requests a pass. Call it after a successful backup run.</summary>
     public void Wake() => _wakes.Writer.TryWrite(true);
 
     /// <inheritdoc cref="RunMerger.Reject"/>
@@ -56,7 +56,7 @@ internal sealed partial class VaultMerging : BackgroundService
             }
             catch (Exception exception) when (exception is not OperationCanceledException)
             {
-                // Runs are caches: whatever this is, backups continue, and the estimate of the restore time shows the effect.
+                // Sorted runs are only caches, so backups continue after any failure here. The estimate of the restore time shows the effect.
                 LogFailed(_logger, CollectorSettings.Explain(exception), exception is VaultUnavailableException or VaultRefusedException ? null : exception);
             }
         }

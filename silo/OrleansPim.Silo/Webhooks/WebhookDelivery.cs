@@ -61,7 +61,7 @@ internal sealed class WebhookDelivery : IPeriodicJob
         }
         catch (OperationCanceledException)
         {
-            // The journal gets the time of what is left.
+            // The heartbeat then records the time of the oldest undelivered change in the journal, for a later catch-up.
         }
     }
 

@@ -9,7 +9,7 @@ using OrleansPim.Silo.Security;
 namespace OrleansPim.Silo.Webhooks;
 
 /// <summary>Keeps this silo's low-water mark in the <see cref="WebhookJournal"/>, and takes over from silos that have stopped doing so.</summary>
-/// <remarks>It writes once per <see cref="Interval"/>, however many changes there are.</remarks>
+/// <remarks>No undelivered change of the silo is older than its mark. It writes once per <see cref="Interval"/>, however many changes there are.</remarks>
 /// <param name="place">The <see cref="SiloMark.Place"/> of this silo.</param>
 /// <param name="queue">The silo's undelivered notices.</param>
 /// <param name="sender">Says whether the receiver works.</param>
@@ -46,7 +46,7 @@ internal sealed class WebhookHeartbeat(
         if (_writtenAt is { } last && time.GetElapsedTime(last) < Interval)
             return;
 
-        // An outage of the regions silences all silos, so it must not count against them.
+        // The counts of missed beats stay cleared if this write fails: an outage of the regions silences all silos, and must not count against them.
         var missed = _missed;
         _missed = [];
         var overflow = queue.Overflow;
@@ -77,7 +77,7 @@ internal sealed class WebhookHeartbeat(
         }
     }
 
-    /// <summary>No other check reports a journal that cannot be parsed.</summary>
+    /// <summary>A journal that cannot be parsed is an unexpected failure, because no other check reports it.</summary>
     public bool IsExpected(Exception failure) => failure is ReplicationException and not CorruptReplicasException;
 
     private void Observe(WebhookJournal journal) => _own = journal.Running is { } running && running.Runner == _id ? running : null;
@@ -88,11 +88,11 @@ internal sealed class WebhookHeartbeat(
             && ((_writtenAt is null && silo.Place == place) || missed.GetValueOrDefault((silo.Id, silo.Beat)) >= MaximumMissedBeats));
         journal = journal with { Silos = [.. journal.Silos.Where(silo => silo.Id != _id), own] };
 
-        // Subscribers are served again only when the recovery has ended.
+        // The catch-up for a recovery is requested only after its end, when subscribers are served again.
         if (regions.Recoveries.Latest is { IsUnderWay: false } recovery)
             journal = journal.After(recovery.Id);
 
-        // While the receiver fails, further gaps merge into the one that is due.
+        // No catch-up starts while the receiver fails, so further requests for one merge into the one that is due.
         return sender.Error is null ? journal.ClaimedBy(_id) : journal;
     }
 }

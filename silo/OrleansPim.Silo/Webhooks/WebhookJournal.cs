@@ -31,13 +31,14 @@ internal sealed record WebhookJournal(IReadOnlyList<SiloMark> Silos)
     public static Task RequestCatchUpAsync(DocumentPool documents, DateTimeOffset since, CancellationToken cancellationToken) =>
         In(documents).ChangeAsync(journal => ReferenceEquals(journal, Unused) ? journal : journal.Owing(since), cancellationToken);
 
+    // Makes the next catch-up include all changes since a time. Null changes nothing.
     public WebhookJournal Owing(DateTimeOffset? since) => since is null || Due <= since ? this : this with { Due = since };
 
     /// <summary>Removes the silos that are gone, and leaves their undelivered changes to a catch-up.</summary>
     public WebhookJournal Without(Func<SiloMark, bool> isGone) =>
         Silos.Where(isGone).Aggregate(this, (journal, silo) => journal.Owing(silo.Mark)) with { Silos = [.. Silos.Where(silo => !isGone(silo))] };
 
-    /// <summary>A recovery may have changed any account, and may have lost the journal.</summary>
+    /// <summary>Requests a catch-up of all subscribers once for each recovery, which may have changed any account and lost the journal.</summary>
     public WebhookJournal After(Guid? recovery) =>
         recovery is null || recovery == Recovery ? this : Owing(DateTimeOffset.UnixEpoch) with { Recovery = recovery };
 

@@ -15,8 +15,8 @@ namespace OrleansPim.Silo.AdminApi.Carrier;
 
 /// <summary>The handlers of <see cref="CarrierRoutes"/>.</summary>
 /// <remarks>
-/// A request names the state that it wants. If the account has that state, it is neither logged nor counted, so a billing job can repeat its whole list.
-/// Otherwise the audit log gets the earlier state, for an undo.
+/// A request names the state that it wants. If the account has that state, the request is neither logged nor counted against the caller's limit, so a
+/// billing job can repeat its whole list. Otherwise the audit log gets the earlier state, for an undo.
 /// </remarks>
 internal static class CarrierEndpoints
 {
@@ -143,7 +143,7 @@ internal static class CarrierEndpoints
         if (!former.IsRecycled)
             return Answer(former);
 
-        // An undo finds the account that loses the number by an entry of its own.
+        // The account that loses the number gets its own audit log entry, so that an undo finds that account too.
         return await numbers.FindOwnerAsync(former, call.Stop) is { DeletedAt: not null } owner
             ? await call.Admin.RunAsync(
                 NumberAction("give the number back to an earlier account") with { Before = AccountSnapshot.Of(owner) }, [owner.Id.Value], GiveBackAsync)

@@ -56,6 +56,7 @@ internal static class CarrierRoutes
     private static RouteHandlerBuilder Acts<T>(this RouteHandlerBuilder route, string name) =>
         route.Reads<T>(name).WithMetadata(ActionRoute.Mark).Refuses(StatusCodes.Status412PreconditionFailed);
 
+    // Documents a route that counts against the caller's limit of accounts.
     private static RouteHandlerBuilder Counts(this RouteHandlerBuilder route) => route.Refuses(StatusCodes.Status429TooManyRequests);
 
     private static RouteHandlerBuilder Refuses(this RouteHandlerBuilder route, int status) => route.Produces<Problem>(status, "application/problem+json");

@@ -59,6 +59,7 @@ internal sealed record StorageLocation(string Name)
             : CheckFinding.Pass("No volume or account is shared.");
     }
 
+    // Returns null if it is unknown whether the two share a volume or an account.
     private bool? IsSharedWith(StorageLocation other) => (this, other) switch
     {
         ({ Azure: { } one }, { Azure: { } two }) =>

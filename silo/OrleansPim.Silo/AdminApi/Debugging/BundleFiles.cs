@@ -20,7 +20,7 @@ namespace OrleansPim.Silo.AdminApi.Debugging;
 /// <summary>Writes this process's part of a debug bundle. Secrets and subscriber data are removed here, so they never leave the process.</summary>
 internal sealed class BundleFiles(IServiceProvider node, NodeSettings settings, IAdminListener listener, RecentLogs logs, TimeProvider time)
 {
-    /// <summary>For responses, which no browser renders. Escaping would triple the size of metrics.</summary>
+    /// <summary>Relaxed escaping is safe, because no browser renders these responses. Strict escaping would triple the size of metrics.</summary>
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     // In characters. With their escapes, all files fit into ProcessDiagnostics.MaximumLength.
@@ -74,7 +74,7 @@ internal sealed class BundleFiles(IServiceProvider node, NodeSettings settings, 
         }),
     };
 
-    // The report's lists of subscribers stay out, and a problem may quote a damaged record.
+    // Subscribers are only counted, never named. Problems are redacted, because one may quote a damaged record.
     private static string DescribeRollout(RolloutReport rollout, TextRedactor redactor) => FormattableString.Invariant($"""
         {rollout.Describe()}
         previous version: {rollout.Previous}

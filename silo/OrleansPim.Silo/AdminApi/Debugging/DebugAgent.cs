@@ -12,7 +12,7 @@ namespace OrleansPim.Silo.AdminApi.Debugging;
 internal sealed partial class DebugAgent(
     NodeSettings settings, IAdminListener listener, LogLevelSwitch levels, Readiness readiness, BundleFiles files, ILogger<DebugAgent> logger) : IDebugAgent
 {
-    /// <summary>A cluster has one vault process, and silos know neither its host name nor its own port.</summary>
+    /// <summary>The vault process's fixed name. A cluster has only one, and silos know neither its host name nor its own port.</summary>
     public const string VaultName = "vault";
 
     /// <summary>This process's name.</summary>

@@ -41,7 +41,7 @@ internal sealed class DebugRelay(IServiceProvider node, NodeSettings settings, D
     public async IAsyncEnumerable<ProcessDiagnostics> AskAsync(
         IReadOnlyList<DebugTarget> targets, DebugRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // Only a collection is large. A change reaches all processes at once.
+        // Only Collect has large responses, and needs a limit and small batches. A change of the log level goes to all processes at once.
         var limit = request.Operation == DebugOperation.Collect ? ProcessDiagnostics.MaximumProcesses : int.MaxValue;
         var begin = time.GetTimestamp();
         foreach (var batch in targets.Index().Chunk(request.Operation == DebugOperation.Collect ? Batch : ProcessListGrain.MaximumCount))
@@ -95,7 +95,7 @@ internal sealed class DebugRelay(IServiceProvider node, NodeSettings settings, D
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The list's silo may hang. The copy of the list still applies.
+            // The silo that hosts the list may hang. The caller then uses the processes that are already known.
             return false;
         }
     }
@@ -128,7 +128,7 @@ internal sealed class DebugRelay(IServiceProvider node, NodeSettings settings, D
         return Parse(await answer.Task);
     }
 
-    // The process list forgets a silent process after two minutes; the watches do not.
+    // The process list forgets a silent process after two minutes, but SiloWatch and GatewayWatch still report it as missing.
     private IEnumerable<DebugTarget> FindMissing(List<ProcessSighting> seen) =>
         (node.GetService<SiloWatch>()?.Report?.Missing ?? []).Where(silo => !seen.Exists(one => $"{one.Process.Silo?.Endpoint}" == silo.Address))
             .Select(silo => (Name: $"silo-{silo.Host}-{silo.Address}", silo.Since))

@@ -8,10 +8,10 @@ using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.AdminApi.Keys;
 
-/// <summary>Checks that every live process has the key of a rotation as its first.</summary>
+/// <summary>Checks, before a rotation, that every live process has the new integrity key first in its list of keys.</summary>
 /// <remarks>
-/// A process without the key would stop serving. One of version 0.5.0 seals with its first key whatever the regions say, so nothing may be retired beside
-/// it, and a rollback needs the active key first.
+/// A process without the key would stop serving. Version 0.5.0 always seals with its first key, whichever key the regions name as active. So no key may
+/// be retired while that version runs, and a rollback to it needs the active key first in the list.
 /// </remarks>
 internal sealed class KeyHolders(OlderSilos silos, ILocalSiloDetails self, IGrainFactory grains, NodeSettings settings, VaultContact? vault = null)
 {
@@ -26,7 +26,7 @@ internal sealed class KeyHolders(OlderSilos silos, ILocalSiloDetails self, IGrai
     /// <exception cref="Replication.Stores.RegionUnavailableException">The same.</exception>
     public async Task<string?> FindObstacleAsync(RecordKeyId key, CancellationToken cancellationToken)
     {
-        // The caller knows this silo's keys, which may have changed since its last heartbeat.
+        // This silo is left out: the caller knows its keys, which may have changed since its last heartbeat.
         var holders = (await silos.FindFirstKeysAsync(cancellationToken))
             .Where(silo => !silo.Address.Equals(self.SiloAddress)).Select(silo => (Name: $"the silo {silo.Name}", silo.FirstKey)).ToList();
         if (settings.Node.Role != NodeRole.All)

@@ -14,7 +14,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.AdminApi.Keys;
 
-/// <summary>Makes sure that the key of a rotation is everywhere that it must be, and only then lets the regions depend on it.</summary>
+/// <summary>Starts a rotation of the integrity key, but only after all processes have the new key and the vault has been backed up.</summary>
 /// <remarks>
 /// A single node without keys in its settings generates the key, and stores it in its data folder and its vault. Any other process rotates to the first key
 /// of its settings. Thread-safe.
@@ -28,7 +28,7 @@ internal sealed class KeyRotation(
     /// <summary>Describes the keys without accessing any store.</summary>
     public KeysReport Report()
     {
-        // The status comes first: a run changes the ring before it ends.
+        // The status is read first. A rotation changes the key ring before it ends, so "not running" is never reported with an outdated ring.
         var (status, ring) = (sealer.Status, seals.DataKeys.Ring);
         return new KeysReport(
             ring?.Active?.ToString(), [.. (ring?.Retired ?? []).Select(key => key.Id.ToString())], ring is { IsRotating: true }, status.IsRunning, status.Done)

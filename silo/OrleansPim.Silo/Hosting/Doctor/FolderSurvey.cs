@@ -25,7 +25,7 @@ internal sealed class FolderSurvey
         var isSingleNode = File.Exists(NodeFiles.Witness(node)) || node.Regions.All(region => region.IsFolder);
         var tokenKey = new SyncTokenKeyFile(node);
 
-        // The files of a folder that this user may not open look absent.
+        // The files of a folder that this user may not open look absent, so the folder is listed first to record that failure.
         Try(() => Directory.Exists(node.DataPath) && Directory.EnumerateFileSystemEntries(node.DataPath).Any());
         Memory = Try(memory.Read);
         Sighting = ReadSighting(node);
@@ -56,7 +56,7 @@ internal sealed class FolderSurvey
     /// <summary>The record of the first start; <see langword="null"/> if there is no usable one.</summary>
     public NodeMemory? Memory { get; }
 
-    /// <summary>How far the regions were seen; <see langword="null"/> if that is unknown.</summary>
+    /// <summary>The regions' progress as the node last recorded it, for rollback detection; <see langword="null"/> if it is unknown.</summary>
     public DeploymentSighting? Sighting { get; }
 
     /// <summary>The keys that a node would have. Where there is none, a random one stands in, or sealed regions would be trusted unchecked.</summary>
@@ -64,12 +64,12 @@ internal sealed class FolderSurvey
         ReadKeys(new RecordKeyFile(_settings.Node)) ?? [new RecordKey(SecretFile.NewSecret())],
         [.. _settings.Replication.LostRecordKeys.Select(RecordKeyId.Parse)]);
 
-    // NodeSeals would write a new key in place of one that is declared as lost.
+    // This avoids NodeSeals, which would write a new key in place of one that is declared as lost.
     private List<RecordKey>? ReadKeys(RecordKeyFile file) => _settings.Replication.RecordKeys is { Count: > 0 } keys
         ? [.. keys.Select(text => new RecordKey(text))]
         : Try<List<RecordKey>>(() => [file.Read(), .. file.ReadAll()]);
 
-    // A node starts without this file too.
+    // A failure is not reported, because a node can start without this file.
     private static DeploymentSighting? ReadSighting(NodeOptions node)
     {
         try

@@ -19,7 +19,7 @@ namespace OrleansPim.Silo.Hosting.Doctor;
 /// <remarks>It reads a few fixed blobs and single entries of listings, so its cost does not depend on the number of subscribers.</remarks>
 internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions configured, IIdSource ids, TimeProvider time)
 {
-    // The first request to a distant store also makes connections and asks for a token, and may take longer than a probe lasts.
+    // A probe is repeated, because the first request to a distant store also connects and fetches a token, and may time out.
     private const int Probes = 3;
 
     /// <summary>Returns the situation, with what the regions show added to the other evidence.</summary>
@@ -36,7 +36,7 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
         if (!situation.HasQuorum && !situation.Vault.IsForeign)
             situation = situation with { Elsewhere = [.. FindElsewhere(situation)] };
 
-        // Other regions, unlike another order, may be due to a replacement or a resize, which only the regions can confirm.
+        // A changed order of the regions is always a fault. A changed set may be a replacement or a resize, so the regions' records decide if they exist.
         var names = settings.Node.Regions.Select(region => region.Name).ToList();
         return situation.SettingsFault is null && folder.Memory is { } memory && !memory.Regions.SequenceEqual(names)
             && !(situation.HasDeployment && !memory.Regions.ToHashSet().SetEquals(names))

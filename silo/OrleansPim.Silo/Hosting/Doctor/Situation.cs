@@ -17,7 +17,7 @@ internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEv
     /// <summary>The id of the integrity key without which nothing is served; <see langword="null"/> if none is missing.</summary>
     public string? MissingKey { get; init; }
 
-    /// <summary>Whether the other regions have a quorum, which is held because those under <see cref="MissingKey"/> may be newer (rule V3a).</summary>
+    /// <summary>Whether a quorum exists but is on hold, because the regions sealed with <see cref="MissingKey"/> may be newer (rule V3a).</summary>
     public bool IsKeyHold { get; init; }
 
     /// <summary>How many integrity keys the settings declare as lost.</summary>
@@ -50,7 +50,7 @@ internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEv
     /// <summary>Whether the regions record an unfinished rotation of the integrity key.</summary>
     public bool IsRotating { get; init; }
 
-    /// <summary>When the deployment was started again after a total loss, while accounts are created on hold.</summary>
+    /// <summary>When the deployment was started again after a total loss. It is set only as long as accounts are created on hold.</summary>
     public DateTimeOffset? TotalLossAt { get; init; }
 
     /// <summary>Whether that new start has formed the regions, and has not yet set aside the data folder's files of the lost deployment.</summary>
@@ -124,7 +124,7 @@ internal sealed record FolderEvidence(string Path, bool HasServed)
     /// <summary>Whether the file of that key exists, and is too short.</summary>
     public bool IsTokenKeyDamaged { get; init; }
 
-    /// <summary>Whether a node then creates that key itself, unless the vault may have it.</summary>
+    /// <summary>Whether a node creates a missing sync token key itself, provided that the vault cannot have the key.</summary>
     public bool MayCreateTokenKey { get; init; }
 
     /// <summary>Whether a restore of the keys has written a cluster's secrets there. No process reads those by itself.</summary>
@@ -148,7 +148,7 @@ internal sealed record FolderEvidence(string Path, bool HasServed)
     /// <summary>The vault of a full restore into this folder that has not finished its first phase; <see langword="null"/> if there is none.</summary>
     public string? RestoringFrom { get; init; }
 
-    /// <summary>Whether it records a vault in the vault's location.</summary>
+    /// <summary>Whether the folder records that a vault existed at the configured location.</summary>
     public bool HadVault { get; init; }
 }
 
@@ -158,7 +158,7 @@ internal sealed record FolderEvidence(string Path, bool HasServed)
 /// <param name="Detail">The failure, or what is lost.</param>
 internal sealed record VaultEvidence(string Place, VaultCondition Condition, string Detail = "")
 {
-    /// <summary>A time at which it was backed up, usually the last; <see langword="null"/> without backups.</summary>
+    /// <summary>The time of a backup, usually the newest; <see langword="null"/> without backups.</summary>
     public DateTimeOffset? BackedUpAt { get; init; }
 
     /// <summary>The deployment that it belongs to; <see langword="null"/> if there is no vault.</summary>

@@ -15,7 +15,7 @@ internal sealed class Triage
     /// <summary>The step for which there is no command, because each deployment starts its processes in its own way.</summary>
     public const string StartText = "Start the node, or the silos and gateways, unless they run with the current keys and settings.";
 
-    /// <summary>The opposite step.</summary>
+    /// <summary>The step that stops the deployment, which has no command either.</summary>
     public const string StopText = "Stop the node, or all silos and gateways and the vault process.";
 
     /// <summary>The loss that no evidence can show.</summary>
@@ -48,7 +48,7 @@ internal sealed class Triage
 
     private string RecoveryKey => Vault.AsksForKey ? " --recovery-key -" : string.Empty;
 
-    // Folders are created without an order.
+    // Only containers and buckets (Place is null) need --recreate. A lost folder is created automatically.
     private string Recreate => string.Concat(
         _found.Those(RegionCondition.Lost).Where(region => region is { Place: null, IsDeleted: true }).Select(region => $" --recreate {region.Name}"));
 
@@ -211,7 +211,7 @@ internal sealed class Triage
         if (!_found.IsKeyHold)
             return DeclareLost(cause, key) with { Safer = safer };
 
-        // The quarantine needs a running node.
+        // `pim region quarantine` needs a running node, so a problem in the data folder must be fixed first.
         if (FolderTrouble() is { } first)
             return first with { Cause = $"{cause} {first.Cause}" };
         return new(
@@ -240,7 +240,7 @@ internal sealed class Triage
     ])
     { Loss = "No data, if two regions are intact. One encrypted region alone cannot be read without its key." };
 
-    // A node creates a key only where it has none, and the one that it has may be retired.
+    // The operator must create the key: a node does so only if it has none, and its present key may be a retired one.
     private Step[] NewKey()
     {
         var (first, former) = (InFolder(KeyKinds.Integrity), InFolder(KeyKinds.FormerIntegrity));
@@ -248,7 +248,7 @@ internal sealed class Triage
         return _found is { Folder.HasKey: true, LostKeys: 0 } ? [new("Create a new key, and keep the present one as a former key:", command)] : [];
     }
 
-    // The command refuses a vault without a recovery key. A node that starts takes the current keys from such a vault itself.
+    // `pim vault restore --keys` refuses a vault without a recovery key. A starting node takes the current keys from such a vault itself.
     private Verdict RestoreKeys(string cause) => new(VerdictKind.RestoreKeys, cause, Vault.HasRecoveryKey
         ? [Stop, new("Restore the keys from the vault:", _lines.RestoreKeys(Vault.AsksForKey)), Again]
         : [Stop, new("A single node restores the keys from this vault when it starts, and then asks for a restart."), Start, Again])
@@ -312,7 +312,7 @@ internal sealed class Triage
 
     private Verdict WithQuorum()
     {
-        // A start would begin a recovery without that region, after which it may be refilled from the copies.
+        // An unreachable region may be newer than the rolled-back ones. A start would recover without it, and might then refill it from them.
         if (_found is { IsRolledBack: true, Recovery: null } && Unreachable() is { } newer)
             return newer;
         if ((_found.IsRolledBack ? RecoveryReporter.Describe(RecoveryCause.WentBack) : _found.Recovery) is { } cause)

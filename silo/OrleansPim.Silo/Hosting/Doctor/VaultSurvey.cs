@@ -62,7 +62,7 @@ internal sealed class VaultSurvey(NodeSettings settings, TimeProvider time)
         }
     }
 
-    // An operator who names another location gives up the recorded vault, unless that visibly has backups.
+    // The data folder may record a vault elsewhere. An explicit location in the settings overrides that record, unless the recorded folder has packs.
     private VaultEvidence DescribeAbsent(string place)
     {
         var isDefault = settings.Vault is { Enabled: true, IsFolder: true, Path.Length: 0 };

@@ -12,7 +12,7 @@ internal sealed record Verdict(VerdictKind Kind, string Cause, IReadOnlyList<Ste
     /// <summary>The most that the steps lose.</summary>
     public StepLoss Loses { get; init; }
 
-    /// <summary>The same for people.</summary>
+    /// <summary>A human-readable description of that loss.</summary>
     public string Loss { get; init; } = "No data.";
 
     /// <summary>What to try first, because it loses less; <see langword="null"/> if there is nothing.</summary>

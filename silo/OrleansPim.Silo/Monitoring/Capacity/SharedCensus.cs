@@ -7,11 +7,11 @@ using OrleansPim.Silo.Security;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
-/// <summary>Lets one silo take the census of a large deployment for all silos, and keeps the result across restarts.</summary>
-/// <remarks>The stored result and claim are hints: if they are unusable, this silo counts by itself. One call at a time.</remarks>
+/// <summary>Lets one silo count the subscribers and bytes of a large deployment for all silos, and keeps the result across restarts.</summary>
+/// <remarks>A silo claims the next count in a shared document. If that document is unusable, each silo counts by itself. One call at a time.</remarks>
 internal sealed partial class SharedCensus(DocumentPool documents, IIdSource ids, TimeProvider time, ILogger<SharedCensus> logger)
 {
-    /// <summary>A smaller deployment is counted every few seconds or minutes, and listing it costs little more than sharing the result.</summary>
+    /// <summary>With fewer blobs the result is not shared: such a deployment is counted often, and a listing costs little more than sharing.</summary>
     public const long MinimumBlobs = 60_000;
 
     /// <summary>How long a claim lasts beyond the expected duration of a count.</summary>

@@ -83,7 +83,7 @@ internal sealed partial class LogRecord
         _ => null,
     };
 
-    // From the methods themselves: an exception can put any text into its StackTrace property.
+    // The frames are built from method metadata, because an exception can put any text into its StackTrace property.
     private static string Frames(Exception exception) => string.Concat(new StackTrace(exception, fNeedFileInfo: false).GetFrames()
         .Select(frame => frame.GetMethod())
         .Where(method => method?.DeclaringType?.Namespace is { } space && !space.StartsWith("System.Runtime", StringComparison.Ordinal))

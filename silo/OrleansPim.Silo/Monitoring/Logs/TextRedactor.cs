@@ -67,7 +67,7 @@ internal sealed partial class TextRedactor
 
     private static bool SplitsWord(string text, int at) => at > 0 && at < text.Length && char.IsLetterOrDigit(text[at - 1]) && char.IsLetterOrDigit(text[at]);
 
-    // Several numbers may be a phone number, and a number beside a word may be a street address.
+    // A gap is the text between phrases. A short number stays only if it is alone: several may be a phone number, and one with a word a street address.
     private string RedactGap(string gap, bool isBesidePhrase)
     {
         bool IsAllowed(Match token) => token.Groups["safe"].Success || _names.Contains(token.Value);

@@ -2,7 +2,7 @@ using OrleansPim.Client;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
-/// <summary>Fetches the mass deletions of the cluster's other silos. A wave of them is spread over all silos, so that none may notice it alone.</summary>
+/// <summary>Fetches the other silos' counts of mass deletions. A surge is spread over all silos, so one silo's count may not show it.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MassDeletionWatch(IGrainFactory grains, CommitMeter meter, NodeHistory history, TimeProvider time, ILocalSiloDetails? silo = null)
 {
@@ -29,13 +29,13 @@ internal sealed class MassDeletionWatch(IGrainFactory grains, CommitMeter meter,
 
 /// <summary>The mass deletions of one silo or several.</summary>
 /// <param name="Recent">Those within <see cref="NodeHistory.Length"/>.</param>
-/// <param name="PerDay">The usual number. A silo that is younger than a day knows only a part of it, and so errs towards reporting.</param>
+/// <param name="PerDay">The daily average since the start. It is too low during a silo's first day, which errs towards reporting a surge.</param>
 [GenerateSerializer, Immutable, Alias("pim.MassDeletionCounts")]
 internal sealed record MassDeletionCounts([property: Id(0)] long Recent, [property: Id(1)] double PerDay)
 {
     public static readonly MassDeletionCounts None = new(0, 0);
 
-    // The limits of the alert PimMassDeletions.
+    // The limits of the alert PimMassDeletions: more than Few deletions, at more than Jump times the average rate.
     private const int Few = 10;
     private const double Jump = 5;
 

@@ -2,7 +2,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
-/// <summary>The last ten minutes of this node, in memory.</summary>
+/// <summary>Keeps samples of this node's commit rates, latencies and safety counters for the last ten minutes, in memory.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class NodeHistory(CommitMeter meter, ReplicationGauges gauges, TimeProvider time) : IPeriodicJob
 {
@@ -45,7 +45,7 @@ internal sealed class NodeHistory(CommitMeter meter, ReplicationGauges gauges, T
         return last.Exists(sample => sample.FailuresPerSecond > 0) && !last.Exists(sample => sample.CommitsPerSecond > 0);
     }
 
-    /// <summary>Ends the current interval.</summary>
+    /// <summary>Records a sample for the time since the previous one.</summary>
     public void Take()
     {
         lock (_gate)

@@ -6,7 +6,7 @@ namespace OrleansPim.Silo.Regions.Start;
 /// <summary>Finds out whether a region store has data, without changing it.</summary>
 internal static class StoreProbe
 {
-    /// <summary>The prefix under which every provisioned subscriber is recorded, apart from its data.</summary>
+    /// <summary>The prefix under which every provisioned subscriber is recorded, separately from its data.</summary>
     public const string ExistencePrefix = "existence/";
 
     /// <summary>How long a store may take before it counts as unreadable.</summary>
@@ -57,6 +57,6 @@ internal enum StoreFinding
     /// <summary>A store that knows of at least one subscriber.</summary>
     Inhabited,
 
-    /// <summary>The store could not tell: locked, corrupt, full, slow.</summary>
+    /// <summary>The store's content is unknown: it is locked, corrupt, full or too slow.</summary>
     Unreadable,
 }

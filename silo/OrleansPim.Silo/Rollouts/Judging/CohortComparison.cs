@@ -5,8 +5,9 @@ namespace OrleansPim.Silo.Rollouts.Judging;
 
 /// <summary>Compares the cohort's calls with those of the other subscribers in the same minutes, or new gateways with old ones. Not thread-safe.</summary>
 /// <remarks>
-/// Trouble that both sides share, such as a slow region, is no fault of the new version. Neither is the trouble of one or two subscribers, so the two
-/// worst groups are left out. The counts decay at two rates: the fast one reacts within a minute, and the slow one serves clusters with little traffic.
+/// Trouble that both sides share, such as a slow region, is no fault of the new version. Neither is the trouble of one or two subscribers: calls are
+/// counted in groups by a hash of the subscriber, and the two worst groups are left out. The counts decay at two rates: the fast one reacts within a
+/// minute, and the slow one serves clusters with little traffic.
 /// </remarks>
 internal sealed class CohortComparison(TimeProvider time)
 {
@@ -24,10 +25,10 @@ internal sealed class CohortComparison(TimeProvider time)
 
     private const int IgnoredGroups = 2;
 
-    /// <summary>The latency of the cohort is compared with the level that is this many below it, which is a quarter of that latency.</summary>
+    /// <summary>The others are measured this many latency levels below the cohort. Each level doubles, so their threshold is a quarter.</summary>
     private const int LatencyGap = 2;
 
-    /// <summary>The share of the others' reads, and of their changes, that may exceed that quarter.</summary>
+    /// <summary>If a larger share of the others' reads or changes exceeds their threshold, the cohort's slowness is excused.</summary>
     private const double MaximumSlowOthers = 0.25;
 
     private static readonly TimeSpan[] HalfLives = [TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(10)];
@@ -35,7 +36,7 @@ internal sealed class CohortComparison(TimeProvider time)
     /// <summary>A silo that has just started is slow while it compiles code and loads its subscribers, so slowness must last.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(45);
 
-    /// <summary>How long the calls after a rule's duration are awaited, before a suspicion counts as refuted.</summary>
+    /// <summary>How long after a rule's duration an excess may remain unconfirmed, before it stops blocking the next step.</summary>
     private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(30);
 
     private static readonly Rule[] Rules =
@@ -58,7 +59,7 @@ internal sealed class CohortComparison(TimeProvider time)
     private readonly Dictionary<CallSignal, Suspicion> _suspicions = [];
     private long _decayedAt = time.GetTimestamp();
 
-    /// <summary>What the reasons call the side of the cohort.</summary>
+    /// <summary>The name of the cohort's side in the text of a reason.</summary>
     public string Side { get; init; } = "cohort's";
 
     /// <summary>How long any excess must last.</summary>
@@ -76,7 +77,7 @@ internal sealed class CohortComparison(TimeProvider time)
         for (var index = 0; index < _totals.Length; index++)
             _totals[index] += counts[index];
 
-        // Any counts of other subscribers are from earlier minutes, and would make every outage the cohort's own.
+        // At 100 % no other subscribers are left. Their counts are from earlier minutes, so every outage would be blamed on the cohort.
         if (share >= 100)
             return null;
         var now = time.GetTimestamp();
@@ -139,13 +140,13 @@ internal sealed class CohortComparison(TimeProvider time)
         if (count < rule.MinimumCount || count < rule.MinimumRate * calls || (rule.IsOrdinary && !IsWidespread(rule, all)))
             return null;
 
-        // Small counts stay, because leaving out a few shared failures would blame them on the cohort.
+        // The others' worst groups are left out only if their counts are large. Leaving out a few shared failures would blame them on the cohort.
         var others = Groups(values, isCohort: false, rule.Signal, rule.Kind).Where((group, rank) => rank >= IgnoredGroups || group.Count < rule.MinimumCount);
         var (otherCount, otherCalls) = others.Aggregate((Count: 0.0, Calls: 0.0), (sum, group) => (sum.Count + group.Count, sum.Calls + group.Calls));
         if (otherCalls < (rule.IsOrdinary ? MinimumOtherCalls / 2 : MinimumOtherCalls) || (rule.OthersLevel is { } level && AreOthersSlow(values, level)))
             return null;
 
-        // A few calls without an ordinary outcome do not show that it never happens.
+        // For an outcome that a correct version has too, half an event is added: a count of 0 among a few calls does not prove a rate of 0.
         var tolerated = Tolerance * (otherCount + (rule.IsOrdinary ? 0.5 : 0)) / otherCalls * calls;
         if (count <= tolerated + (Deviations * Math.Sqrt(tolerated)))
             return null;
@@ -180,7 +181,7 @@ internal sealed class CohortComparison(TimeProvider time)
             .OrderByDescending(group => group.Count),
     ];
 
-    // One very busy subscriber would otherwise hide the failures of all quiet ones.
+    // Scales busy groups down, because one very busy subscriber would otherwise hide the failures of all quiet ones.
     private static List<(double Count, double Calls)> LimitWeights(List<(double Count, double Calls)> groups)
     {
         var active = groups.Select(group => group.Calls).Where(calls => calls >= 1).Order().ToList();

@@ -14,7 +14,7 @@ internal static class EntryCheck
 
     /// <param name="ledgers">The ledgers.</param>
     /// <param name="rollout">Names the version whose entries are checked.</param>
-    /// <param name="receipts">The receipts of one subscriber; at least one.</param>
+    /// <param name="receipts">A gateway's records of one subscriber's acknowledged changes; at least one.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">The entries cannot be read, for a reason that is not known to be the new version's fault.</exception>
     public static async Task<EntryFindings> RunAsync(

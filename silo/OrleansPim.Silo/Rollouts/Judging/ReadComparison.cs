@@ -5,14 +5,14 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Silo.Rollouts.Judging;
 
-/// <summary>Answers sampled reads again, from this silo's own replay of the ledger. It never leads the head, so it disturbs no writer.</summary>
+/// <summary>Recomputes sampled reads from this silo's own replay of the ledger. It never becomes the head's leader, so it disturbs no writer.</summary>
 /// <remarks>
 /// A response names only a lower bound of the entry at which it was read. So it is right if any recent state gives the same response, and wrong only if
 /// every state at which it can have been read was tried. Not thread-safe.
 /// </remarks>
 internal sealed class ReadComparison(LedgerSettings ledgers)
 {
-    /// <summary>A ledger whose load is longer is not compared, because it would take memory outside the silo's budget.</summary>
+    /// <summary>A ledger that needs more bytes to load is not compared, because it would take memory outside the silo's budget.</summary>
     public const long MaximumLength = 8 * 1024 * 1024;
 
     /// <summary>The most states before the newest that are tried.</summary>
@@ -24,7 +24,7 @@ internal sealed class ReadComparison(LedgerSettings ledgers)
     /// <summary>The cost of reading a head, in bytes.</summary>
     private const long HeadCost = 64 * 1024;
 
-    /// <summary>Longer than the age of a sample, the staleness of its read and the timeout of its comparison together.</summary>
+    /// <summary>How old the state behind a sample can be. It exceeds the sum of the sample's age, its staleness and the comparison's timeout.</summary>
     private static readonly TimeSpan Reach = TimeSpan.FromMinutes(2);
 
     /// <summary>How far the clock of a ledger's writer may be behind this silo's.</summary>

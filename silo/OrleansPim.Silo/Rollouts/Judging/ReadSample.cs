@@ -8,10 +8,10 @@ using OrleansPim.Grains.State;
 
 namespace OrleansPim.Silo.Rollouts.Judging;
 
-/// <summary>A read, and a digest of the response that a gateway got. Without a request, it is a read of all collections.</summary>
+/// <summary>A read, and a digest of the response that a gateway got. If List, Sync and Names are null, it is a read of all collections.</summary>
 /// <remarks>
-/// Two versions compute the digest, so it never changes. It covers only what devices rely on across versions: names, tags, bodies, removals, and the
-/// sequences in sync tokens. A version that changes these responses must teach <see cref="StateReads"/> one release earlier.
+/// The old and the new version must compute the same digest, so its algorithm must never change. It covers only what devices rely on: names, tags, bodies,
+/// removals, and the sequences in sync tokens. A change to these responses must be added to <see cref="StateReads"/> one release earlier.
 /// </remarks>
 /// <param name="Subscriber">The owner of the ledger.</param>
 /// <param name="Digest">The digest of the response.</param>
@@ -65,7 +65,7 @@ internal sealed record ReadSample([property: Id(0)] string Subscriber, [property
         _ => StateReads.Collections(state),
     };
 
-    // The state's side takes each tag for the hash of its body, which saves hashing and also finds a stored body that is wrong.
+    // An ETag is a hash of the body. The gateway hashes the body that it got, while the replay uses the stored ETag. That also reveals a wrong stored body.
     private static ulong DigestOf(object? response, bool hashesBodies)
     {
         IEnumerable<FormattableString> lines = response switch

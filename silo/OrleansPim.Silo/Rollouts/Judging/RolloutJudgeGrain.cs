@@ -49,7 +49,7 @@ internal sealed partial class RolloutJudgeGrain(
         if (rollout.State == RolloutState.None)
             return null;
 
-        // After a wait, the rollout may be at another step, whose evidence this one must not replace.
+        // The step is taken before any await. Later, the rollout may have advanced, and StepOf would discard the new step's evidence.
         var step = StepOf(rollout);
         if (dropped > 0 && !rollout.HasUncheckedChanges)
             await ChangeAsync(rollout, stored => stored.HasUncheckedChanges ? stored : stored with { HasUncheckedChanges = true }, cancellationToken);
@@ -88,7 +88,7 @@ internal sealed partial class RolloutJudgeGrain(
         }
         finally
         {
-            // The checks need their timeout until they end.
+            // The timeout's source must not be disposed before all checks have ended.
             await Task.WhenAll(checks);
         }
 
@@ -153,7 +153,7 @@ internal sealed partial class RolloutJudgeGrain(
 
     private bool IsWithin(long? timestamp, TimeSpan period) => timestamp is { } at && time.GetElapsedTime(at) < period;
 
-    // The grain may have been activated before the rollout started, or while no old silo ran.
+    // Whether this silo runs the new version, which must not judge itself. The grain may have been activated before the rollout, or while no old silo ran.
     private bool IsSuspect(RolloutPlan plan)
     {
         if (plan.Rollout.State == RolloutState.None || !plan.Rollout.IsNew(ledgers.WriterRelease))
@@ -185,7 +185,7 @@ internal sealed partial class RolloutJudgeGrain(
             ?? (counts.Requests is { } requests ? step.AddRequests(requests, isNewGateway) : null);
     }
 
-    // A failing machine or network restarts the old version too.
+    // A failing machine or network restarts the old version too, so the new one must have restarted more than twice as often.
     private RolloutFault? FindRestarts(Rollout rollout) =>
         restarts.FindWorst(rollout.StartedAt, rollout.IsNew) is { Restarts: >= RestartHistory.Loop } worst
         && worst.Restarts > 2 * (restarts.FindWorst(rollout.StartedAt, version => !rollout.IsNew(version))?.Restarts ?? 0)
@@ -198,7 +198,7 @@ internal sealed partial class RolloutJudgeGrain(
     {
         var timeout = deadline.Token;
 
-        // The revert undoes the good changes in its period too.
+        // A revert also undoes the correct changes in its period, so those are repaired together with the faulty ones.
         var needs = found.Select(one => (Id: one.Key, one.Value.Faulty, All: one.Value.OfNewVersion
             .Where(written => rollout.MayRevert(one.Key, written.Time)).Select(written => written.Receipt).Union(one.Value.Faulty).ToList()));
         var repairs = await Task.WhenAll(needs.Where(need => need.All.Count > 0).Select(async need =>

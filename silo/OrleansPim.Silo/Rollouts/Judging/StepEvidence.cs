@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansPim.Silo.Rollouts.Judging;
 
-/// <summary>What the judge has seen during one step of a rollout. Not thread-safe.</summary>
+/// <summary>The evidence that the judge (the grain that checks the new version) has collected during one step of a rollout. Not thread-safe.</summary>
 internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
 {
     /// <summary>The least that a step must have compared before it may advance.</summary>
@@ -58,7 +58,7 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
         if (CallCounts.HasFailedCheck(values))
             return new RolloutFault("A result for the cohort failed a check, and was withheld.") { Misled = MisledDevices.Cohort };
 
-        // The new version is no witness for itself.
+        // Only the counts of old gateways are compared, because the new version is not trusted to report on itself.
         return !isNewGateway && _calls.Add(values, share) is { } excess
             ? new RolloutFault(excess.Reason) { Misled = excess.MayMislead ? MisledDevices.Cohort : MisledDevices.None }
             : null;

@@ -37,7 +37,7 @@ internal sealed class CallObserver(ReceiptQueue receipts, ReadSampler reads, Tim
         IReadOnlyList<Item?> items when items.Contains(null) => CallSignal.Missing,
         null when method is nameof(ISubscriberGrain.ListAsync) or nameof(ISubscriberGrain.SyncAsync) => CallSignal.Missing,
 
-        // An item names the chunk, so its absence is no ordinary outcome.
+        // A chunk is read only if an item refers to it, so a missing one is a failure.
         null when method is nameof(ISubscriberGrain.ReadChunkAsync) => CallSignal.Failed,
         _ => null,
     };
@@ -46,7 +46,7 @@ internal sealed class CallObserver(ReceiptQueue receipts, ReadSampler reads, Tim
     public Task Invoke(IOutgoingGrainCallContext context) =>
         Cohort is { } cohort && context.InterfaceMethod?.DeclaringType == typeof(ISubscriberGrain) ? ObserveAsync(context, cohort) : context.Invoke();
 
-    // The time of a chunk or of a history depends on its size, so these calls are of neither kind.
+    // Calls for chunks or history count neither as reads nor as changes (null), because their duration depends on their size.
     private static CallSignal? KindOf(string method) => method switch
     {
         nameof(ISubscriberGrain.ChangeAsync) or nameof(ISubscriberGrain.ChangeSharedAsync) => CallSignal.Change,

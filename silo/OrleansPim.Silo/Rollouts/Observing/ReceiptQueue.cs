@@ -3,7 +3,7 @@ using OrleansPim.Silo.Rollouts.Judging;
 
 namespace OrleansPim.Silo.Rollouts.Observing;
 
-/// <summary>Keeps a gateway's receipts in memory until the judge has checked them and repaired their damage. Thread-safe.</summary>
+/// <summary>Keeps a gateway's receipts (records of acknowledged changes) until the rollout's judge has checked and repaired them. Thread-safe.</summary>
 /// <remarks>
 /// A checked receipt stays for another minute. If its subscriber turns out to be damaged, it goes to the judge once more, because the revert would undo
 /// that good change too.
@@ -89,7 +89,7 @@ internal sealed class ReceiptQueue(TimeProvider time)
             if (waiting.IsRepeated)
                 return;
 
-            // The newest stay, because a revert covers the last seconds before a stop.
+            // The oldest receipts are evicted, because a revert covers the last seconds before the rollout stopped.
             while ((_checked.Count >= MaximumWaiting || _bytes + waiting.Bytes > MaximumBytes) && _checked.TryDequeue(out var oldest))
                 _bytes -= oldest.Bytes;
             if (_bytes + waiting.Bytes > MaximumBytes)

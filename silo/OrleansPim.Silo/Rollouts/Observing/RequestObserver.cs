@@ -10,10 +10,10 @@ internal sealed class RequestObserver(CallObserver calls, TimeProvider time)
     /// <summary>The key in <see cref="HttpContext.Items"/> that marks a response which the gateway's own check has withheld.</summary>
     public const string FailedCheckKey = ResponseChecks.FailedItem;
 
-    /// <summary>How long a refusal lasts unless the judge repeats it. A gateway that has lost the judge cannot know that an old gateway serves.</summary>
+    /// <summary>How long this gateway refuses requests after the judge last asked it to. Only the judge knows whether an old gateway serves.</summary>
     public static readonly TimeSpan RefusalTime = TimeSpan.FromSeconds(15);
 
-    /// <summary>A longer upload takes as long as the device's connection needs.</summary>
+    /// <summary>A request whose body has more bytes is not timed, because its duration depends on the device's connection.</summary>
     private const int LongestTimedBody = 64 * 1024;
 
     private long _refusesUntil = long.MinValue;
@@ -45,7 +45,7 @@ internal sealed class RequestObserver(CallObserver calls, TimeProvider time)
         _ => CallSignal.Failed,
     };
 
-    // Requests without any credentials, such as a load balancer's probes, are not spread over the gateways like those of devices.
+    // Returns null without credentials. Such requests, like a load balancer's probes, are not counted: they are spread differently over the gateways.
     private static string? FindCaller(HttpRequest request)
     {
         var authorization = request.Headers.Authorization.ToString();
@@ -86,7 +86,7 @@ internal sealed class RequestObserver(CallObserver calls, TimeProvider time)
         }
     }
 
-    // The fault is the gateway's, or that of the silo whose response it checked.
+    // The fault may be the gateway's or that of the silo whose response it checked, so it counts against both.
     private void AddFailedCheck(ObservedRequest observed)
     {
         Counter.AddFailedCheck();

@@ -13,7 +13,7 @@ namespace OrleansPim.Silo.Rollouts.Repair;
 /// A repair counts at the time of the request that it repeats. Not thread-safe.
 /// </remarks>
 /// <param name="rollout">Names the new version.</param>
-/// <param name="known">The new version's entries that were compared. What they did without being asked is damage, and no edit.</param>
+/// <param name="known">The new version's entries that were compared with their requests. Unrequested effects count as damage, not as edits.</param>
 internal sealed class RecentEdits(Rollout rollout, CheckedRequests known)
 {
     private readonly List<Edit> _edits = [];
@@ -113,7 +113,7 @@ internal sealed class RecentEdits(Rollout rollout, CheckedRequests known)
         && (item.Sequence == done.Sequence
             || (item.Version is not null && done.Result.Outcomes.ElementAtOrDefault(index)?.Tag is { } tag && ItemTag.OfVersion(item) == ItemTag.Of(tag)));
 
-    // Without such a change, a put or a deletion of the same request would hit another item than it was meant for.
+    // Whether a move or a collection change affects the item. It is not repeated, so repeating the request's put or deletion could hit the wrong item.
     private static bool Involves(Change change, CollectionId collection, string name) => change switch
     {
         MoveItem move => (move.Collection == collection && move.Name.Value == name) || (move.Destination == collection && move.DestinationName.Value == name),
@@ -133,7 +133,7 @@ internal sealed class RecentEdits(Rollout rollout, CheckedRequests known)
         _ => change,
     };
 
-    // A change of properties is no rival of a put, which keeps them.
+    // IsPlain marks a put or a deletion. A change of properties gets the empty name, which matches no item, because a put keeps the properties.
     private static (CollectionId Collection, string? Name, bool IsPlain)[] TargetsOf(Mutation mutation) => mutation switch
     {
         { ItemPut: { Key: { } key, Item: { } item } } => [(key.ToId(), item.Name, true)],
@@ -172,7 +172,7 @@ internal sealed class RepairPlan
     /// <summary>The changes that are in place, and that a revert must leave alone.</summary>
     public List<Change> Kept { get; } = [];
 
-    /// <summary>Whether every other change of the request was replaced on purpose.</summary>
+    /// <summary>Whether nothing is lost: each change in neither list was superseded by a later edit, or needs no repair.</summary>
     public bool IsComplete { get; set; } = true;
 
     /// <summary>The time of the newest later change that is not compared yet, and so may be an edit or damage; <see langword="null"/> if none.</summary>

@@ -28,7 +28,7 @@ internal sealed class RequestRepair(
     public static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(30);
 
     /// <summary>Repairs one subscriber.</summary>
-    /// <param name="edits">Has no entries yet.</param>
+    /// <param name="edits">A new instance, to which this method adds the ledger's entries.</param>
     /// <param name="receipts">The receipts whose entries are wrong or missing, or would be undone by a revert; at least one.</param>
     /// <param name="faulty">Those whose entries are wrong or missing.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
@@ -50,7 +50,7 @@ internal sealed class RequestRepair(
         return new RepairResult(isFinished, isLossy);
     }
 
-    // What the plan for these changes depends on: the newest entry of each item, or for other kinds of changes the whole ledger.
+    // The sequences that the plan depends on: each item's newest entry (negated for a deletion), or for other kinds of changes the ledger's.
     private static IEnumerable<long> VersionsIn(SubscriberState state, IEnumerable<Change> changes) => changes.Select(change =>
         RecentEdits.ItemOf(change) is not { } name ? state.Sequence
         : state.FindCollection(change.Collection)?.Items is not { } items ? -1
@@ -101,7 +101,7 @@ internal sealed class RequestRepair(
             Decision<bool> DecideKeeping(SubscriberState state, DateTimeOffset time) =>
                 IsOutdated(planned, state, plan.Kept) ? Decision<bool>.Nothing(false) : Keep(plan.Kept);
 
-            // A denial commits nothing, and no device hears of it. Every other decision passes the silo's own check.
+            // A refusal by this guard commits nothing and reaches no device. Every other decision goes through the silo's own check.
             RefusalReason? Guard(SubscriberState state) => (isOutdated = IsOutdated(planned, state, plan.Changes)) ? RefusalReason.PreconditionFailed : null;
         }
         catch (InvalidException)

@@ -3,7 +3,7 @@ using OrleansPim.Silo.Security.Audit;
 namespace OrleansPim.Silo.Security.Actions;
 
 /// <summary>What an admin action does, and the rules that apply to it.</summary>
-/// <param name="Description">A sentence without a subject, which is trimmed.</param>
+/// <param name="Description">A verb phrase, such as "begin a drill". It is trimmed.</param>
 /// <param name="Audit">How the action is logged.</param>
 /// <param name="Approval">When it needs a second person.</param>
 internal sealed record ActionKind(string Description, AuditRule Audit = AuditRule.Log, ApprovalRule Approval = ApprovalRule.Never)
@@ -20,7 +20,7 @@ internal sealed record ActionKind(string Description, AuditRule Audit = AuditRul
     /// <inheritdoc cref="AuditRecord.Before"/>
     public AccountSnapshot? Before { get; init; }
 
-    /// <summary>Whether the action counts towards the hourly limit of an owner, too, and towards the share of a program.</summary>
+    /// <summary>Whether the action counts towards even an owner's hourly limit of accounts, and towards a program's daily limit (its share).</summary>
     public bool HurtsMany => Approval is ApprovalRule.OverLimit or ApprovalRule.OverLimitPerList or ApprovalRule.AlwaysAndOverLimit;
 }
 

@@ -90,7 +90,7 @@ internal sealed class AdminActions(
             + $"Try again later, or ask an owner to run: pim operator grant {record.By} --accounts N");
     }
 
-    // Actions can arrive at the same moment, here or at other silos: the one that is logged later counts the earlier ones.
+    // Checks the limit, logs the action (the claim), and checks again. Of concurrent actions at any silos, the one logged later thus counts the earlier ones.
     private async Task<(bool IsWithin, bool IsClaimed)> ClaimAsync(AuditRecord record, int maximum, CancellationToken cancellationToken)
     {
         if (await limit.IsExceededAsync(record, maximum, isClaimed: false, cancellationToken))
@@ -122,7 +122,7 @@ internal sealed class AdminActions(
         if (rule is ApprovalRule.Never or ApprovalRule.Always || (rule == ApprovalRule.OverLimitUnlessOwner && !AccountLimit.IsFor(record.Role)))
             return (null, false);
 
-        // The last part of a long list is short, and must not run before the other parts.
+        // A long list arrives in parts, and its whole length decides. Otherwise a short last part could run while the others wait for approval.
         var (isWithin, isClaimed) = list?.Digest.Count > limit.Maximum ? (false, false) : await ClaimAsync(record, limit.Maximum, cancellationToken);
         if (isWithin)
             return (null, isClaimed);

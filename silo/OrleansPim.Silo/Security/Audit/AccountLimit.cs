@@ -14,21 +14,21 @@ internal sealed class AccountLimit(AuditLog trail, IOptions<AdministrationOption
 
     private readonly RecentActions _recent = new(trail);
 
-    /// <summary>The limit of a person.</summary>
+    /// <summary>The most accounts that a person may act on within an hour without approval.</summary>
     public int Maximum => options.Value.AccountsPerHour;
 
-    /// <summary>Whether all that this role does to accounts counts. Otherwise only what hurts many does, and an owner's repetition of one action.</summary>
+    /// <summary>Whether all of this role's actions on accounts count. For other roles, only those with HurtsMany and repetitions of one action do.</summary>
     public static bool IsFor(OperatorRole role) => role is > OperatorRole.Program and < OperatorRole.Owner;
 
     /// <summary>Whether an action exceeds a limit.</summary>
     /// <param name="order">The action.</param>
     /// <param name="maximum">The limit, in accounts.</param>
-    /// <param name="isClaimed">Whether it is logged already. Only earlier entries count then, so that of many at once as many pass as may.</param>
+    /// <param name="isClaimed">Whether the action is logged already. Only earlier entries count then, so concurrent actions pass up to the limit.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">The audit log cannot be read now.</exception>
     public async Task<bool> IsExceededAsync(AuditRecord order, int maximum, bool isClaimed, CancellationToken cancellationToken)
     {
-        // A claim that is not found counted nobody. The sum spares a long run of actions the set of all their accounts.
+        // Null means that the action's own entry was not found, which is treated as over the limit. The sum is a cheap upper bound of the distinct count.
         return await FindCountedAsync(order, isClaimed, cancellationToken) is not { } counted
             || (counted.Sum(one => one.For.Count) > maximum && CountAccounts(counted) > maximum);
     }
@@ -52,7 +52,7 @@ internal sealed class AccountLimit(AuditLog trail, IOptions<AdministrationOption
         var period = order.Role == OperatorRole.Program ? RecentActions.LongestPeriod : Window;
         foreach (var one in await _recent.ReadAsync(order.By, order.At, period, cancellationToken))
         {
-            // The entry that cancels a claim is logged after it, so it is read before.
+            // Entries are read newest first, so a cancellation is seen before the entry that it cancels.
             if (one.Undone is { } id)
                 undone.Add(id);
             if (counts && Counts(one, order) && !undone.Contains(one.Id))

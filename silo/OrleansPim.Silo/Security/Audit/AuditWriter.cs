@@ -5,32 +5,32 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>Notes every order down before it is done; without a quorum in a file, from which it is taken over later.</summary>
-/// <remarks>Thread-safe. It never keeps anybody from an order: repairs are needed just when too few regions answer.</remarks>
+/// <summary>Logs each admin action before it runs. Without a quorum, the entry is queued in a local file and appended to the audit log later.</summary>
+/// <remarks>Thread-safe. Except in ClaimAsync, a missing quorum blocks no action, because repairs are needed just when too few regions respond.</remarks>
 internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accounts, WaitingOrders waiting, TimeProvider time, ILogger<AuditWriter> logger)
     : IPeriodicJob
 {
-    /// <summary>How long an order waits for the quorum.</summary>
+    /// <summary>How long an action waits for the quorum before its entry is queued.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>How often it is tried to take over what is in the file.</summary>
+    /// <summary>The time between attempts to append the queued entries.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly KeyedCounter<string> _routine = new(TimeSpan.FromHours(1), capacity: 1_000, time);
     private readonly AsyncLock _routineTurn = new();
 
-    // When the quorum did not answer; null if it did the last time.
+    // The failure of the last write to the quorum; null if that write succeeded.
     private volatile Failure? _failure;
 
     public TimeSpan Period => Interval;
 
-    /// <summary>Notes one down.</summary>
-    /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
+    /// <summary>Logs an action.</summary>
+    /// <exception cref="OperationCanceledException">The request was canceled, and the action must not run.</exception>
     public Task AddAsync(AuditRecord order, CancellationToken cancellationToken) => AddAsync(order, WriteAsync, cancellationToken);
 
-    /// <summary>Notes one down unless the same person has ordered the same within the hour.</summary>
-    /// <remarks>Nobody goes ahead because of a note that is still on its way, or whose sender went away before it was made.</remarks>
-    /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
+    /// <summary>Logs an action, unless this process has logged the same one for the same caller within the hour.</summary>
+    /// <remarks>Calls run one at a time, so no action relies on an entry whose write is unfinished or was canceled.</remarks>
+    /// <exception cref="OperationCanceledException">The request was canceled, and the action must not run.</exception>
     public async Task AddRoutineAsync(AuditRecord order, CancellationToken cancellationToken)
     {
         var what = $"{order.By} {order.What}";
@@ -51,17 +51,17 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
         }
     }
 
-    /// <summary>Notes one down that counts for others from now on, before it is known whether it may be done: its subscribers are not told.</summary>
-    /// <exception cref="ReplicationException">It may be nowhere, so it is not to be done.</exception>
+    /// <summary>Logs an action before it is allowed, so that concurrent actions count it towards the rate limit. Subscribers do not see it yet.</summary>
+    /// <exception cref="ReplicationException">The entry may not be stored, so the action must not run.</exception>
     public Task ClaimAsync(AuditRecord order, CancellationToken cancellationToken) => trail.AddAsync([order], cancellationToken);
 
-    /// <summary>Tells the subscribers of one that was claimed, and is done now.</summary>
-    /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
+    /// <summary>Adds a claimed action that is about to run to the logs that its subscribers see.</summary>
+    /// <exception cref="OperationCanceledException">The request was canceled, and the action must not run.</exception>
     public Task TellAsync(AuditRecord order, CancellationToken cancellationToken) => AddAsync(order, accounts.AddAsync, cancellationToken);
 
     private async Task AddAsync(AuditRecord order, Func<AuditRecord, CancellationToken, Task> write, CancellationToken cancellationToken)
     {
-        // Only the first of several orders waits in vain: who repairs something gives many.
+        // After a recent failure, entries are queued at once. A repair takes many actions, and each would otherwise wait for the timeout.
         if (_failure is { } failure && time.GetElapsedTime(failure.At) < Interval)
         {
             Keep(order, failure.Reason);
@@ -74,8 +74,8 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
             Keep(order, reason);
     }
 
-    /// <summary>Takes over what is in the file.</summary>
-    /// <exception cref="ReplicationException">Not now.</exception>
+    /// <summary>Appends the queued entries to the audit log, and removes them from the file.</summary>
+    /// <exception cref="ReplicationException">The log cannot be written now. The entries stay queued.</exception>
     public async Task TakeOverAsync(CancellationToken cancellationToken)
     {
         var orders = waiting.Read();

@@ -7,7 +7,7 @@ namespace OrleansPim.Silo.Security.Audit;
 /// <summary>Reads one caller's recent entries of the audit log, and keeps the full pages of the last day in memory.</summary>
 /// <remarks>
 /// A full page never changes, and the page after it names its last hash. So a count reads only the newest page, however many actions programs have run.
-/// Of a program it keeps only the actions that count, which its share limits. Thread-safe.
+/// For a program, only the actions that count towards its daily limit are kept, so that limit bounds their number. Thread-safe.
 /// </remarks>
 internal sealed class RecentActions(AuditLog log)
 {
@@ -26,7 +26,7 @@ internal sealed class RecentActions(AuditLog log)
         {
             found.AddRange(page.ByCaller[by].Where(record => record.At > since));
 
-            // One entry alone may be older, because it was logged late.
+            // The search ends only at a page whose entries are all too old, because a single old entry may have been logged late.
             if (page.Previous == 0 || page.Newest <= since)
                 return found;
             page = await ReadBeforeAsync(page, now, cancellationToken);

@@ -19,7 +19,7 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
     /// <summary>The maximum number of entries, including revoked ones.</summary>
     public const int MaximumCount = 1_000;
 
-    /// <summary>The tokens that act on accounts which one of two owners may create alone. Each has an hourly limit of its own.</summary>
+    /// <summary>How many support or operator tokens one of two owners may create without approval. Each token has its own hourly limit.</summary>
     public const int StaffTokensOfOne = 10;
 
     /// <summary>The list without operators.</summary>
@@ -47,7 +47,7 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
         by == OperatorName.OfNodeToken ? AsksForTwo(now) : OwnersAt(now).Exists(one => !OperatorName.IsSamePerson(one, by));
 
     /// <summary>Whether a new token needs approval, because its creator could otherwise multiply the hourly limit on accounts.</summary>
-    /// <remarks>An ended token counts for another hour, like its actions. Until then, its name cannot take it out of the count with another role.</remarks>
+    /// <remarks>A revoked or expired token counts for another hour, like its actions. Reusing its name for an uncounted role then needs approval.</remarks>
     public bool NeedsApproval(string name, OperatorRole role, string by, DateTimeOffset now)
     {
         var counted = Entries.Where(one => IsStaff(one.Role) && OperatorName.IsSamePerson(one.NamedBy, by) && (one.RevokedAt ?? one.EndsAt) > now.AddHours(-1));
@@ -56,7 +56,7 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
         static bool IsStaff(OperatorRole kind) => kind is OperatorRole.Support or OperatorRole.Operator;
     }
 
-    /// <summary>The share of a program; 0 if no program of that name has a valid token.</summary>
+    /// <summary>How many accounts a program may lock out within 24 hours (its share); 0 if no program of that name has a valid token.</summary>
     public int ShareOf(string name, DateTimeOffset now) => Entries.FirstOrDefault(one => one.Name == name && one.IsValid(now))?.Share ?? 0;
 
     /// <summary>Whether at least one named owner counts.</summary>

@@ -10,39 +10,39 @@ using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 
-/// <summary>Mutual TLS between silos and gateways: each shows a certificate, and believes only one that comes from the authority of the settings.</summary>
+/// <summary>Mutual TLS between silos and gateways: each presents a certificate, and trusts only those issued by the configured CA.</summary>
 /// <remarks>
-/// Thread-safe. Names in certificates do not count, since silos come and go at any address. Each connection is made with the certificates of its moment, so
-/// that new ones need no restart.
+/// Thread-safe. Host names in certificates are not checked, because a silo may have any address. Each new connection uses the current certificates, so
+/// a renewal needs no restart.
 /// </remarks>
 internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProvider time, ILogger<ClusterTls> logger)
 {
-    /// <summary>How often the same refusal of the same machine is told.</summary>
+    /// <summary>The same failure with the same peer is logged once in this period.</summary>
     public static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private const int MaximumRemembered = 1_000;
 
-    // What is sent as the name that is looked for; nobody looks at it.
+    // The TLS server name (SNI) that clients send. It is never checked.
     private const string AnyName = "orleanspim";
 
     private readonly LiveCertificate _certificate = certificates.Find(CertificateUse.Cluster);
     private readonly KeyedCounter<(ClientAddress, string)> _told = new(LogInterval, MaximumRemembered, time);
 
-    /// <summary>Puts it before a connection that others make.</summary>
+    /// <summary>Adds TLS to inbound connections.</summary>
     public void Serve(IConnectionBuilder connection)
     {
         connection.Use(WatchHandshake);
         connection.UseServerTls(NewOptions());
     }
 
-    /// <summary>Puts it before a connection that this process makes.</summary>
+    /// <summary>Adds TLS to outbound connections.</summary>
     public void Connect(IConnectionBuilder connection)
     {
         connection.Use(WatchHandshake);
         connection.UseClientTls(NewOptions());
     }
 
-    // Orleans' own check hears nothing of whoever shows no certificate; ours does, so it takes the place of Orleans'.
+    // Orleans' validation callback is not called for a peer without a certificate. So it is switched off, and Prepare installs one that is.
     private TlsOptions NewOptions() => new()
     {
         LocalServerCertificateSelector = (_, _) => _certificate.Current.Leaf,
@@ -86,7 +86,7 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
         return false;
     }
 
-    // Whoever speaks no TLS never comes as far as a certificate, and whoever refuses ours says little.
+    // Logs failed handshakes that the validation callback does not see: the peer uses no TLS, or rejects this process's certificate.
     private ConnectionDelegate WatchHandshake(ConnectionDelegate next) => async context =>
     {
         await next(context);
@@ -105,10 +105,10 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
     private partial void LogRefused(EndPoint? remote, string reason);
 }
 
-/// <summary>Lets silos and gateways prove to each other who they are.</summary>
+/// <summary>Enables mutual TLS for Orleans' connections.</summary>
 internal static class ClusterTlsExtensions
 {
-    /// <summary>For a silo: towards silos and gateways.</summary>
+    /// <summary>Enables it for a silo's connections with other silos and with gateways.</summary>
     public static void UseClusterTls(this ISiloBuilder silo)
     {
         silo.Services.AddSingleton<ClusterTls>();
@@ -120,7 +120,7 @@ internal static class ClusterTlsExtensions
         });
     }
 
-    /// <summary>For a gateway: towards silos.</summary>
+    /// <summary>Enables it for a gateway's connections to silos.</summary>
     public static void UseClusterTls(this IClientBuilder client)
     {
         client.Services.AddSingleton<ClusterTls>();

@@ -17,8 +17,8 @@ namespace OrleansPim.Silo.Subscribers.Accounts;
 
 /// <summary>Reads and changes the status and the plan of accounts, for every route of the admin API.</summary>
 /// <remarks>
-/// A suspension belongs to the account's ledger. Before the upgrade is finalized, and while a ledger takes no entry, a person's suspension waits in the
-/// gateways' list (<see cref="SuspensionStore"/>), from which this job moves it. Thread-safe.
+/// A suspension is stored in the account's ledger. Before the upgrade is finalized, or while that ledger cannot be written, a suspension by a staff member
+/// waits in the gateways' list (<see cref="SuspensionStore"/>), from which this job moves it. Thread-safe.
 /// </remarks>
 internal sealed class AccountControl(
     PimClient client, SuspensionStore store, IGrainFactory grains, RegionSet regions, SubscriberRound round, IOptions<GatewayOptions> gateway,
@@ -39,7 +39,7 @@ internal sealed class AccountControl(
     /// <summary>Reads an account linearizably, with a suspension that still waits in the gateways' list.</summary>
     public async Task<SubscriberInfo> ReadAsync(SubscriberId id, CancellationToken cancellationToken)
     {
-        // The list first: a suspension leaves it only after the ledger has it.
+        // The list is read before the ledger. A suspension leaves the list only after the ledger has it, so one of the two reads finds it.
         var waiting = await FindWaitingAsync(id, cancellationToken);
         var info = await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
         return waiting is null || info.Suspension is { IsByProgram: false } ? info : info with { Suspension = SuspensionOf(waiting) };
@@ -166,7 +166,7 @@ internal sealed class AccountControl(
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
         {
-            // A mistyped id was accepted while the silos did not answer.
+            // A mistyped id was accepted while the silos did not answer. It counts as moved, so that it leaves the list.
         }
 
         return true;

@@ -7,7 +7,7 @@ using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Subscribers.Accounts;
 
-/// <summary>Creates the accounts of the carrier API, and passes a number from one account to the next (<see cref="RecycledNumbers"/>).</summary>
+/// <summary>Creates the accounts of the carrier API, and passes a phone number from one account to the next (<see cref="RecycledNumbers"/>).</summary>
 /// <remarks>An account gives up its number before another one gets it. So every step can be interrupted and repeated. Thread-safe.</remarks>
 internal sealed class AccountNumbers(PimClient client, AccountControl control)
 {
@@ -47,7 +47,7 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control)
     /// <summary>Creates an account, unless it exists. A repeated request gets no link, so it never replaces one that was sent to the subscriber.</summary>
     public async Task<Provisioned> ProvisionAsync(SubscriberId id, NewAccount account, int generation, CancellationToken cancellationToken)
     {
-        // A link that nobody asked for is discarded, so the account has no secret that anybody knows.
+        // A setup link is always requested. Without LinkDays it is not returned, so the account then has no secret that anyone knows.
         var request = new ProvisionRequest
         {
             RequestId = _requestIds.Next(),

@@ -5,7 +5,7 @@ using OrleansPim.Silo.Security.Audit;
 namespace OrleansPim.Silo.Subscribers.Accounts;
 
 /// <summary>What one credential did to one part of an account in a period.</summary>
-/// <param name="Subject">The part. Actions with the same subject reverse each other.</param>
+/// <param name="Subject">The part, such as the plan or the suspension. An action and its opposite have the same subject.</param>
 /// <param name="First">The first such action since another credential's. Its <see cref="AuditRecord.Before"/> is the state to return to.</param>
 /// <param name="IsOverruled">Whether another credential, or this one after the period, has acted on that part since.</param>
 internal sealed record PastAction(string Subject, AuditRecord First, bool IsOverruled);
@@ -26,7 +26,7 @@ internal static class ActionHistory
             var records = page.Entries.Reverse().Select(entry => entry.Read()).OfType<AuditRecord>().Where(record => record.At >= period.Since).ToList();
             records.ForEach(Take);
 
-            // One entry alone may be older, because it was logged late.
+            // The search ends (0) only at a page whose entries are all too old, because a single old entry may have been logged late.
             number = records.Count == 0 && page.Entries.Count > 0 ? 0 : page.Pages;
         }
 

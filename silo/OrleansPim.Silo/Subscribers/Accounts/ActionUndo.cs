@@ -24,10 +24,10 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
         var (undone, left) = (new List<string>(), new List<string>());
         try
         {
-            // The number comes before the return, which then keeps the profile. A deleted account takes no other change.
+            // The number is reclaimed first, so that undoing the deletion keeps the profile. That comes second: a deleted account takes no other change.
             foreach (var action in actions.OrderBy(one => (one.Subject != AccountOrderKinds.Number, one.Subject != AccountOrderKinds.DeleteAccount)))
             {
-                // A later link does not end an earlier one.
+                // A sent link is undone even after a later action, because a later link does not invalidate an earlier one.
                 var step = action is { IsOverruled: true, Subject: not AccountOrderKinds.SendLink }
                     ? Step.Leave("a later action has changed it again")
                     : await PlanAsync(await control.ReadAsync(id, cancellationToken), action, cancellationToken);
@@ -39,7 +39,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
         {
-            // An action is logged before its id is looked up.
+            // The audit log may name an account that never existed, because an action is logged before its id is looked up.
         }
 
         return new UndoneAccount(id.Value, undone, left, Failure: null);
@@ -95,7 +95,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             ? new Step("end the suspension", () => control.ResumeAsync(account.Id, isByProgram: false, stop))
             : new Step($"restore the suspension by {before.By}", async () =>
             {
-                // A program's suspension does not replace a person's.
+                // The present suspension is ended first, because one by a program would not replace one by a person.
                 if (account.Suspension is not null)
                     await control.ResumeAsync(account.Id, isByProgram: false, stop);
                 await control.SuspendAsync(account.Id, before, stop);
@@ -141,7 +141,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
         }
     }
 
-    /// <summary>One step, or without work the reason why an action stays.</summary>
+    /// <summary>One step of an undo. If <c>Run</c> is null, <c>Text</c> is the reason why the action is not undone.</summary>
     private sealed record Step(string Text, Func<Task>? Run)
     {
         public static Step Leave(string reason) => new(reason, null);

@@ -18,7 +18,7 @@ internal sealed partial class GarbageSweep(
     LedgerSettings settings, SubscriberGarbage garbage, SubscriberListing listing, SubscriberRound round, PimClient client, IGrainFactory grains,
     ILogger<GarbageSweep> logger)
 {
-    /// <summary>Enough for random placement to reach every silo.</summary>
+    /// <summary>The number of grains that look for garbage: enough for random placement to reach every silo.</summary>
     private const int Scouts = 64;
 
     private static readonly RoundPace Finding = new(Parallel: 16, Patience: TimeSpan.FromMinutes(2));
@@ -29,7 +29,7 @@ internal sealed partial class GarbageSweep(
     /// <summary>Handles the next page. A subscriber that fails is tried again by the next run. Only a newly failed check stops the others.</summary>
     /// <param name="after">Where the caller's previous page ended; <see langword="null"/> to begin a run, or to resume an interrupted one.</param>
     /// <param name="limit">The most subscribers in the page.</param>
-    /// <param name="examinesAll">Whether every subscriber is due. It also lets a halted version run again.</param>
+    /// <param name="examinesAll">Whether every subscriber is examined. It also lets a version run again after a failed check has halted it.</param>
     /// <param name="grace">How long a blob stays condemned before it is deleted.</param>
     /// <param name="cancellationToken">Stops the page, which the next run then repeats.</param>
     /// <exception cref="UnavailableException">The subscribers cannot be listed, or the collector failed a check.</exception>
@@ -119,7 +119,7 @@ internal sealed partial class GarbageSweep(
         }
     }
 
-    // The cursor makes every silo report the failure, because the collector of a cluster ends with its job.
+    // Stores the failure in the shared cursor, so that every silo reports it. In a cluster, the collecting process exits when its job ends.
     private async Task<UnavailableException> StopAsync(string id, WrongDeletionException failure, CancellationToken cancellationToken)
     {
         var message = $"{id}: {failure.Message} The run has ended. See the runbook PimIntegrityViolation.";
@@ -202,7 +202,7 @@ internal sealed partial class GarbageSweep(
         }
         catch (ReplicationException exception)
         {
-            // Full regions refuse the cursor too, and must not stop the collection.
+            // Full regions refuse this write too. That must not stop the collection, which frees their space.
             return [$"The progress was not saved, so the next run repeats some work: {exception.Message}"];
         }
     }

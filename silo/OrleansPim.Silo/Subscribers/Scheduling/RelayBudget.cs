@@ -5,14 +5,14 @@ using OrleansPim.Silo.Security;
 
 namespace OrleansPim.Silo.Subscribers.Scheduling;
 
-/// <summary>Counts the mails of the last day for each hour, in a register that all clusters share. Not thread-safe.</summary>
-/// <remarks>Mails are stored in blocks before they are sent, so a restart or a second activation can only count too many.</remarks>
+/// <summary>Enforces the mail server's daily limit with hourly counts, in a register that all clusters share. Not thread-safe.</summary>
+/// <remarks>Counts are reserved in blocks before the mails are sent, so a restart or a second activation can only count too many.</remarks>
 /// <param name="limit">The mail server's limit for any 24 hours; 0 if it has none, and then nothing is stored.</param>
 /// <param name="documents">The registers.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RelayBudget(int limit, DocumentPool documents, TimeProvider time)
 {
-    /// <summary>Keeps calls from queuing behind writes that time out.</summary>
+    /// <summary>The pause after a failed write. It keeps calls from queuing behind writes that time out.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>Providers count a sliding day. The current hour and this many earlier ones cover it.</summary>
@@ -22,12 +22,12 @@ internal sealed class RelayBudget(int limit, DocumentPool documents, TimeProvide
     private readonly int _block = Math.Clamp(limit / 1_000, 1, 1_000);
     private Dictionary<long, long> _counts = [];
 
-    // Stored, and not used yet. It is negative while account mail could not be stored.
+    // The mails that are reserved but not sent yet. It is negative if account mail was sent while no block could be reserved.
     private long _credit;
     private long _hour;
     private long? _failedAt;
 
-    /// <summary>Counts a mail unless its class has used its part. Account mail is always counted.</summary>
+    /// <summary>Counts a mail if it may be sent. Invitations stop at 3/4 of the limit, other mail at half, and account mail never.</summary>
     /// <returns><see langword="null"/> if the mail may be sent.</returns>
     public async Task<RelayHold?> TakeAsync(MailClass kind, CancellationToken cancellationToken)
     {

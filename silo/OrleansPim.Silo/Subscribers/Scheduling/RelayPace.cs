@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Scheduling;
 
 namespace OrleansPim.Silo.Subscribers.Scheduling;
 
-/// <summary>Spaces the mails, pauses after refusals, and tells a refusal of one mail from a refusal of all. Not thread-safe.</summary>
+/// <summary>Rate-limits outgoing mail, pauses after refusals, and distinguishes one bad mail from a server that refuses all. Not thread-safe.</summary>
 internal sealed class RelayPace(int perMinute, TimeProvider time)
 {
     /// <summary>This many different mails, refused in a row, show that the cause is not in the mails.</summary>
@@ -15,12 +15,12 @@ internal sealed class RelayPace(int perMinute, TimeProvider time)
 
     public static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
 
-    /// <summary>An accepted mail shows that the settings are right for a mail that is first refused within this time.</summary>
+    /// <summary>A rejection is blamed on the mail, not the settings, only if another was accepted since this long before its first refusal.</summary>
     public static readonly TimeSpan ProofPeriod = TimeSpan.FromHours(1);
 
     private const int MaximumRefusedMails = 16_384;
 
-    /// <summary>The mails of this much time may leave at once.</summary>
+    /// <summary>A burst may have as many mails as the rate allows in this time.</summary>
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
 
     private readonly long _start = time.GetTimestamp();
@@ -43,7 +43,7 @@ internal sealed class RelayPace(int perMinute, TimeProvider time)
     /// <summary>Counts a mail, and returns how long it must wait.</summary>
     public TimeSpan Take()
     {
-        // Account mail never waits, so its debt needs a bound.
+        // Account mail is counted but never waits, so the ceiling limits the delay that it causes for other mail to about a minute.
         var delay = Delay;
         _sent.Add(1, Now, ceiling: perMinute + 1.0);
         return delay;

@@ -7,8 +7,8 @@ namespace OrleansPim.Silo.Subscribers.Search;
 
 /// <summary>Finds the subscribers of an email address or a guest's token in the <see cref="SubscriberIndex"/>.</summary>
 /// <remarks>
-/// Thread-safe. Anonymous requests reach it, so a lookup is a search in memory, and they cause at most one index round per interval. Scheduling may cause
-/// rounds more often, but all rounds together list at most <see cref="SubscribersPerSecond"/>.
+/// A <em>round</em> refreshes the index from a listing of all subscribers. Anonymous requests reach this class, so a lookup only searches memory, and they
+/// cause at most one round per interval. Scheduling may cause more, but all rounds together list at most <see cref="SubscribersPerSecond"/>. Thread-safe.
 /// </remarks>
 internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
 {
@@ -18,13 +18,13 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     /// <summary>The pause after a round grows with the number of subscribers, so that rounds list this many a second on average.</summary>
     private const int SubscribersPerSecond = 1_000;
 
-    /// <summary>The most unreadable subscribers that a message passes over after <see cref="LongestWaitForUnread"/>. Such a recipient gets a mail.</summary>
+    /// <summary>The most unreadable subscribers that a lookup ignores after <see cref="LongestWaitForUnread"/>. Such a recipient gets a mail.</summary>
     private const int MaximumUnread = 100;
 
     /// <summary>How long a message waits for a few unreadable subscribers. One hold must not stop the mails of the whole deployment.</summary>
     private static readonly TimeSpan LongestWaitForUnread = TimeSpan.FromMinutes(15);
 
-    /// <summary>The longest pause for which a message waits. Above 60,000 subscribers, a recipient missing from the last round is an outsider.</summary>
+    /// <summary>If rounds pause longer (above 60,000 subscribers), a message awaits no new one: a recipient missing from the last is external.</summary>
     private static readonly TimeSpan LongestAwaitedPause = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -55,7 +55,7 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
         var round = await FollowAsync(since, cancellationToken);
         var mustBeNew = age is not null && round.Pause <= LongestAwaitedPause;
 
-        // The message may have waited for another reason, such as an outage, after which a round briefly fails to read healthy subscribers.
+        // The message's age alone is not enough: it may have waited through an outage, after which healthy subscribers are briefly unreadable.
         var hasWaited = age > LongestWaitForUnread && round.UnreadSince is { } first && time.GetElapsedTime(first, round.BeganAt) > LongestWaitForUnread;
         return round.Table.HasOwner(address) || IsCurrent(round, mustBeNew ? since : null, hasWaited ? MaximumUnread : 0)
             ? round.Table.Find(address)
@@ -137,6 +137,7 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
         }
     }
 
+    // Unread counts the subscribers that could not be read. It is null if that is unknown, as after a failed round or during a recovery.
     private sealed record Round(EmailTable Table, int? Unread, long BeganAt, long EndedAt, TimeSpan Pause)
     {
         /// <summary>When the first of the consecutive rounds began that listed everybody, but could not read some.</summary>
@@ -182,7 +183,7 @@ internal sealed class EmailTable
 
     private IEnumerable<IndexEntry> EntriesOf(string address)
     {
-        // No key of an address has the rank 0, so the search for a hash always ends just before its first entry.
+        // A key is the address's hash with a nonzero rank in its low bits. So the search for the bare hash always ends just before its first entry.
         var hash = IndexEntry.HashOf(address);
         return _entries.Skip(~Array.BinarySearch(_keys, hash)).TakeWhile(entry => (entry.EmailKey & ~IndexEntry.RankBits) == hash);
     }
@@ -213,7 +214,7 @@ internal sealed class EmailDirectoryGrain(EmailDirectory directory) : Grain, IEm
     public Task<IReadOnlyList<SubscriberId>> FindByTokenAsync(GuestToken token, TimeSpan? age, CancellationToken cancellationToken) =>
         Keep().FindByTokenAsync(token, age, cancellationToken);
 
-    // A new activation on another silo would build a second index.
+    // Keeps this grain active, because a new activation on another silo would build a second index.
     private EmailDirectory Keep()
     {
         DelayDeactivation(TimeSpan.FromDays(30));

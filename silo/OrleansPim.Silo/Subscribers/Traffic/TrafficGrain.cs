@@ -8,13 +8,13 @@ using OrleansPim.Silo.Security;
 
 namespace OrleansPim.Silo.Subscribers.Traffic;
 
-/// <summary>Keeps the gateways' recent reports in memory, and caches the suspensions for them.</summary>
+/// <summary>Keeps the gateways' recent request counts in memory, and caches the suspensions for the gateways.</summary>
 /// <remarks>It reads the regions at first, after a change, and once a minute while there is traffic, to learn of another cluster's changes.</remarks>
 internal sealed class TrafficGrain(SuspensionStore store, TimeProvider time) : Grain, ITrafficGrain, ITrafficAdministrationGrain
 {
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>Keeps the reports of many gateways from queuing behind reads that time out.</summary>
+    /// <summary>The pause after a failed read. It keeps the reports of many gateways from queuing behind reads that time out.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(4);
 
     private readonly TrafficWindow _window = new(time);

@@ -14,11 +14,11 @@ using OrleansPim.Silo.Webhooks;
 
 namespace OrleansPim.Silo.Subscribers.Webhooks;
 
-/// <summary>Derives lost notifications from the ledgers: it reads every subscriber's head, and reports those with an entry since the gap began.</summary>
+/// <summary>Recreates lost notifications: it reads every subscriber's head, and reports those that changed since the oldest possibly lost one.</summary>
 /// <remarks>Each run handles one page, and advances the cursor only after the receiver has accepted all of it. A failed page is repeated.</remarks>
 internal sealed partial class WebhookCatchUp : IPeriodicJob
 {
-    /// <summary>An entry that follows a lost one may come from a silo whose clock is behind by so much.</summary>
+    /// <summary>The allowance for clock skew. Only the newest entry's time is compared, and a silo whose clock is behind may have written it.</summary>
     public static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
     /// <summary>After so many failures of a page, a subscriber that cannot be read counts as changed, so that it does not stop the pass.</summary>

@@ -37,7 +37,7 @@ internal sealed partial class WebhookStart(WebhookSender sender, WebhookHeartbea
 {
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        // The name's owner can change its address at any time, which must not keep a silo from starting.
+        // This only warns: the receiver's DNS record can change at any time, which must not keep a silo from starting.
         if (await sender.IsForbiddenAsync(cancellationToken))
             LogForbidden(logger, WebhookOptions.Forbidden);
         try

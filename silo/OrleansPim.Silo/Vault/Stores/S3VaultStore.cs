@@ -14,12 +14,12 @@ namespace OrleansPim.Silo.Vault.Stores;
 
 /// <summary>A vault in a bucket of S3.</summary>
 /// <remarks>
-/// Every file is made by one request that refuses to overwrite (<c>If-None-Match: *</c>), so Object Lock may keep what is there, and a policy of the bucket may refuse whatever
-/// else would write. The client repeats requests: a file's name tells its content, so it does no harm if the first one was carried out.
+/// Each file is created by one request that never overwrites (<c>If-None-Match: *</c>). So the bucket can have Object Lock, and a policy that denies all
+/// other writes. The client retries requests, which is harmless because a file's name determines its content.
 /// </remarks>
 internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
 {
-    /// <summary>How often a file is sent while others make the same one.</summary>
+    /// <summary>The most retries of a write that conflicts with a concurrent write of the same file.</summary>
     private const int MaximumConflicts = 5;
 
     private const string ProbeName = "probe.txt";
@@ -36,7 +36,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
     private volatile bool _isProbed;
     private volatile bool _isIgnored;
 
-    /// <summary>Makes the client; sends nothing.</summary>
+    /// <summary>Creates the client without sending a request.</summary>
     /// <param name="options">Checked options.</param>
     /// <param name="time">The clock.</param>
     /// <param name="isPaced">Whether the caller repeats throttled requests.</param>
@@ -89,7 +89,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
             using var content = new MemoryStream();
             await answer.ResponseStream.CopyToAsync(content, cancellationToken);
 
-            // A proxy's own page has no request id.
+            // A response without a request id comes from a proxy, so its status is replaced by 0.
             var status = string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId) ? 0 : (int)answer.HttpStatusCode;
             return range.Take(answer.ContentRange, status, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
         }
@@ -110,12 +110,12 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
         if (!_isProbed)
             await ProbeAsync(cancellationToken);
 
-        // Reading first leaves only the race of two processes that create the same file at once.
+        // If the server ignores If-None-Match, the file is read first. Only two processes that create it at once can then overwrite it.
         return !(_isIgnored && await ReadAsync(name, 0, 1, cancellationToken) is not null) && await TryPutAsync(name, content, cancellationToken);
     }, cancellationToken);
 
     /// <inheritdoc/>
-    /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
+    /// <remarks>With Object Lock, the bytes stay until their retention ends. A lifecycle rule for noncurrent versions must delete them then.</remarks>
     public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
     {
         RefuseIfReadingHidden();
@@ -142,7 +142,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
         }
     }
 
-    // Backups that continue on top of hidden files would look sound until the lifecycle rule destroys those files.
+    // New backups that depend on files behind delete markers would look intact until the lifecycle rule destroys those files.
     private void RefuseIfReadingHidden()
     {
         if (_hidden == HiddenFiles.Read)
@@ -152,7 +152,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
         }
     }
 
-    // The file stays, because the vault process may not delete. Concurrent probes are harmless: every second write must fail.
+    // Tests that a second write of a file fails, which concurrent probes cannot disturb. The file stays, because the vault process may not delete.
     private async Task ProbeAsync(CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte>[] content = ["This file checks that the server refuses to overwrite it.\n"u8.ToArray()];
@@ -197,7 +197,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
             }
             catch (AmazonS3Exception failure) when (failure.ErrorCode == "ConditionalRequestConflict" && conflicts < MaximumConflicts)
             {
-                // Somebody makes the same file now. Whether they succeed decides what this one is told next.
+                // Another request is creating the same file. The retry gets 412 if that one succeeds.
                 await Task.Delay(ConflictPause, _time, cancellationToken);
             }
         }
@@ -222,7 +222,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
             throw S3Failure.Foreign("It has no ETag, so it does not confirm the write.");
     }
 
-    // A bucket with Object Lock takes nothing without one, and every server knows this one.
+    // A bucket with Object Lock requires a checksum, and every server supports MD5.
     private static string ChecksumOf(MemoryStream content)
     {
 #pragma warning disable CA5351 // It is to find accidents, not forgeries.

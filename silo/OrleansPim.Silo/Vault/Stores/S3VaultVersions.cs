@@ -55,7 +55,7 @@ internal sealed class S3VaultVersions(AmazonS3Client client, string bucket)
         }
     }
 
-    /// <summary>Lists the first version of each file in a folder, hidden or not. The vault changes no file, so a later version is not its own.</summary>
+    /// <summary>Lists the first version of each file in a folder, hidden or not. The vault never overwrites, so later versions are foreign.</summary>
     public Task<VaultPage> ListFirstAsync(string folder, string after, int pageSize, CancellationToken cancellationToken) =>
         RememberAsync($"{folder}/", after, pageSize, cancellationToken);
 
@@ -82,7 +82,7 @@ internal sealed class S3VaultVersions(AmazonS3Client client, string bucket)
         return _firstVersions[file.File.Name] = file.FirstVersion;
     }
 
-    // Stops after the page with which it has that many files. A marker without a version under it hides nothing, and is left out.
+    // Reads pages until it has at least `limit` files. A delete marker without a version under it hides nothing, and is left out.
     private async Task<(List<VersionedFile> Files, bool HasMore)> ListAsync(
         string prefix, string? after, int pageSize, int limit, CancellationToken cancellationToken)
     {
