@@ -30,7 +30,7 @@ internal sealed class AzureListing(BlobContainerClient container)
     public async Task<BlobPage> ReadAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
     {
         var options = OptionsFor(prefix, after);
-        // The page begins with the key that it is to follow, if that exists.
+        // One more entry is requested, because Azure's start is inclusive: the page begins with `after` if that blob exists.
         var count = Math.Min(limit + (after is null ? 0 : 1), AzureLimits.PageSize);
         var blobs = new List<BlobInfo>();
         while (cursor.EmptyPages < AzureLimits.EmptyPages)
@@ -45,7 +45,7 @@ internal sealed class AzureListing(BlobContainerClient container)
                 return new BlobPage(lines, lines[^1].Key);
             }
 
-            // Azure returns empty pages while it scans old versions and deleted blobs. A page of ours needs a key to continue from.
+            // Azure returns empty pages while it scans old versions and deleted blobs. They are skipped, because a BlobPage continues from a key.
             cursor.Advance(page.ContinuationToken!);
         }
 
@@ -78,7 +78,7 @@ internal sealed class AzureListing(BlobContainerClient container)
     private static GetBlobsOptions OptionsFor(string prefix, BlobKey? after)
     {
         var options = new GetBlobsOptions { Prefix = AzureBlobName.Of(prefix) };
-        // A beginning must lie within the prefix; any other one is left to the comparison above.
+        // StartFrom must be within the prefix. For any other start, Take filters the keys.
         if (after is { } start && start.Value.StartsWith(prefix, StringComparison.Ordinal))
             options.StartFrom = AzureBlobName.Of(start.Value);
         return options;

@@ -209,12 +209,12 @@ public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposa
         }
         catch (Exception failure) when (failure is ArgumentOutOfRangeException || AzureFailure.IsOfStore(failure, cancellationToken))
         {
-            // The client throws the former for a SKU that it does not know.
+            // The client throws ArgumentOutOfRangeException for a SKU that it does not know.
             throw Describe(failure);
         }
     }
 
-    /// <summary>Asks by listing: a right that the silo needs anyway, while asking a container for its properties is none that a signature can give.</summary>
+    /// <summary>Checks by a listing, which the silo may do anyway. A container's SAS token cannot permit reading the container's properties.</summary>
     private async Task<bool> ExistsAsync(CancellationToken cancellationToken)
     {
         try
@@ -242,7 +242,7 @@ public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposa
     {
         if (!MayReplaceDeleted && await new AzureRemains(_container.Client).FindAsync(cancellationToken).ConfigureAwait(false) is { } remains)
         {
-            // What was left may be of somebody who makes the container at this moment.
+            // What looks like the trace of a deleted container may come from another process that is creating it right now.
             if (await ExistsAsync(cancellationToken).ConfigureAwait(false))
                 return;
             throw new RegionUnavailableException(
@@ -256,7 +256,7 @@ public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposa
         }
         catch (RequestFailedException failure) when (AzureFailure.IsContainerThere(failure))
         {
-            // Somebody else was first: there is a store, and that is all that was asked for.
+            // Another process created the container first, which counts as success.
         }
     }
 

@@ -3,13 +3,13 @@ using Azure.Core.Pipeline;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>Makes the connections to one region, which no other region shares.</summary>
+/// <summary>Creates the HTTP transport of one region, with a connection pool that no other region shares.</summary>
 internal static class AzureTransport
 {
-    /// <summary>Makes them.</summary>
+    /// <summary>Creates a transport.</summary>
     public static HttpPipelineTransport New() => new HttpClientTransport(new HttpClient(NewHandler())
     {
-        // The pipeline has the timeout.
+        // The Azure SDK's pipeline enforces the timeout.
         Timeout = Timeout.InfiniteTimeSpan,
     });
 
@@ -25,8 +25,8 @@ internal static class AzureTransport
 
 /// <summary>Keeps the HTTP client from sending a request twice.</summary>
 /// <remarks>
-/// When a kept connection turns out to be closed, .NET's client sends a request without a body again on another one, although the first may
-/// have been carried out; it never does that once it began to send a body, even an empty one. Reads may be sent twice.
+/// If a pooled connection turns out to be closed, .NET resends a request without a body, although the server may have executed it. It never resends one
+/// whose body it has begun to send, so this policy adds an empty body. Reads may be sent twice.
 /// </remarks>
 internal sealed class OneAttemptPolicy : HttpPipelineSynchronousPolicy
 {
@@ -38,7 +38,7 @@ internal sealed class OneAttemptPolicy : HttpPipelineSynchronousPolicy
     }
 }
 
-/// <summary>Lets only the blob service itself answer: its answers have a request id, and those of a proxy or a login page have none.</summary>
+/// <summary>Rejects responses that are not from the blob service, such as a proxy's or a login page. Those have no request id.</summary>
 internal sealed class OwnAnswersPolicy : HttpPipelineSynchronousPolicy
 {
     private const string RequestId = "x-ms-request-id";
@@ -58,8 +58,8 @@ internal sealed class OwnAnswersPolicy : HttpPipelineSynchronousPolicy
         && message.Response.Content.ToMemory().Span.IndexOf("<EnumerationResults"u8) < 0;
 }
 
-/// <summary>Gives a page of a listing the time that it takes: versions and deleted blobs between those that are there are gone over as well.</summary>
-/// <param name="timeout">How long it may take.</param>
+/// <summary>Gives listings a longer timeout, because Azure also scans the old versions and deleted blobs between the live ones.</summary>
+/// <param name="timeout">The timeout for one page.</param>
 internal sealed class SlowListingPolicy(TimeSpan timeout) : HttpPipelineSynchronousPolicy
 {
     /// <summary>Tells whether a request asks for a page of a listing.</summary>

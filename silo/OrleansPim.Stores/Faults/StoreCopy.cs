@@ -4,21 +4,21 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Faults;
 
-/// <summary>Copies a whole store, empties it, and puts it back.</summary>
-/// <param name="store">The store itself, with nothing in front of it.</param>
-/// <param name="restored">Learns the versions of what is put back.</param>
-/// <remarks>Not thread-safe. Others may use the store meanwhile: whatever lands late, lands as it would on a disk that is exchanged.</remarks>
+/// <summary>For fault injection: wipes a store, or takes an in-memory copy of it and later rolls the store back to that copy.</summary>
+/// <param name="store">The underlying store, without any wrapper.</param>
+/// <param name="restored">Records the versions of the restored blobs.</param>
+/// <remarks>Not thread-safe. Other callers may use the store meanwhile, so a concurrent write may survive, as it might when a disk is swapped.</remarks>
 internal sealed class StoreCopy(IRegionStore store, RestoredVersions restored)
 {
-    /// <summary>The longest copy, in bytes: it lies in memory.</summary>
+    /// <summary>The largest copy in bytes, which is limited because it is kept in memory.</summary>
     public const long MaximumLength = 256L * 1024 * 1024;
 
-    /// <summary>How often one blob is tried that somebody else writes at the same time.</summary>
+    /// <summary>The most attempts to delete or restore a blob that is written concurrently.</summary>
     private const int MaximumAttempts = 20;
 
     private const int PageSize = 1_000;
 
-    /// <summary>How many blobs are handled at once: a copy that took a minute would be of no moment, and would be put back for another minute.</summary>
+    /// <summary>How many blobs are handled at once. The copy must be fast to approximate one point in time, and so must the rollback.</summary>
     private const int Lanes = 16;
 
     private readonly ConcurrentDictionary<BlobKey, Blob> _blobs = new();
@@ -49,7 +49,7 @@ internal sealed class StoreCopy(IRegionStore store, RestoredVersions restored)
         await ForEachAsync(await ListAsync(cancellationToken).ConfigureAwait(false), DeleteAsync, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Puts the copy back; what is newer is gone. What is as it was then is not touched.</summary>
+    /// <summary>Rolls the store back to the copy: deletes newer blobs, and rewrites changed or deleted ones.</summary>
     public async Task RestoreAsync(CancellationToken cancellationToken)
     {
         var present = await ListVersionsAsync(cancellationToken).ConfigureAwait(false);
@@ -61,7 +61,7 @@ internal sealed class StoreCopy(IRegionStore store, RestoredVersions restored)
             cancellationToken).ConfigureAwait(false);
     }
 
-    // Lanes that begin here and now: with a store that answers at once everything is done when this returns.
+    // The workers start on the calling thread. With a store that completes synchronously, all work is done when this returns.
     private static Task ForEachAsync(IReadOnlyList<BlobKey> keys, Func<BlobKey, CancellationToken, Task> act, CancellationToken cancellationToken)
     {
         var next = -1;
@@ -80,7 +80,7 @@ internal sealed class StoreCopy(IRegionStore store, RestoredVersions restored)
         await foreach (var blob in store.ListAllAsync(string.Empty, PageSize, cancellationToken).ConfigureAwait(false))
             versions[blob.Key] = blob.Version;
 
-        // In no listing, and part of the store all the same.
+        // The pulse (a counter for rollback detection) is part of the store, but appears in no listing.
         if (store.KeepsVersions && await store.ReadAsync(IRegionStore.Pulse, cancellationToken).ConfigureAwait(false) is { } pulse)
             versions[IRegionStore.Pulse] = pulse.Version;
         return versions;
@@ -114,26 +114,25 @@ internal sealed class StoreCopy(IRegionStore store, RestoredVersions restored)
     }
 }
 
-/// <summary>Lets blobs that were put back show the versions of the copy, as a restored disk does.</summary>
+/// <summary>Makes restored blobs show the versions that they had in the copy, as on a restored disk.</summary>
 /// <remarks>
-/// The store itself never gives a version twice, so what is put back has a new one there. From outside it has the old one until the next
-/// write. Thread-safe.
+/// The underlying store never reuses a version, so a restored blob has a new one there. Callers see the old one until the next write. Thread-safe.
 /// </remarks>
 internal sealed class RestoredVersions
 {
     private readonly ConcurrentDictionary<BlobKey, (BlobVersion Shown, BlobVersion Actual)> _restored = new();
 
-    /// <summary>A blob was put back.</summary>
-    /// <param name="key">Which.</param>
+    /// <summary>Records a restored blob.</summary>
+    /// <param name="key">The blob's key.</param>
     /// <param name="shown">Its version in the copy.</param>
     /// <param name="actual">Its version in the store.</param>
     public void Add(BlobKey key, BlobVersion shown, BlobVersion actual) => _restored[key] = (shown, actual);
 
-    /// <summary>What a version in the store looks like from outside.</summary>
+    /// <summary>Translates the store's version to the one that callers see.</summary>
     public BlobVersion Show(BlobKey key, BlobVersion actual) =>
         _restored.TryGetValue(key, out var restored) && restored.Actual == actual ? restored.Shown : actual;
 
-    /// <summary>What a version seen from outside is in the store.</summary>
+    /// <summary>Translates a caller's version to the store's.</summary>
     public BlobVersion Find(BlobKey key, BlobVersion shown) =>
         _restored.TryGetValue(key, out var restored) && restored.Shown == shown ? restored.Actual : shown;
 }

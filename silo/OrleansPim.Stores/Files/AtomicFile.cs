@@ -3,7 +3,7 @@ using OrleansPim.Replication.Files;
 
 namespace OrleansPim.Stores.Files;
 
-/// <summary>Writes a small local file atomically and durably: it syncs a draft, renames the draft, and syncs the folder.</summary>
+/// <summary>Writes a small local file atomically and durably: it syncs a temporary file (the draft), renames it, and syncs the folder.</summary>
 /// <remarks>
 /// A reader, or a start after a power failure, finds the old content or the new one. Drafts have random names, so processes may share a folder. The folder
 /// must exist. A secret file is readable only by its owner. Failures are <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>.
@@ -24,12 +24,12 @@ internal static class AtomicFile
             File.Move(draft, path, overwrite: true);
             try
             {
-                // A secret must outlive the data that it protects.
+                // For a secret the parent folders are always synced too, so that a power failure cannot lose it while the data that it protects survives.
                 SyncName(path, withParents: isSecret || isNew);
             }
             catch (IOException)
             {
-                // Otherwise a later start would use content that the caller reported as not saved.
+                // The old state is restored, or a later start would use content that the caller reported as not saved.
                 Undo(() => Restore(path, hasOld ? old : null, isNew));
                 throw;
             }

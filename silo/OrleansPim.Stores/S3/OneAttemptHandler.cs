@@ -8,10 +8,10 @@ namespace OrleansPim.Stores.S3;
 /// <remarks>The SDK never sees an error or a redirect, so it cannot follow one, look up the bucket's region, or take a proxy's 412 for the store's.</remarks>
 internal sealed class OneAttemptHandler : DelegatingHandler
 {
-    /// <summary>The metadata header in which an object that is read has its ETag.</summary>
+    /// <summary>The metadata header to which this handler moves the ETag of a GET response, to hide it from the SDK.</summary>
     /// <remarks>
-    /// The SDK takes an ETag for the MD5 of the body, and has no setting to stop that. It would withhold a damaged object, which could then not be replaced,
-    /// and every object of a server with other ETags. The callers have their own checksums.
+    /// The SDK verifies the body against the ETag as an MD5, and has no setting to stop that. It would withhold a damaged object, which could then not be
+    /// replaced, and every object of a server whose ETags are not MD5s. The callers have their own checksums.
     /// </remarks>
     public const string MovedETag = "x-amz-meta-pim-etag";
 
@@ -22,7 +22,7 @@ internal sealed class OneAttemptHandler : DelegatingHandler
         // Otherwise each write takes two round trips.
         request.Headers.ExpectContinue = false;
 
-        // .NET's client repeats a request without a body if a pooled connection turns out to be closed.
+        // .NET's client repeats a request without a body if a pooled connection turns out to be closed. An empty body prevents that.
         if (request.Method != HttpMethod.Get)
             request.Content ??= new ByteArrayContent([]);
         var answer = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);

@@ -2,10 +2,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.S3;
 
-/// <summary>Runs the probe once for all callers, and remembers its verdict.</summary>
+/// <summary>Allows writes to a bucket only after it has passed the probe of conditional requests. It runs that probe once for all callers.</summary>
 /// <remarks>
 /// Thread-safe. The probe may take longer than a caller waits, so it continues when a wait is canceled. A probe without a verdict is repeated by the next
-/// caller. A refusal lasts until the process restarts: a server that loses races only sometimes would pass a later probe.
+/// caller. A refusal lasts until the process restarts: a server that only sometimes accepts two conflicting writes could pass a later probe.
 /// </remarks>
 internal sealed class S3Admission(S3Probe probe)
 {
@@ -58,7 +58,7 @@ internal sealed class S3Admission(S3Probe probe)
             throw new RegionUnavailableException(RegionFailure.Denied, warning);
     }
 
-    // Returns its failure, because all callers may have stopped waiting. Each request has a timeout, and fails once the store is disposed.
+    // Returns a failure instead of throwing it, because no caller may be waiting. Each request has a timeout, and fails once the store is disposed.
     private async Task<RegionUnavailableException?> RunAsync()
     {
         // All writers wait for the probe, so it must not run on the scheduler of the grain that starts it.

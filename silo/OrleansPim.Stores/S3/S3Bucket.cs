@@ -171,7 +171,7 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
 
     private string ConditionOf(BlobVersion version)
     {
-        // A token such as "*" would match every version.
+        // A malformed token is replaced by one that never matches, because "*" would match every version.
         var token = (S3Failure.IsWord(version.Token) ? version : NeverIssued).Token;
         return SendsBareETags ? token : $"\"{token}\"";
     }

@@ -61,7 +61,7 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
         return new S3Connections(options, new AmazonS3Config(), isPaced ? new ThrottlingHandler { InnerHandler = handler } : handler, findings, time);
     }
 
-    /// <summary>Creates a client that sends each request once: a repeated conditional write would lose to its own first attempt.</summary>
+    /// <summary>Creates a client that sends each request once: a retried conditional write would fail if its first attempt had succeeded.</summary>
     /// <param name="options">Validated options.</param>
     /// <param name="transport">Sends the requests; <see langword="null"/> for the network.</param>
     /// <param name="time">The clock.</param>

@@ -39,7 +39,7 @@ internal sealed class S3CredentialFile(string path, TimeProvider time) : AWSCred
     {
         try
         {
-            // The SDK reads a missing file as an empty one.
+            // This throws if the file is missing, which the SDK would read as empty.
             File.OpenHandle(path).Dispose();
             if (!new SharedCredentialsFile(path).TryGetProfile(Profile, out var profile)
                 || profile.Options is not { AccessKey: { Length: > 0 } id, SecretKey: { Length: > 0 } secret })
@@ -50,7 +50,7 @@ internal sealed class S3CredentialFile(string path, TimeProvider time) : AWSCred
         catch (Exception failure) when (
             failure is IOException or InvalidDataException or UnauthorizedAccessException or ArgumentException or AmazonClientException)
         {
-            // The SDK's message may quote a line of the file.
+            // Only the exception's type is reported, because the SDK's message may quote a secret from the file.
             return $"CredentialFile {path} cannot be read as an AWS credentials file ({failure.GetType().Name}).";
         }
     }

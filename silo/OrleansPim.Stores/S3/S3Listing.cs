@@ -10,7 +10,7 @@ internal static class S3Listing
     public static async Task<BlobPage> ReadAsync(
         S3Bucket bucket, string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
     {
-        // A start outside the prefix is left to the comparison below. The extra entries keep the probe's objects from costing requests.
+        // For a start outside the prefix, BlobsOf filters the keys. Extra entries are requested because the probe's objects are listed but skipped.
         var start = after is { } key && key.Value.StartsWith(prefix, StringComparison.Ordinal) ? S3ObjectName.Of(key.Value) : null;
         var count = Math.Min(limit + S3Probe.MostObjects, S3Limits.PageSize);
         while (cursor.EmptyPages < S3Limits.EmptyPages)
@@ -25,7 +25,7 @@ internal static class S3Listing
                 return new BlobPage(lines, lines[^1].Key);
             }
 
-            // S3 returns empty pages while it scans delete markers. A page of ours needs a key to continue from.
+            // S3 returns empty pages while it scans delete markers. They are skipped, because a BlobPage continues from a key.
             if (page.Continuation == cursor.Continuation)
                 break;
             cursor.Advance(page.Continuation!);

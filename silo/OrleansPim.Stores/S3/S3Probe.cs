@@ -83,7 +83,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         return await IsDeletableAsync(cancellationToken).ConfigureAwait(false) ? null : "refuses a deletion with the correct If-Match";
     }
 
-    // Such a refusal looks like a lost race, so no caller would report it. If this object changes or vanishes, the probe of another process has deleted it.
+    // A wrongly refused deletion looks like a lost race, so only this test finds it. If the object changes or vanishes, another probe has deleted it.
     private async Task<bool> IsDeletableAsync(CancellationToken cancellationToken)
     {
         if (await EnsureAsync(Removed, cancellationToken).ConfigureAwait(false) is not { } version)
@@ -156,14 +156,14 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         throw new RegionUnavailableException(RegionFailure.Busy, "Too many processes are probing the bucket.");
     }
 
-    // A server that fails keeps the object. Deleting it could let the probe of another process pass.
+    // An object that a faulty server creates here is left in place. Deleting it could let the probe of another process pass.
     private async Task<string?> ReplaceAbsentAsync(CancellationToken cancellationToken) =>
         await WriteAsync(Absent, S3Bucket.NeverIssued, cancellationToken).ConfigureAwait(false) is null
         && await ReadAsync(Absent, cancellationToken).ConfigureAwait(false) is null
             ? null
             : $"A write with If-Match created an object that did not exist. Once the server is fixed, delete the object {Absent}.";
 
-    // No winner is fine: the probe of another process won. This finds most servers that check and then write, but not all.
+    // At most one write may win; none does if another process's probe won. This finds most servers whose check and write are not atomic, but not all.
     private async Task<string?> RaceAsync(CancellationToken cancellationToken)
     {
         const string name = "cluster.~" + Raced;

@@ -75,7 +75,7 @@ internal sealed class S3Role(S3RegionStoreOptions options, HttpMessageHandler tr
         }
     }
 
-    // Keeps its failure, because all callers may have stopped waiting.
+    // Stores a failure instead of throwing it, because all callers may have stopped waiting.
     private async Task RenewAsync()
     {
         using var timeout = new CancellationTokenSource(RequestTimeout, time);
@@ -123,7 +123,7 @@ internal sealed class S3Role(S3RegionStoreOptions options, HttpMessageHandler tr
         if (response.IsSuccessStatusCode && Field(answer, "AccessKeyId") is { Length: > 0 } id && Field(answer, "SecretAccessKey") is { Length: > 0 } secret)
             return new ImmutableCredentials(id, secret, Field(answer, "SessionToken"));
 
-        // The response's text may quote the token.
+        // Only the error code is reported, because the response's text may quote the token.
         var code = Field(answer, "Code") is var word && S3Failure.IsWord(word) ? word : string.Empty;
         var told = $"The token service returned {(int)response.StatusCode} {code}".TrimEnd();
         throw (int)response.StatusCode is 400 or 401 or 403 && code is not ("Throttling" or "IDPCommunicationError")

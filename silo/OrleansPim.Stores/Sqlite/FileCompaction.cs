@@ -4,10 +4,10 @@ using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Rewrites the file from its current rows, so that neither it nor its write-ahead log keeps bytes of replaced or deleted blobs.</summary>
+/// <summary>Rewrites a region's SQLite file, so that neither it nor its write-ahead log keeps bytes of replaced or deleted blobs.</summary>
 /// <param name="options">The store's settings. Its folder also takes the temporary copy.</param>
-/// <param name="marks">Whether to set the file's mark afterwards; see <see cref="MarkRequest"/>.</param>
-/// <param name="stops">Whether to give up. SQLite does not ask while it writes the finished copy back.</param>
+/// <param name="marks">Whether to mark the file as free of old plaintext afterwards; see <see cref="MarkRequest"/>.</param>
+/// <param name="stops">Returns true to cancel. SQLite does not call it while it writes the finished copy back.</param>
 /// <remarks>
 /// SQLite's VACUUM is one transaction, so a crash or a failure leaves the old content, and every blob keeps its version. Reads continue; writes fail as locked.
 /// <c>secure_delete</c> would not do: it misses the bytes that earlier versions left, and those that moved within a page.
@@ -18,7 +18,7 @@ internal sealed class FileCompaction(SqliteRegionStoreOptions options, bool mark
     private const int TruncatePauseMilliseconds = 100;
     private const long SpareBytes = 64L << 20;
 
-    // SQLite has one temporary directory for the whole process.
+    // Compactions run one at a time, because each sets SQLite's temporary directory, which the whole process shares.
     private static readonly Lock Turn = new();
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using static SQLitePCL.raw;
 
 namespace OrleansPim.Stores.Sqlite.Native;
 
-/// <summary>One compiled statement; parameters and columns are numbered as SQLite numbers them, from 1 and from 0.</summary>
+/// <summary>One prepared statement. As in SQLite, parameters are numbered from 1, and columns from 0.</summary>
 internal sealed class SqliteStatement(SqliteConnection connection, sqlite3_stmt statement) : IDisposable
 {
     /// <summary>Binds a key.</summary>
