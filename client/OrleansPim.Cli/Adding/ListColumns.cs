@@ -5,7 +5,7 @@ using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Cli.Adding;
 
-/// <summary>Which column of a provider's table says what of a subscriber.</summary>
+/// <summary>Maps the columns of a provider's table to a subscriber's id and profile fields, by their headings.</summary>
 internal sealed partial class ListColumns
 {
     private static readonly HashSet<string> IdNames =
@@ -46,22 +46,22 @@ internal sealed partial class ListColumns
         int[] Where(Func<int, bool> fits) => [.. Enumerable.Range(0, names.Length).Where(fits)];
         int[] Named(HashSet<string> usual) => Where(index => usual.Contains(string.Concat(words[index])));
 
-        // "E-mail verified" beside "E-mail" has no addresses.
+        // Headings without extra words win: "E-mail verified" is ignored if the table also has "E-mail".
         int[] Of(TableField field) => Where(index => known[index] is { Label: "" } column && column.Field == field) is { Length: > 0 } plain
             ? plain
             : Where(index => known[index]?.Field == field);
     }
 
-    /// <summary>As they stand.</summary>
+    /// <summary>The trimmed headings.</summary>
     public string[] Names { get; }
 
-    /// <summary>The columns that may be that of the ids.</summary>
+    /// <summary>The indexes of the columns that may hold the subscriber ids.</summary>
     public int[] Ids { get; }
 
     /// <summary>The columns that are read.</summary>
     public IReadOnlySet<int> Known => new[] { Ids, _whole, _given, _family, _company, _email, _phone, _language, _zone }.SelectMany(columns => columns).ToHashSet();
 
-    /// <summary>What a row says, whether or not it is right.</summary>
+    /// <summary>Reads a row's profile without validating it.</summary>
     public SubscriberProfile Read(string[] row) => new SubscriberProfile
     {
         Name = Spaces().Replace(NameOf(row), " "),
@@ -74,7 +74,7 @@ internal sealed partial class ListColumns
     /// <summary>The id, address or number in the first of these cells that has one.</summary>
     public static string Code(string[] row, int[] columns) => CellText.AsCode(First(row, columns));
 
-    /// <summary>The first of these cells that says something, without what spreadsheets put around a number that is to stay text.</summary>
+    /// <summary>The first of these cells that is neither empty nor a placeholder, without a spreadsheet's text markers (="123" or '123).</summary>
     private static string First(string[] row, int[] columns)
     {
         foreach (var column in columns)
@@ -88,7 +88,7 @@ internal sealed partial class ListColumns
         return string.Empty;
     }
 
-    // Beside "Vorname", "Name" is the family's.
+    // A "Name" column may hold only a part: next to "Vorname" (given name), it is the family name.
     private string NameOf(string[] row)
     {
         var (whole, given, family) = (First(row, _whole), First(row, _given), First(row, _family));

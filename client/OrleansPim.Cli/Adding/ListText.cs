@@ -4,10 +4,10 @@ using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Cli.Adding;
 
-/// <summary>A list of subscribers as text, however it was saved.</summary>
-/// <param name="Name">What the order calls it: the file's name, and the beginning of the SHA-256 of its bytes.</param>
-/// <param name="Text">All of it.</param>
-/// <param name="Guess">How letters were read that are no UTF-8, for people; <see langword="null"/> if nothing was guessed.</param>
+/// <summary>The decoded text of a file that lists subscribers.</summary>
+/// <param name="Name">The list's name in the audit log: the file's name, and the beginning of the SHA-256 of its bytes.</param>
+/// <param name="Text">The whole content, without a byte order mark.</param>
+/// <param name="Guess">A message that names the encoding guessed for invalid UTF-8; <see langword="null"/> if nothing was guessed.</param>
 internal sealed record ListText(string Name, string Text, string? Guess)
 {
     /// <summary>The longest file, in bytes: some five million lines.</summary>
@@ -16,7 +16,7 @@ internal sealed record ListText(string Name, string Text, string? Guess)
     private const int HashDigits = 16;
 
     /// <summary>Reads a file, or standard input for <c>-</c>.</summary>
-    /// <param name="file">As it was typed.</param>
+    /// <param name="file">The path from the command line.</param>
     /// <param name="charset">The name of its character set; <see langword="null"/> to find it out.</param>
     /// <param name="environment">Folder and standard input.</param>
     /// <exception cref="CliException">It cannot be read, or is no text.</exception>
@@ -52,7 +52,7 @@ internal sealed record ListText(string Name, string Text, string? Guess)
         var census = new CodePageCensus();
         census.Add(bytes);
 
-        // What ends the file may be the beginning of a letter until something follows.
+        // An incomplete UTF-8 sequence at the end of the file is counted as invalid only when another byte follows.
         census.Add("\n"u8);
         if (census.Strays == 0)
             return (Encoding.UTF8.GetString(bytes), null);

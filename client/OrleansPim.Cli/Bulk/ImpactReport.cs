@@ -6,14 +6,14 @@ using OrleansPim.Client.Administration;
 namespace OrleansPim.Cli.Bulk;
 
 /// <summary>The subscribers that a failure affects.</summary>
-/// <param name="Checked">How many were looked at.</param>
-/// <param name="Held">How many are held: their phones get 503.</param>
-/// <param name="UnderReplicated">How many are served and lack in a region.</param>
+/// <param name="Checked">The number of subscribers checked.</param>
+/// <param name="Held">The number on hold: their phones get 503.</param>
+/// <param name="UnderReplicated">The number that are served, but whose data is missing in a region.</param>
 /// <param name="Unknown">The number of subscribers that could not be checked.</param>
 /// <param name="MayBeMissing">The most acknowledged changes that may be missing, summed over the subscribers with a known bound.</param>
 /// <param name="Seconds">The duration of the check.</param>
 /// <param name="Subscribers">The affected subscribers.</param>
-/// <param name="Regions">How the regions were when the last page was read.</param>
+/// <param name="Regions">The state of the regions when the last page was read.</param>
 internal sealed record ImpactReport(
     long Checked,
     long Held,
@@ -24,14 +24,14 @@ internal sealed record ImpactReport(
     IReadOnlyList<AffectedSubscriber> Subscribers,
     RegionsReport? Regions)
 {
-    /// <summary>Of how many something is in no region any more.</summary>
+    /// <summary>The number of subscribers with data that is missing from all regions.</summary>
     public int Incomplete => Subscribers.Count(one => one.State == AffectedSubscriber.Incomplete);
 
-    /// <summary>Whether nobody is affected but in the past, everybody was looked at, no full restore is unfinished, and no region lacks data for everybody.</summary>
+    /// <summary>Whether no full restore is unfinished, all regions are whole, and the only findings are gaps in history or devices that are ahead.</summary>
     public bool IsClear => Regions?.Restoring is null
         && Subscribers.All(one => one.State is AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead) && (Regions?.Regions ?? []).All(IsWhole);
 
-    /// <summary>Whether a region answers, votes, and lacks nothing that is known of.</summary>
+    /// <summary>Whether a region responds, votes, and is known to be complete.</summary>
     public static bool IsWhole(RegionReport region) => region is { Available: true, HasVote: true, Complete: true };
 
     /// <summary>Looks at all subscribers, page by page.</summary>

@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>Prints an impact report for people.</summary>
+/// <summary>Prints an impact report as text.</summary>
 internal static class ImpactTable
 {
     private const string Lacks = "Every subscriber is missing this replica until the region is complete again.";

@@ -8,7 +8,7 @@ namespace OrleansPim.Cli.Bulk;
 /// <typeparam name="T">The report for one subscriber.</typeparam>
 /// <param name="IsDryRun">Whether the command only reported its plan.</param>
 /// <param name="Done">The subscribers that the command changed.</param>
-/// <param name="Unneeded">For how many nothing had to be done.</param>
+/// <param name="Unneeded">The number of subscribers that needed no change.</param>
 /// <param name="Failures">The subscribers for whom the command failed, with the reasons.</param>
 /// <param name="Seconds">The duration of the run.</param>
 internal sealed record ListRun<T>(bool IsDryRun, IReadOnlyList<T> Done, long Unneeded, IReadOnlyList<string> Failures, double Seconds)
@@ -65,7 +65,7 @@ internal sealed record ListRun<T>(bool IsDryRun, IReadOnlyList<T> Done, long Unn
     }
 
     /// <summary>Prints the result as text.</summary>
-    /// <param name="printer">Where.</param>
+    /// <param name="printer">The output.</param>
     /// <param name="describe">Describes one subscriber's report in a line. It also receives whether this is a dry run.</param>
     public void Print(Printer printer, Func<T, bool, string> describe)
     {

@@ -5,9 +5,9 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>The result of checking or releasing subscribers during a recovery.</summary>
+/// <summary>The result of checking subscribers during a recovery, or of releasing them (lifting their hold).</summary>
 /// <param name="Recovery">The state of the deployment, as it was at the end.</param>
-/// <param name="Checked">How many were looked at.</param>
+/// <param name="Checked">The number of subscribers checked.</param>
 /// <param name="Served">How many are served.</param>
 /// <param name="Released">How many were released by this run.</param>
 /// <param name="Waiting">How many are held only because nobody has released them.</param>

@@ -5,10 +5,10 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>Prints for people how far a deployment has recovered.</summary>
+/// <summary>Prints the progress of a recovery as text.</summary>
 internal static class RecoveryTable
 {
-    /// <summary>So many are named; scripts get all of them.</summary>
+    /// <summary>The most subscribers in the table. The JSON output lists all.</summary>
     private const int MaximumRows = 50;
 
     public static void Print(Printer printer, RecoveryReport report)

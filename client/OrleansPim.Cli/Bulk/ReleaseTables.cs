@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Bulk;
 
-/// <summary>Prints the reports on releases as text.</summary>
+/// <summary>Prints the reports on releases (software versions) as text.</summary>
 internal static class ReleaseTables
 {
     public static void PrintOverview(Printer printer, ReleaseOverview overview)

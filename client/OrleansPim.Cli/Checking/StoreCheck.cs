@@ -11,7 +11,7 @@ namespace OrleansPim.Cli.Checking;
 /// <param name="steps">Runs and records the steps.</param>
 internal sealed class StoreCheck(ICloudRegionStore store, CheckSteps steps)
 {
-    /// <summary>The default of <see cref="Versions"/>: above the lowest limit that a provider documents.</summary>
+    /// <summary>The default of <see cref="Versions"/>: above the lowest limit on versions per object that a provider documents.</summary>
     public const int DefaultVersions = 1_100;
 
     /// <summary>How often one blob is overwritten in a row to find a limit on its write rate.</summary>
@@ -137,7 +137,7 @@ internal sealed class StoreCheck(ICloudRegionStore store, CheckSteps steps)
         await ExpectBlobAsync(key, One, second, cancellationToken).ConfigureAwait(false);
     }
 
-    // A head is written several times within a second.
+    // In production, a ledger's head blob is overwritten several times within a second, so the store must allow that.
     private Task WriteRateAsync(CancellationToken cancellationToken) => OverwriteAsync(Key("rate"), Burst, cancellationToken);
 
     private Task VersionsAsync(CancellationToken cancellationToken) => OverwriteAsync(Key("versions"), Versions, cancellationToken);

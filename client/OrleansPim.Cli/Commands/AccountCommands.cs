@@ -4,10 +4,10 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim subscriber delete|return</c>.</summary>
+/// <summary><c>pim subscriber delete|return|unlink</c>.</summary>
 internal static class AccountCommands
 {
-    /// <summary>Adds them to <c>pim subscriber</c>.</summary>
+    /// <summary>Adds these commands and the carrier's account commands to <c>pim subscriber</c>.</summary>
     public static void AddTo(Command subscriber, CommandContext context)
     {
         subscriber.Subcommands.Add(Delete(context));

@@ -12,7 +12,7 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim subscriber add</c>: one subscriber, or those of a list.</summary>
 internal sealed class AddCommand(CliEnvironment environment)
 {
-    /// <summary>How long the links of a list work by default.</summary>
+    /// <summary>The default lifetime of the one-time links that <c>--links</c> creates.</summary>
     public const int DefaultDays = 30;
 
     private const int ShownCount = 5;

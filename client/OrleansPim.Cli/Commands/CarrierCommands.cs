@@ -12,7 +12,7 @@ internal static class CarrierCommands
 {
     private static readonly string[] Units = ["MiB", "GiB", "TiB"];
 
-    // A batch may return hundreds of deleted accounts.
+    // One call may reinstate hundreds of deleted accounts.
     private static readonly TimeSpan UndoTimeout = TimeSpan.FromMinutes(30);
 
     public static Command CreatePlan(CommandContext context)

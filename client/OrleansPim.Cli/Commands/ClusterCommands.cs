@@ -6,7 +6,7 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim cluster</c>: a whole cluster on this machine, as real processes.</summary>
 internal static class ClusterCommands
 {
-    /// <summary>The most processes of one kind: their ports must not meet.</summary>
+    /// <summary>The most processes of one kind, so that the port ranges of the kinds do not overlap.</summary>
     public const int MaximumProcesses = 9;
 
     public static Command Create(CliEnvironment environment)
@@ -82,7 +82,7 @@ internal static class ClusterCommands
         };
         option.Validators.Add(result =>
         {
-            // What is no number the library refuses itself, and asked for its value it throws.
+            // Parses the token itself: System.CommandLine already reports a value that is not a number, and reading that value would throw.
             if (result.Tokens is [{ Value: var text }] && int.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var count)
                 && count is < 1 or > MaximumProcesses)
             {

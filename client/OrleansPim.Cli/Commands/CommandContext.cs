@@ -5,13 +5,13 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary>What every command shares.</summary>
+/// <summary>The options, the connection and the output that all commands share.</summary>
 internal sealed class CommandContext(CliEnvironment environment)
 {
     private readonly Option<bool> _json = new("--json") { Description = "Print JSON for scripts.", Recursive = true };
     private readonly ConnectionOptions _connection = new(environment);
 
-    /// <summary>Consoles, variables, folder.</summary>
+    /// <summary>The console streams, the environment variables and the working folder.</summary>
     public CliEnvironment Environment => environment;
 
     /// <summary>Adds the shared options.</summary>
@@ -21,10 +21,10 @@ internal sealed class CommandContext(CliEnvironment environment)
         command.Options.Add(_json);
     }
 
-    /// <summary>Where the node is, and with which token.</summary>
+    /// <summary>The options for the node's address and the admin token.</summary>
     public ConnectionOptions Connection => _connection;
 
-    /// <summary>Whether a script reads the result.</summary>
+    /// <summary>Whether <c>--json</c> was given.</summary>
     public bool IsJson(ParseResult parsed) => parsed.GetValue(_json);
 
     /// <summary>Where results go.</summary>
@@ -33,7 +33,7 @@ internal sealed class CommandContext(CliEnvironment environment)
     /// <summary>Makes a command do one thing with the node and print what came back.</summary>
     /// <param name="command">The command.</param>
     /// <param name="call">Calls the node.</param>
-    /// <param name="print">Prints for people.</param>
+    /// <param name="print">Prints the result as text.</param>
     /// <param name="judge">Chooses the exit code; without it, success is <see cref="ExitCode.Ok"/>.</param>
     public void SetAction<T>(
         Command command,
@@ -42,11 +42,11 @@ internal sealed class CommandContext(CliEnvironment environment)
         Func<T, ExitCode>? judge = null) =>
         SetAction(command, ConnectionOptions.Timeout, (client, parsed, _, cancellationToken) => call(client, parsed, cancellationToken), print, judge);
 
-    /// <summary>The same for what takes its time, and shows how far it is.</summary>
+    /// <summary>Sets the action of a long-running command, which has its own timeout and can show progress.</summary>
     /// <param name="command">The command.</param>
     /// <param name="timeout">How long one call may take.</param>
-    /// <param name="call">Calls the node; gets <see langword="null"/> instead of a printer where nobody watches.</param>
-    /// <param name="print">Prints for people.</param>
+    /// <param name="call">Calls the node. Its printer for progress is <see langword="null"/> with <c>--json</c> or without a terminal.</param>
+    /// <param name="print">Prints the result as text.</param>
     /// <param name="judge">Chooses the exit code; without it, success is <see cref="ExitCode.Ok"/>.</param>
     public void SetAction<T>(
         Command command,

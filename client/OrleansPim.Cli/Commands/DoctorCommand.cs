@@ -37,7 +37,7 @@ internal sealed class LocationOptions(CliEnvironment environment)
         HelpName = "PATH",
     };
 
-    /// <summary>The same for a command that judges what is lost. It also finds the default folder of <c>pim cluster up</c>.</summary>
+    /// <summary>The location settings for a command that assesses data loss. They fall back to the default folder of <c>pim cluster up</c>.</summary>
     /// <exception cref="CliException">That cluster's regions are in servers of its own, so they would seem to be lost.</exception>
     public IEnumerable<(string Name, string Value)> FindSettingsOf(ParseResult parsed)
     {

@@ -46,7 +46,7 @@ internal sealed class DrillRunOptions
             + "--start-prometheus false turns it off.",
     };
 
-    /// <summary>Adds them.</summary>
+    /// <summary>Adds the argument and the options to a command.</summary>
     public void AddTo(Command command)
     {
         command.Arguments.Add(_name);
@@ -54,12 +54,12 @@ internal sealed class DrillRunOptions
             command.Options.Add(option);
     }
 
-    /// <summary>The drills that are meant.</summary>
-    /// <exception cref="CliException">Neither one nor all, or several of these; or there is none of that name, or the file is none.</exception>
+    /// <summary>The drills that the command line selects, in the order in which they run.</summary>
+    /// <exception cref="CliException">Not exactly one of names, --all and --file is given, a name is unknown, or the file is invalid.</exception>
     public IReadOnlyList<DrillDefinition> Drills(ParseResult parsed, CliEnvironment environment) => (parsed.GetValue(_name), parsed.GetValue(_all), parsed.GetValue(_file)) switch
     {
-        // What drills pile up stays. Those that rebuild a store come before it, and then the one that has everything compared twice. The one that seals the
-        // regions comes last, since an older release may not be able to serve them afterwards.
+        // Data accumulates across drills, so those that rebuild a store (0) or compare all blobs (1) run first. The forgery drill (3) runs late, because
+        // it seals the regions, which an older version may be unable to serve. Drills that need their own node (4) or cluster (5) run last.
         (null or [], true, null) => [.. DrillCatalog.All.OrderBy(drill =>
             drill.Injection.NeedsProviders ? 5 : drill.Injection.NeedsVault || drill.Injection.NeedsSmallNode ? 4
             : drill.Criteria.BeginsNewLife ? 0 : drill.Injection.Fault == "forgery" ? 3 : drill.Injection.Blobs is not null ? 1 : 2)],
@@ -74,7 +74,7 @@ internal sealed class DrillRunOptions
         ?? throw new CliException(
             ExitCode.NotFound, $"Unknown drill '{name}'. Available drills: {string.Join(", ", DrillCatalog.All.Select(drill => drill.Name))}.");
 
-    /// <summary>What a person chose to have broken.</summary>
+    /// <summary>The region and the silo that the operator chose for the fault.</summary>
     public DrillVictim Victim(ParseResult parsed) => new(parsed.GetValue(_region), parsed.GetValue(_silo));
 
     /// <summary>The Prometheus executable to start for each drill that no other Prometheus sees; <see langword="null"/> to start none.</summary>
@@ -100,7 +100,7 @@ internal sealed class DrillRunOptions
     public string Folder(ParseResult parsed, CliEnvironment environment) => Path.GetFullPath(parsed.GetValue(_folder) ?? "drills", environment.Folder);
 
     /// <summary>How drills are run.</summary>
-    /// <exception cref="CliException">An address or a program is none.</exception>
+    /// <exception cref="CliException">The Prometheus URL is invalid, or the previous version's program does not exist.</exception>
     public DrillSettings Settings(ParseResult parsed, CliEnvironment environment) => new(
         Folder(parsed, environment),
         parsed.GetValue(_prometheus) is { } prometheus && !parsed.GetValue(_startPrometheus) ? DrillTargetOptions.Address(prometheus) : null,

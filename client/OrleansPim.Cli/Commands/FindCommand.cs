@@ -10,7 +10,7 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim subscriber find</c>.</summary>
 internal static class FindCommand
 {
-    /// <summary>How often it asks again although the node knows no more than before.</summary>
+    /// <summary>The most consecutive retries during which the node loads no further subscriber.</summary>
     private const int MaximumStalls = 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -38,7 +38,7 @@ internal static class FindCommand
         return command;
     }
 
-    // The first search of a node has everybody read.
+    // A node loads all subscribers at its first search, so this repeats the search until the result is complete.
     private static async Task<SearchResult> WaitAsync(Func<Task<SearchResult>> find, Printer? printer, TimeProvider time, CancellationToken cancellationToken)
     {
         var result = await find().ConfigureAwait(false);

@@ -4,10 +4,10 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim recover</c>: whether everybody is held after a loss, and the way back.</summary>
+/// <summary><c>pim recover</c>: shows and controls a forced recovery after data loss, and lifts the subscribers' holds.</summary>
 internal static class RecoverCommand
 {
-    // One page, each of whose subscribers may take its time where regions are in trouble.
+    // One call covers a page of subscribers, each of which may be slow while regions are failing.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     public static Command Create(CommandContext context)

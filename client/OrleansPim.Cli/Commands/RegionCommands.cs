@@ -123,7 +123,7 @@ internal static class RegionCommands
 
     private static bool IsOver(RegionReport region, bool admits) => region.Rebuild is null && (region.HasVote || (!admits && region.Verified)) && IsJudged(region);
 
-    // Its state is judged once a second: right after an order it may be that of before.
+    // Whether the diagnosis agrees with the region's vote. It is updated once a second, so it may be stale right after an admin action.
     private static bool IsJudged(RegionReport region) => region.Diagnosis?.Kind switch
     {
         "quarantined" or "rebuilding" or "without-vote" => !region.HasVote,
@@ -236,7 +236,7 @@ internal static class SealCommand
         await environment.Error.WriteAsync("Seal now? Type yes: ").ConfigureAwait(false);
         var answer = await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false);
 
-        // A script that has no answer to give was written when nothing was asked.
+        // Scripts that predate this prompt supply no input, and must keep working.
         if (answer is null && !environment.IsInteractive)
             await environment.Error.WriteLineAsync("no interactive input, continuing.").ConfigureAwait(false);
         else if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))

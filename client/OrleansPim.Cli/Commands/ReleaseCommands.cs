@@ -3,10 +3,10 @@ using OrleansPim.Cli.Bulk;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim release list|show|revert</c>: what each release of the service wrote, and the way back from a bad one.</summary>
+/// <summary><c>pim release list|show|revert</c>: shows what each software version wrote, and reverts the changes of a faulty one.</summary>
 internal static class ReleaseCommands
 {
-    // One page, each of whose subscribers may have a long history.
+    // One call covers a page of subscribers, each of which may have a long history.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     public static Command Create(CommandContext context)

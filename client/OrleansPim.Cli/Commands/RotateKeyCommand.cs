@@ -8,7 +8,7 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim region rotate-key</c>.</summary>
 internal static class RotateKeyCommand
 {
-    /// <summary>A single node first brings its vault up to date.</summary>
+    /// <summary>Long, because a single node brings its vault up to date before it rotates the key.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
 
     public static Command Create(CommandContext context)

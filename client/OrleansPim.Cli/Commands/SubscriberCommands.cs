@@ -56,7 +56,7 @@ internal static class SubscriberCommands
         return command;
     }
 
-    // Who may restore one subscriber may not give orders to lists, and looks first all the same.
+    // The dry run for one subscriber has its own route, because a role that may restore one subscriber may lack the right to act on lists.
     private static async Task<IReadOnlyList<SubscriberOutcome<RestoreReport>>> LookAsync(
         AdministrationClient client, string id, RestoreOrder order, CancellationToken cancellationToken)
     {
@@ -67,7 +67,7 @@ internal static class SubscriberCommands
         }
         catch (AdministrationException exception) when (exception.Error is AdministrationError.Denied or AdministrationError.Unexpected)
         {
-            // A node of an older release shows it only as the rehearsal of a list.
+            // An older version offers the preview only as the dry run of a list.
             return await client.RestoreAsync([id], order, isDryRun: true, cancellationToken).ConfigureAwait(false);
         }
     }

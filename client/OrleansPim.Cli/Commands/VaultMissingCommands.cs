@@ -7,10 +7,10 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim vault missing</c> and <c>pim vault give-up</c>: the data that the regions name and lack, and the acceptance of its loss.</summary>
+/// <summary><c>pim vault missing|give-up</c>: lists the data that ledgers refer to but no region has, and accepts its loss.</summary>
 internal static class VaultMissingCommands
 {
-    // One page, for which whole histories are read.
+    // One call reads the whole histories of a page of subscribers.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
     public static Command List(CommandContext context)

@@ -7,10 +7,10 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim vault restore</c>: one subscriber into the running node, or everybody into an empty data folder.</summary>
+/// <summary><c>pim vault restore</c>: restores selected subscribers, all subscribers (into an empty data folder), or only the secrets.</summary>
 internal sealed class VaultRestoreCommand
 {
-    // A long history is read to its end.
+    // One call reads a subscriber's whole history, which may be long.
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
 
     private readonly CommandContext _context;
@@ -84,7 +84,7 @@ internal sealed class VaultRestoreCommand
         return parts._command;
     }
 
-    // What an option was to keep from happening must not happen because nobody looked at it.
+    // An option that does not apply is refused, not ignored: otherwise --all --dry-run would really restore.
     private void Refuse(ParseResult parsed)
     {
         var isAll = parsed.GetValue(_all);

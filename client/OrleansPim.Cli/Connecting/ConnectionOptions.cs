@@ -80,7 +80,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
         return (http, new AdministrationClient(http, Token(parsed)));
     }
 
-    /// <summary>Where the node's administration is.</summary>
+    /// <summary>The URL of the node's admin API.</summary>
     /// <exception cref="CliException">The value is not a valid address.</exception>
     public Uri Address(ParseResult parsed)
     {
@@ -93,7 +93,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
     /// <summary>The admin APIs of all nodes, if the chosen one belongs to a cluster that was started from this folder.</summary>
     public IReadOnlyList<Uri> LocalPeers(ParseResult parsed) => _local.FindPeers(Address(parsed));
 
-    /// <summary>The file with the authorities of nodes' certificates; <see langword="null"/> for those of this machine.</summary>
+    /// <summary>The PEM file of the CAs that issue the nodes' certificates; <see langword="null"/> for the system's CAs.</summary>
     public string? Authority(ParseResult parsed) =>
         (parsed.GetValue(_authority) ?? environment.Variable("PIM_ADMIN_CA")) is { Length: > 0 } file ? Path.GetFullPath(file, environment.Folder) : null;
 
@@ -135,7 +135,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
         }
     }
 
-    /// <summary>A header cannot carry every text, and the failure would show the token.</summary>
+    /// <summary>Rejects a token that an HTTP header cannot carry, because the HTTP client's own exception would reveal it.</summary>
     private static string Checked(string token, string source) => token.Length > 0 && token.All(c => c is > ' ' and <= '~')
         ? token
         : throw new CliException(ExitCode.Usage, $"{source} does not contain a valid token. A token is one line of visible ASCII characters.");
@@ -145,7 +145,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
 internal static class NodeConnection
 {
     /// <summary>Creates an HTTP client, which the caller disposes.</summary>
-    /// <param name="address">The administration.</param>
+    /// <param name="address">The admin API's URL.</param>
     /// <param name="timeout">How long one call may take.</param>
     /// <param name="authority">A PEM file with the trusted certificate authorities; <see langword="null"/> for the system's.</param>
     /// <exception cref="CliException">The file cannot be used.</exception>

@@ -10,7 +10,7 @@ namespace OrleansPim.Cli.Debugging;
 /// <remarks>The token goes only to addresses that the operator or a local cluster's state file names, never to one from a response.</remarks>
 internal sealed class DebugSurvey(ConnectionOptions connection, ParseResult parsed, Printer printer, TimeProvider time)
 {
-    /// <summary>Longer than the process's own limits for the token, the audit log and all other processes together.</summary>
+    /// <summary>Longer than the sum of the called process's timeouts for verifying the token, writing the audit log and asking the others.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(100);
 
     /// <summary>Keeps a hung process from taking the whole <see cref="Timeout"/>.</summary>
@@ -46,7 +46,7 @@ internal sealed class DebugSurvey(ConnectionOptions connection, ParseResult pars
         return _results.Count > 0 && (failure is null || _results.Exists(result => result.Problem is null)) ? _results : throw failure ?? Empty();
     }
 
-    // An address that failed has no name of its own, so another process's report of it takes its place.
+    // An unreached process is listed under its address, since its name is unknown. A named result for that address replaces the placeholder.
     private void Merge(ProcessDiagnostics result)
     {
         static bool IsNameless(ProcessDiagnostics one) => one.Name == one.Administration;

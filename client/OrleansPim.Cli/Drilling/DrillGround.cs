@@ -6,13 +6,13 @@ using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Cli.Drilling;
 
-/// <summary>What drills run against, with everything that was started for them.</summary>
+/// <summary>The deployment that drills run against. It owns the processes and HTTP clients that were started for them.</summary>
 internal sealed class DrillGround : IAsyncDisposable
 {
-    /// <summary>How long a silo that is asked for a quick look may take.</summary>
+    /// <summary>The timeout for polling a silo's state.</summary>
     private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a comparison of everything may take.</summary>
+    /// <summary>The timeout for other admin calls, long enough to compare all replicas.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly List<HttpClient> _clients = [];
@@ -30,7 +30,7 @@ internal sealed class DrillGround : IAsyncDisposable
     /// <summary>The processes that a Prometheus scrapes.</summary>
     public IReadOnlyList<ScrapeTarget> Scraped { get; private set; } = [];
 
-    /// <summary>Silos that run somewhere, known by the addresses of their administrations.</summary>
+    /// <summary>Targets silos that already run, by the URLs of their admin APIs.</summary>
     public static DrillGround OfAddresses(
         IReadOnlyList<Uri> silos, string token, IReadOnlyList<Uri> gateways, IReadOnlyList<IPEndPoint> grains, string cluster, string? authority = null)
     {
@@ -46,8 +46,8 @@ internal sealed class DrillGround : IAsyncDisposable
     }
 
     /// <summary>A cluster that runs on this machine.</summary>
-    /// <exception cref="CliException">There is none, or it cannot be understood.</exception>
-    /// <param name="file">What is written about it.</param>
+    /// <exception cref="CliException">No cluster is running, or its files cannot be read.</exception>
+    /// <param name="file">The cluster's state file.</param>
     /// <param name="program">The node's program, for a second cluster.</param>
     /// <param name="givenToken">The administration's token where the cluster's folder has none.</param>
     /// <param name="environment">Consoles and variables.</param>
@@ -126,7 +126,7 @@ internal sealed class DrillGround : IAsyncDisposable
         return new AdministrationClient(http, token);
     }
 
-    // A cluster whose token was configured keeps none.
+    // Null if the cluster has no token file, as when its token comes from the settings.
     private static string? Token(ClusterState state)
     {
         var path = Path.Combine(state.Data, "admin.token");

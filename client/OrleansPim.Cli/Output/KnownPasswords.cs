@@ -28,7 +28,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     private const string AddsDevice = "make a password for the device ";
     private const string AddsSubscriber = "add the subscriber";
 
-    /// <summary>How far apart an order and its device may be, by the clocks of two machines.</summary>
+    /// <summary>The largest gap between a logged action and the creation of its device, whose times come from different clocks.</summary>
     private static readonly TimeSpan Nearness = TimeSpan.FromMinutes(5);
 
     /// <summary>How long a link may be redeemed after the support desk showed it.</summary>
@@ -41,7 +41,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     public DateTimeOffset? LinksSince { get; init; }
 
     /// <summary>Reads the audit log, and checks each subscriber for whom the operator created a password.</summary>
-    /// <exception cref="AdministrationException">The orders cannot be read.</exception>
+    /// <exception cref="AdministrationException">The audit log cannot be read.</exception>
     public static async Task<KnownPasswords> FindAsync(AdministrationClient client, string name, CancellationToken cancellationToken)
     {
         var (found, unknown) = (new List<KnownPassword>(), new List<string>());
@@ -75,10 +75,10 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
         return new KnownPasswords(name, found, unknown) { Lists = [.. lists.Distinct()], LinksSince = links.Min(order => (DateTimeOffset?)order.At) };
     }
 
-    // The device that comes of a link gets its label from whoever opens it.
+    // Returns the operator who created the device's password, or null. A link is matched by time alone, since the person who opens it picks the label.
     internal static string? FindMaker(IEnumerable<Making> orders, DeviceFigures device, bool isFirst)
     {
-        // A derived password belongs to the maker of its origin, which may have had another label.
+        // A password that was derived from an operator-made one is attributed to that operator. The original device may have had another label.
         var made = device.StaffOriginAt ?? device.CreatedAt;
         var ordered = orders.Where(order => MakesIt(order.What) && Distance(order) < Nearness).MinBy(Distance);
         var shown = orders.Where(order =>
@@ -101,7 +101,8 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
 
     private static bool IsAccountPassword(DeviceFigures device) => !device.ByStaff && device.Device.StartsWith("account", StringComparison.Ordinal);
 
-    // A mailed link gives a password of staff only where staff typed the address, and the trail does not say which change of the profile that was.
+    // A mailed link's password counts as operator-made only if an operator entered the e-mail address. The audit log does not say which profile
+    // change did that, so every operator who changed the profile before the mail is a candidate.
     private static bool MayHaveRedirected(IEnumerable<Making> orders, DeviceFigures device, string name) => device.ByStaff
         && (device.StaffOriginAt ?? device.CreatedAt) is var made
         && orders.Where(link => link.What.StartsWith(MailsLink, StringComparison.Ordinal) && link.At < made + Nearness && made < link.At + LinkLifetime)

@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints those who may use the administration.</summary>
+/// <summary>Prints operators, their tokens, and the devices whose passwords they may know.</summary>
 internal static class OperatorTables
 {
     public static void PrintAdded(Printer printer, OperatorAdded added)

@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Cli.Output;
 
-/// <summary>Prints subscribers for people.</summary>
+/// <summary>Prints reports on subscribers as text.</summary>
 internal static class SubscriberTables
 {
     public static void PrintAdded(Printer printer, SubscriberAdded added)
@@ -92,7 +92,7 @@ internal static class SubscriberTables
             printer.Line(loss.Detail);
     }
 
-    /// <summary>What was given up, in a line of a list.</summary>
+    /// <summary>Describes an accepted loss in one line.</summary>
     public static string Describe(AcceptedLoss loss, bool isDryRun)
     {
         var changes = loss.MayBeMissing is { } missing
@@ -101,7 +101,7 @@ internal static class SubscriberTables
         return $"{loss.Id}: from entry {loss.Sequence}; {(isDryRun ? "would lose" : "lost")} {changes}. {loss.Detail}".TrimEnd();
     }
 
-    /// <summary>What was restored, in a line of a list.</summary>
+    /// <summary>Describes a restore in one line.</summary>
     public static string Describe(RestoreReport report, bool isDryRun) => string.Create(
         CultureInfo.InvariantCulture,
         $"{report.Id}: to entry {report.To}, {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} restored, "
@@ -132,7 +132,7 @@ internal static class SubscriberTables
         printer.Hint($"To undo the most recent one: pim subscriber undelete {figures.Id}");
     }
 
-    // What came while it went on may have been deleted as well.
+    // Items can exceed OutOf, because items that were added during the mass deletion may have been deleted too.
     private static string Describe(MassDeletionFigures deletion) => deletion.Items > deletion.OutOf
         ? string.Create(CultureInfo.InvariantCulture, $"{deletion.Items:N0} ({deletion.OutOf:N0} existed at the start)")
         : string.Create(CultureInfo.InvariantCulture, $"{deletion.Items:N0} of {deletion.OutOf:N0}");

@@ -25,7 +25,7 @@ internal interface ILocalProvider : ILocalRegion
     /// <summary>Describes the server's process without starting it.</summary>
     ClusterMember NewMember(ClusterPlan plan, ClusterPorts ports);
 
-    /// <summary>Does the owner's part of the set-up, after the server has started.</summary>
+    /// <summary>Does the set-up that a cloud account's owner would do, such as creating the bucket, after the server has started.</summary>
     /// <exception cref="CliException">The server did not become usable in time.</exception>
     Task PrepareAsync(TimeProvider time, CancellationToken cancellationToken);
 

@@ -12,7 +12,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
     private readonly string _targets = Path.Combine(plan.Targets, plan.Name + ".json");
     private bool _isWritten;
 
-    /// <summary>Starts everything, says where it is, and waits until it is told to stop.</summary>
+    /// <summary>Starts all processes, prints their addresses, and watches them until cancellation.</summary>
     /// <exception cref="CliException">A process did not become ready; its last lines are in the message.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -75,7 +75,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
                 await member.DisposeAsync().ConfigureAwait(false);
         }
 
-        // One that never began may not take away what another one says of itself.
+        // After a failed start, the state files may belong to a running cluster of the same name, so they must stay.
         if (!_isWritten)
             return;
         _state.Delete();
@@ -129,7 +129,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         await Task.WhenAll(group.Select(member => member.AwaitReadyAsync(environment.Time, cancellationToken))).ConfigureAwait(false);
     }
 
-    // Whoever kills a process here wants to see what happens then, so the others go on; and so does this one, if it was asked for.
+    // Users kill processes to watch the failover, so the other processes keep running. With --restart, the exited one starts again.
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
         var running = _layout.All.ToList();

@@ -12,7 +12,7 @@ internal sealed class LocalService(string folder)
 
     private string ClusterFolder => Path.Combine(_data, "cluster");
 
-    /// <summary>Where its administration is: that of a silo that lives if a cluster runs, since gateways do not answer everything.</summary>
+    /// <summary>The admin API's URL. For a cluster it is that of a running silo, because gateways serve only part of the API.</summary>
     /// <returns><see langword="null"/> if nothing was started here.</returns>
     public string? FindUrl()
     {
