@@ -11,7 +11,7 @@ internal sealed class MemoryRegionStore : IRegionStore
     private readonly SortedDictionary<BlobKey, Blob> _blobs = [];
     private long _writes;
 
-    /// <summary>A store with its marker.</summary>
+    /// <summary>Creates a store that holds only the marker, the blob that identifies a region store.</summary>
     public MemoryRegionStore(StoreMarker marker) => Write(StoreMarker.Key, marker.ToBytes());
 
     /// <inheritdoc/>
