@@ -61,7 +61,7 @@ internal sealed class ConfiguredSilos : IGatewayListProvider
         {
             var addresses = await Dns.GetHostAddressesAsync(silo.Host, cancellationToken).ConfigureAwait(false);
 
-            // A silo listens on one address, and a name such as localhost has one of each family.
+            // Prefers IPv4: a name such as localhost has an IPv4 and an IPv6 address, but a silo listens on only one.
             var version4 = Array.FindAll(addresses, address => address.AddressFamily == AddressFamily.InterNetwork);
             return (version4.Length > 0 ? version4 : addresses).Select(address => new IPEndPoint(address, silo.Port));
         }

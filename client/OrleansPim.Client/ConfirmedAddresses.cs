@@ -7,10 +7,10 @@ namespace OrleansPim.Client;
 /// </remarks>
 internal static class ConfirmedAddresses
 {
-    /// <summary>How long the grain answers a repeated recovery with the same password.</summary>
+    /// <summary>How long the grain answers a repeated account recovery with the same password.</summary>
     private static readonly TimeSpan RepeatWindow = TimeSpan.FromMinutes(10);
 
-    /// <summary>Whether a recovery can still be repeated. It has ended the address's confirmation, and its retry must find the account.</summary>
+    /// <summary>Whether an account recovery can still be retried. A recovery makes the address unconfirmed, but its retry must find the account.</summary>
     public static bool WasJustRecovered(SubscriberInfo info, DateTimeOffset now) =>
         info.Devices.Any(device => device.Kind == DeviceKind.Account && now - device.CreatedAt < RepeatWindow);
 
@@ -20,7 +20,7 @@ internal static class ConfirmedAddresses
     /// <summary>Returns the subscribers who have confirmed an address; none if it is a user name.</summary>
     /// <param name="client">The client.</param>
     /// <param name="address">The text, in lower case.</param>
-    /// <param name="wasConfirmed">Accepts further accounts that have the address; may be <see langword="null"/>.</param>
+    /// <param name="wasConfirmed">Selects accounts that count although their address is not confirmed now; <see langword="null"/> for none.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public static async Task<AddressOwners> FindOwnersAsync(
         this PimClient client, string address, Func<SubscriberInfo, bool>? wasConfirmed, CancellationToken cancellationToken)
@@ -69,7 +69,8 @@ internal static class ConfirmedAddresses
     /// <param name="client">The client.</param>
     /// <param name="address">The text, in lower case.</param>
     /// <param name="isOwn">
-    /// Whether the asker has proved to own the address. An incomplete directory then fails only an unknown address, a difference that strangers must not see.
+    /// Whether the caller has proved to own the address. If so, an incomplete directory fails the call only when no owner was found. For other callers
+    /// it always fails, because the difference would reveal that the address is in use.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="PimException">The directory or a candidate cannot be read.</exception>
@@ -86,8 +87,8 @@ internal static class ConfirmedAddresses
 }
 
 /// <summary>The subscribers who have confirmed an address.</summary>
-/// <param name="Found">Those who are known.</param>
-/// <param name="Failure">Why there may be more; <see langword="null"/> if there are not.</param>
+/// <param name="Found">The subscribers that were found.</param>
+/// <param name="Failure">Why the list may be incomplete; <see langword="null"/> if it is complete.</param>
 internal sealed record AddressOwners(IReadOnlyList<SubscriberId> Found, PimException? Failure)
 {
     /// <summary>Whether the failure is only that the directory may lack some subscribers.</summary>

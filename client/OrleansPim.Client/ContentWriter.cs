@@ -40,7 +40,7 @@ internal static class ContentWriter
             if (chunks.Count > 0)
                 (CallContext.Current with { Upload = new UploadPosition(chunks[0], length - read) }).Enter();
 
-            // A grain in the same process receives this very array, so each chunk has one of its own.
+            // The buffer is copied, because a grain in the same process receives the array itself, and the next read would overwrite it.
             chunks.Add(await subscriber.WriteChunkAsync(buffer.AsSpan(0, read).ToArray(), cancellationToken).ConfigureAwait(false));
             await upload.AdvanceAsync(chunks, length, isLast: false, cancellationToken).ConfigureAwait(false);
         }

@@ -32,7 +32,7 @@ public interface ISubscriberClient
     /// <summary>Gets the client for deltas with bodies, multi-get, time ranges and search.</summary>
     SubscriberQueries Queries => throw Unsupported();
 
-    /// <summary>Gets the client for the records of photos, and for albums.</summary>
+    /// <summary>Gets the client for the records (metadata) of photos, and for albums.</summary>
     SubscriberPhotos Photos => throw Unsupported();
 
     /// <summary>Gets the client for invitations and busy time.</summary>

@@ -18,7 +18,7 @@ public static class ItemFormat
         return new PutItem { Collection = collection, Name = name, Body = body, ContentType = type, Uid = uid, Component = component };
     }
 
-    /// <summary>Checks the bodies that travel with a request; those that were uploaded as content are not looked at.</summary>
+    /// <summary>Validates the inline bodies of a request. Bodies that were uploaded in chunks are not checked.</summary>
     /// <exception cref="InvalidException">One is malformed, or names another UID or component than its change does.</exception>
     internal static void Check(IReadOnlyList<Change> changes)
     {

@@ -5,7 +5,7 @@ namespace OrleansPim.Client;
 /// <summary>The body of one version of an item, as a seekable stream that holds one chunk (1 MiB) in memory.</summary>
 /// <remarks>
 /// Supports only asynchronous reads. A read that cannot be served throws a <see cref="PimException"/> and may be repeated; the stream never ends early.
-/// If it is read in order from its start, the last read fails unless all bytes were the item's. Not thread-safe.
+/// If it is read in order from its start, the last read fails unless all bytes match the item's hashes. Not thread-safe.
 /// </remarks>
 public sealed class ItemStream : Stream
 {
@@ -16,7 +16,7 @@ public sealed class ItemStream : Stream
     // The bytes from the position to the end of its chunk.
     private ReadOnlyMemory<byte> _rest;
 
-    // Of the bytes that were read in order from the start.
+    // Hashes the bytes that were read in order from the start.
     private BodyDigest? _digest;
 
     internal ItemStream(SubscriberClient subscriber, Item item) => (_subscriber, _item) = (subscriber, item);

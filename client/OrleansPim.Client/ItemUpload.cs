@@ -89,7 +89,7 @@ internal static class ItemUpload
         }
     }
 
-    /// <summary>Whether a contact or calendar object travels in its change. A source such as a share uploads long bodies itself.</summary>
+    /// <summary>Whether a body is sent inside its change: if it is short, or goes to a source such as a share, which uploads long bodies itself.</summary>
     public static bool IsSentWhole(SubscriberClient subscriber, long length) => length <= PutItem.MaximumInlineLength || subscriber.Source is not null;
 
     private static async Task<PutItem> ReadAsync(
@@ -118,7 +118,7 @@ internal static class ItemUpload
             : put with { Content = await subscriber.WriteContentAsync(buffer, cancellationToken).ConfigureAwait(false) };
     }
 
-    /// <summary>The media type of a photo. The caller's counts only if it is well formed and short, because it goes back into a header.</summary>
+    /// <summary>A photo's media type. The caller's is used only if it is a short, valid image or video type, since it is served as a header.</summary>
     public static string PhotoType(string? contentType, ItemName name, string? format) =>
         MediaTypeHeaderValue.TryParse(contentType, out var given) && given.MediaType is { Length: <= MaximumTypeLength and > 0 } type && type[^1] != '*'
         && (type.StartsWith("image/", StringComparison.OrdinalIgnoreCase) || type.StartsWith("video/", StringComparison.OrdinalIgnoreCase))

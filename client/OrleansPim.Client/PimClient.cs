@@ -17,7 +17,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     /// <summary>Gets the client for the calls that the service makes in its own name.</summary>
     internal PimOperatorClient Operator => field ??= new PimOperatorClient(this);
 
-    /// <summary>Gets the policy that is bound to no caller.</summary>
+    /// <summary>Gets the base retry policy, which carries no caller's credential.</summary>
     internal CallPolicy Policy => policy;
 
     /// <inheritdoc/>
@@ -98,7 +98,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
             : null,
         unknown: null, cancellationToken);
 
-    /// <summary>Gives a mail to the subscriber whose forwarding address has a token.</summary>
+    /// <summary>Delivers a forwarded mail to the subscriber whose forwarding address contains the token.</summary>
     /// <exception cref="PimException">The directory or a possible recipient is unavailable.</exception>
     internal Task<ForwardingOutcome> ForwardAsync(ForwardingToken token, ForwardedMail mail, CancellationToken cancellationToken) =>
         AskIssuersAsync(
@@ -112,7 +112,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         Entry = this,
     };
 
-    /// <summary>Returns a client for a subscriber, whose caller is that of a policy.</summary>
+    /// <summary>Returns a client for a subscriber. Its calls carry the credential, if any, to which the given policy is bound.</summary>
     internal SubscriberClient Create(SubscriberId id, CallPolicy calls) =>
         new(id, GrainOf(id), calls, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems) { Entry = this };
 
@@ -120,7 +120,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     internal Task<AuthenticationResult> CheckPasswordAsync(SubscriberId id, string password, bool isForPerson, CancellationToken cancellationToken) =>
         Create(id, policy.For(new CallerBinding(null, isForPerson))).AuthenticateAsync(password, cancellationToken);
 
-    /// <summary>Gets the admin actions on the account of a client's subscriber. Their grain knows no credentials, so the subscriber's checks it.</summary>
+    /// <summary>Gets the admin actions on a client's account. The audit log's grain checks no credential, so the subscriber's grain is called first.</summary>
     internal async Task<IReadOnlyList<AccountOrder>> OrdersOfAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
     {
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
@@ -181,7 +181,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     private ISubscriberGrain GrainOf(SubscriberId id) =>
         policy.Connection is { IsConnected: false } ? PendingSubscriber.Of(grains, id) : _references.Get(id);
 
-    // Several subscribers may have the digest in a token.
+    // A token identifies its issuer only by a digest, which several subscribers may share, so each candidate is asked in turn.
     private async Task<T> AskIssuersAsync<T>(GuestToken token, TimeSpan? age, Func<SubscriberId, Task<T>> ask, T unknown, CancellationToken cancellationToken)
     {
         var directory = await FindGrainAsync<IEmailDirectoryGrain>(0, cancellationToken).ConfigureAwait(false)

@@ -4,12 +4,12 @@ namespace OrleansPim.Client;
 
 /// <summary>Finds the account that a phone number belongs to, for a carrier that uses numbers as subscriber ids.</summary>
 /// <remarks>
-/// An id is never reused. The first owner of a number has the number as id, the second one <c>NUMBER.2</c>, and so on. Each has a ledger of its own, so
-/// nothing of one owner can reach the next.
+/// An id is never reused. The first owner of a number (generation 1) has the number as id, the second one <c>NUMBER.2</c>, and so on. Each has a
+/// separate ledger, so no data of one owner can reach the next.
 /// </remarks>
 internal static class RecycledNumbers
 {
-    // A full restore does not bring back erased accounts, so the search goes on behind a few unknown ids.
+    // A full restore omits erased accounts, which leaves gaps in the generations. The search continues past this many missing ids.
     private const int LongestGap = 4;
 
     /// <inheritdoc cref="PimOperatorClient.FindByNumberAsync"/>

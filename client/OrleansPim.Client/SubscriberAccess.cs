@@ -31,7 +31,7 @@ public sealed class SubscriberAccess
         if (made.Link is not { } link)
             return new AddDeviceResult(null, made.Refusal);
 
-        // The link is the authorization now, and ends with the device that made it.
+        // The link's secret authorizes this call, so it needs no credential. Revoking the device that made the link revokes the link too.
         return await Subscriber!.AsService(link.Subscriber).Access.RedeemAsync(link.Secret, Attempts.Next(), cancellationToken).ConfigureAwait(false);
     }
 
@@ -45,7 +45,7 @@ public sealed class SubscriberAccess
         var result = await Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.MakeLinkAsync(request, token), isChange: true, cancellationToken)
             .ConfigureAwait(false);
 
-        // An older silo has made a link to all data. Nobody learns its secret.
+        // An older silo ignores the requested scope and makes a link to all data. Throwing discards its secret, so it cannot be used.
         return result is { Link: not null, Scope: DeviceScope.Everything } && request.Scope != DeviceScope.Everything
             ? throw LinkRequest.ScopeUnavailable()
             : result;

@@ -12,7 +12,7 @@ namespace OrleansPim.Client;
 /// </remarks>
 public partial class SubscriberClient : ISubscriberClient
 {
-    // This is far below Orleans' response timeout.
+    // How long one grain call waits for a running restore before the client asks again. It is far below Orleans' response timeout.
     private static readonly TimeSpan RestorePatience = TimeSpan.FromSeconds(10);
 
     private readonly ISubscriberGrain _grain;
@@ -29,7 +29,7 @@ public partial class SubscriberClient : ISubscriberClient
         bool checksItems = false) =>
         (Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) = (id, grain, policy, requestIds, instruments, quota, checksItems);
 
-    /// <summary>Gets the policy, which binds this client and its parts to their caller.</summary>
+    /// <summary>Gets the retry policy, which also carries the caller's credential for this client and those derived from it.</summary>
     internal CallPolicy Policy => _policy;
 
     /// <summary>Gets the subscriber id.</summary>
@@ -172,7 +172,7 @@ public partial class SubscriberClient : ISubscriberClient
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
     public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) => CommitAsync(request, ids: null, cancellationToken);
 
-    /// <summary>Sends a request as it is to the grain, or to the source of its collection.</summary>
+    /// <summary>Sends a request unchanged to the grain, or to the source (such as a share) that serves its collection.</summary>
     internal Task<ChangeResult> RouteAsync(ChangeRequest request, CancellationToken cancellationToken) => _view?.Touches(request) is true
         ? this.ObserveAsync(request, isAtOwner: false, sent => _view.Source.ChangeAsync(sent, cancellationToken))
         : ChangeAsync(null, request, cancellationToken);
@@ -252,7 +252,7 @@ public partial class SubscriberClient : ISubscriberClient
     public Task<ContentReference> WriteContentAsync(Stream content, CancellationToken cancellationToken) =>
         ContentWriter.WriteAsync(this, _requestIds, content, cancellationToken);
 
-    /// <summary>Downloads content chunk by chunk, each verified against its name.</summary>
+    /// <summary>Downloads content chunk by chunk, each verified against its id, which is its hash.</summary>
     /// <exception cref="CorruptException">No intact copy of a referenced chunk is available.</exception>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync(ContentReference content, CancellationToken cancellationToken) =>
         ContentReader.ReadChunksAsync(this, content, cancellationToken);

@@ -161,7 +161,7 @@ public sealed class SubscriberScheduling
     internal Task<(ChangeResult Result, ItemName Name, byte[]? Body)> StoreAnswerAsync(Guid message, InvitationReply reply, CancellationToken stop) =>
         Answering.AnswerWaitingAsync(message, reply, stop);
 
-    // The sender's name for the organizer proves nothing, and a stranger must not decide how long the list is.
+    // A stranger's text is untrusted: the organizer's name may be forged and is omitted. Guests are omitted and texts are cut, to bound the size.
     private static EventData? Preview(byte[] request, string? address)
     {
         try

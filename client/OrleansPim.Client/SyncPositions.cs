@@ -25,7 +25,7 @@ internal sealed class SyncPositions(string? key, SubscriberId subscriber, Collec
     private const int AtLeastAt = SinceAt + sizeof(long);
     private const int MacAt = AtLeastAt + sizeof(long);
 
-    // A multiple of three, so that every bit of every Base64 character counts.
+    // The MAC has 15 bytes to make the length a multiple of three, so that no Base64 character has unused bits.
     private const int Length = MacAt + 15;
 
     private readonly byte[] _key = Encoding.UTF8.GetBytes(key ?? throw new InvalidOperationException(

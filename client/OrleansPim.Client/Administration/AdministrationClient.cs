@@ -273,7 +273,7 @@ public sealed class AdministrationClient
     public Task<RecoveryPage> RecoverAsync(RecoveryRequest request, CancellationToken cancellationToken) =>
         SendAsync<RecoveryPage>(HttpMethod.Post, "admin/recovery/subscribers", request, cancellationToken);
 
-    /// <summary>Adds a subscriber who had no account before the loss, and who is therefore not put on hold.</summary>
+    /// <summary>After a total loss, adds a subscriber who had no account before it, and who is therefore not put on hold.</summary>
     /// <param name="id">The subscriber id.</param>
     /// <param name="device">The first device's label, or <see langword="null"/> for the node's default.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -282,7 +282,7 @@ public sealed class AdministrationClient
         $"{Subscriber(id)}?isNew=true{(device is null ? string.Empty : $"&device={Uri.EscapeDataString(device)}")}",
         cancellationToken);
 
-    /// <summary>Stops creating accounts on hold. Accounts that are on hold stay so.</summary>
+    /// <summary>Ends the mode after a total loss in which new accounts are created on hold. Existing holds remain.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<RecoveryReport> EndTotalLossAsync(CancellationToken cancellationToken) =>
         SendAsync<RecoveryReport>(HttpMethod.Delete, "admin/recovery/total-loss", cancellationToken);

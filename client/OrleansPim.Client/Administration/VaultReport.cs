@@ -6,7 +6,7 @@ namespace OrleansPim.Client.Administration;
 /// The time before which all acknowledged changes are in the vault, or <see langword="null"/> if that has not been established since the node started.
 /// </param>
 /// <param name="SecondsBehind">The maximum age of a change that is not yet in the vault, in seconds. Before the first complete run, the node's uptime.</param>
-/// <param name="Packs">The number of usable packs.</param>
+/// <param name="Packs">The number of usable packs (backup files).</param>
 /// <param name="Bytes">The total size of those packs, in bytes.</param>
 /// <param name="Subscribers">The number of subscribers in the vault.</param>
 /// <param name="Error">The reason why the last run failed, or <see langword="null"/> if it did not fail.</param>
@@ -64,8 +64,8 @@ public sealed record VaultReport(
     public int RestoreShards { get; init; }
 
     /// <summary>
-    /// Gets the share of the subscribers that have a base, from 0 to 1, or <see langword="null"/> before the first restore test and from version 0.4.0 and
-    /// earlier. A full restore replays the whole history of the others.
+    /// Gets the fraction (0 to 1) of subscribers that have a base, a stored state from which a full restore begins. The restore replays the whole
+    /// history of the others. It is <see langword="null"/> before the first restore test, and from version 0.4.0 and earlier.
     /// </summary>
     public double? BaseShare { get; init; }
 

@@ -7,7 +7,7 @@ using OrleansPim.Formats.Media;
 
 namespace OrleansPim.Client.Archive;
 
-/// <summary>One file of an export. It has all that is needed to write it, in little memory: an export holds one for each item.</summary>
+/// <summary>Describes one file of an export archive. It is compact, because an export keeps one in memory for each item.</summary>
 /// <param name="Path">Its path in the archive.</param>
 /// <param name="Length">Its length, in bytes.</param>
 /// <param name="Time">Its date.</param>
@@ -15,12 +15,12 @@ internal sealed record ExportFile(string Path, long Length, ZipTime Time)
 {
     private const int HashLength = SHA256.HashSizeInBytes, ObjectBytes = 256;
 
-    /// <summary>Gets its bytes; <see langword="null"/> if they are in chunks.</summary>
+    /// <summary>Gets the file's bytes if they are in memory; <see langword="null"/> if they must be read from stored chunks.</summary>
     public IEnumerable<byte[]>? Parts { get; init; }
 
     public CollectionId Collection { get; private init; }
 
-    /// <summary>Gets the entry that last changed the item.</summary>
+    /// <summary>Gets the sequence number of the ledger entry that last changed the item.</summary>
     public long Sequence { get; private init; }
 
     public long CreatedTicks { get; private init; }

@@ -13,8 +13,8 @@ internal sealed class ExportLayout
     private readonly long[] _offsets;
     private readonly string _hash;
 
-    /// <param name="subscriber">Whose data.</param>
-    /// <param name="sequence">The entry after which the subscriber had this data.</param>
+    /// <param name="subscriber">The subscriber whose data is exported.</param>
+    /// <param name="sequence">The sequence number of the exported state.</param>
     /// <param name="collections">The collections.</param>
     /// <param name="items">Their items.</param>
     public ExportLayout(SubscriberId subscriber, long sequence, IReadOnlyList<CollectionInfo> collections, IEnumerable<ExportFile> items)
@@ -33,7 +33,7 @@ internal sealed class ExportLayout
             _offsets[index + 1] = _offsets[index] + ZipRecords.LocalHeader(file).Length + ZipRecords.PackedLength(file) + ZipRecords.Descriptor(file, 0).Length;
         }
 
-        // The manifest has the hash of each file.
+        // The manifest contains each file's ETag, so hashing it covers the files' contents.
         foreach (var part in Files[^1].Parts!)
             hash.AppendData(part);
         _hash = Convert.ToHexStringLower(hash.GetHashAndReset(), 0, HashBytes);
@@ -52,7 +52,7 @@ internal sealed class ExportLayout
     /// <summary>Gets the length of the archive, in bytes.</summary>
     public long Length { get; }
 
-    /// <summary>Gets a strong validator, from which <see cref="ArchiveExport.FindAsync"/> finds this layout again.</summary>
+    /// <summary>Gets the archive's strong ETag, from which <see cref="ArchiveExport.FindAsync"/> finds this layout again.</summary>
     public string Tag => string.Create(CultureInfo.InvariantCulture, $"{Sequence}-{_hash}");
 
     /// <returns><see langword="null"/> if the text is no <see cref="Tag"/>.</returns>
@@ -64,10 +64,10 @@ internal sealed class ExportLayout
     /// <summary>Whether the archive with that tag has the same bytes.</summary>
     public bool Matches(string tag) => SequenceOf(tag) is not null && tag.EndsWith(_hash, StringComparison.Ordinal);
 
-    /// <summary>Where a file begins. After the last file, the directory does.</summary>
+    /// <summary>The byte offset of a file. The index after the last file gives that of the ZIP central directory.</summary>
     public long OffsetOf(int index) => _offsets[index];
 
-    /// <summary>Whether so many bytes at the start of another archive are known to be the same.</summary>
+    /// <summary>Whether this archive and another are known to be identical in their first <c>length</c> bytes.</summary>
     public bool StartsLike(ExportLayout other, long length)
     {
         var same = Items.Zip(other.Items).TakeWhile(pair => pair.First.IsWrittenLike(pair.Second)).Count();

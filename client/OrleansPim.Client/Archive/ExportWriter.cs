@@ -2,7 +2,7 @@ using System.IO.Hashing;
 
 namespace OrleansPim.Client.Archive;
 
-/// <summary>Writes a range of an export, with one chunk in memory.</summary>
+/// <summary>Writes a byte range of an export's ZIP archive, with one chunk in memory.</summary>
 /// <remarks>
 /// The directory needs the CRC-32 of every file, and the regions do not store it. A skipped file is read only if <paramref name="checksums"/> lacks it. If
 /// anything cannot be read, the archive ends before its last record, so nobody takes it for complete. For one range; not thread-safe.
@@ -11,7 +11,7 @@ namespace OrleansPim.Client.Archive;
 /// <param name="layout">The archive.</param>
 /// <param name="destination">Receives the range.</param>
 /// <param name="range">The first byte, and the one after the last.</param>
-/// <param name="checksums">What earlier downloads have computed, if this process serves several.</param>
+/// <param name="checksums">A cache of the checksums that earlier downloads computed, by content key; <see langword="null"/> for none.</param>
 internal sealed class ExportWriter(
     SubscriberClient client, ExportLayout layout, Stream destination, (long Start, long End) range, RecentValues<UInt128, PartialChecksum>? checksums)
 {
@@ -82,7 +82,7 @@ internal sealed class ExportWriter(
         var sum = checksums?.Find(key) ?? new PartialChecksum(0, new Crc32());
         for (var at = sum.Length < needed ? Math.Min(sum.Length, from) : from; at < file.Length && _position < range.End; at += ContentReference.ChunkLength)
         {
-            // A proxy ends a response that is silent for long.
+            // This chunk is read only for the checksum, and sends nothing. Flush first, because proxies close a response that stays idle.
             if (at < from)
                 await FlushAsync(cancellationToken).ConfigureAwait(false);
             var chunk = await file.ReadChunkAsync(client, at, cancellationToken).ConfigureAwait(false);

@@ -4,16 +4,17 @@ namespace OrleansPim.Client.Archive;
 
 /// <summary>Encodes the records of a ZIP archive (APPNOTE.TXT 4.3, with ZIP64). Their lengths do not depend on the files' bytes. Pure.</summary>
 /// <remarks>
-/// Files are in uncompressed deflate blocks (RFC 1951 section 3.2.4) instead of stored. A checksum is known only after its file, and programs that read an
-/// archive as a stream find the end of such a file only if it is deflated.
+/// Files use uncompressed deflate blocks (RFC 1951 section 3.2.4), not ZIP's method "stored". A file's checksum is known only after its data, so it
+/// follows in a descriptor, and programs that read an archive as a stream find the end of such a file only if it is deflated.
 /// </remarks>
 internal static class ZipRecords
 {
-    /// <summary>The bytes in each block but a file's last. It divides a chunk.</summary>
+    /// <summary>The bytes in each deflate block but a file's last. The chunk length is a multiple of it.</summary>
     public const int BlockLength = 32 * 1024;
 
     public const int BlockHeaderLength = 5;
 
+    // Sizes and offsets from this value on need ZIP64. In a 32-bit field, the value refers the reader to the ZIP64 field.
     private const long Wide = uint.MaxValue;
     private const ushort Zip64 = 45, Usual = 20, Unix = 3 << 8, DescriptorAndUtf8 = 0x0808, Deflated = 8;
     private const uint ReadableFile = 0x81A4_0000;
@@ -57,7 +58,7 @@ internal static class ZipRecords
         ];
     }
 
-    /// <summary>The records after a directory of so many files, which lies between two offsets.</summary>
+    /// <summary>The records that end the archive, given the number of files and the central directory's start and end offsets.</summary>
     public static byte[] End(int files, long start, long end)
     {
         const int Zip64RecordLength = 44;
@@ -90,8 +91,8 @@ internal static class ZipRecords
 }
 
 /// <summary>The date of a file in an archive.</summary>
-/// <param name="Dos">The clock time, which all programs read. It can be from 1980 to 2107.</param>
-/// <param name="Unix">The moment, from 1901 to 2038; <see langword="null"/> if the clock time says all that is known.</param>
+/// <param name="Dos">The wall-clock time in MS-DOS format, which all programs read. It can be from 1980 to 2107.</param>
+/// <param name="Unix">The Unix time in seconds; <see langword="null"/> if the UTC offset is unknown, or the time is outside 1901 to 2038.</param>
 internal readonly record struct ZipTime(uint Dos, int? Unix)
 {
     private static readonly DateTime First = new(1980, 1, 1), Last = new(2107, 12, 31);

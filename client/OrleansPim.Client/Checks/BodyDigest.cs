@@ -13,7 +13,7 @@ internal sealed class BodyDigest(bool isUpload) : IDisposable
     private readonly IncrementalHash _chunk = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly List<string> _chunks = [];
 
-    // Until the first chunk is full, its hash is that of the whole.
+    // Null for a download, and until the first chunk is full: so far, that chunk's hash is also the whole body's.
     private IncrementalHash? _whole;
 
     /// <summary>Gets the number of bytes so far.</summary>

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Checks;
 
 /// <summary>Sees what a <see cref="SubscriberClient"/> asks of the grain or of a collection source, and what they return, before any other code does.</summary>
-/// <remarks>A check compares this evidence with what its caller says later.</remarks>
+/// <remarks>A response check records these results, and later compares them with the response that was built from them.</remarks>
 internal abstract class CallObserver
 {
     /// <summary>Gets the caller's name in the log of a failed check.</summary>
@@ -126,7 +126,7 @@ internal static class ObservedCalls
     /// <summary>Removes an inline body that does not hash to its ETag. The item stays listed and can be replaced or deleted; only reading it fails.</summary>
     public static Item WithVerifiedBody(this SubscriberClient subscriber, Item item)
     {
-        // The ETag of content is only what its writer declared.
+        // The ETag of a body stored in chunks is only declared by its writer, so such a body is compared with its chunk's hash instead.
         if (item.Body is not { } body || BodyDigest.HasTag(body, item.Info.Content is { Chunks: [var chunk] } ? new ETag(chunk.Value) : item.Info.ETag))
             return item;
         subscriber.Fail(CheckKind.Body, "a stored body does not hash to its ETag");

@@ -53,7 +53,7 @@ internal sealed partial class FailedChecks
 
     private static KeyValuePair<string, object?> Label(CheckKind kind) => new("reason", kind.ToString().ToLowerInvariant());
 
-    // The subscriber is written like the key of its grain, which a node replaces by the pseudonym.
+    // The message writes the subscriber as a grain key (subscriber/ID), because a node's log replaces ids in that form with pseudonyms.
     [LoggerMessage(8010, LogLevel.Error, "The {Kind} check failed in {Route} for subscriber/{Subscriber}: {Failure}. This is a bug: roll this version back.")]
     private partial void LogFailed(CheckKind kind, string route, string subscriber, string failure);
 }
@@ -61,7 +61,7 @@ internal sealed partial class FailedChecks
 /// <summary>What a check protects.</summary>
 internal enum CheckKind
 {
-    /// <summary>The members of a collection or a home, and the report that one is missing.</summary>
+    /// <summary>The members of a collection or of a DAV home (the list of collections), and the report that one is missing.</summary>
     Listing = 1,
 
     /// <summary>The changes since a sync token, and the next token.</summary>

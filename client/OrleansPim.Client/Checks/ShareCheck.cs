@@ -10,7 +10,7 @@ internal readonly struct ShareCheck(SubscriberClient holder, SharedAnswer answer
 
     private bool HasOwnView => answer.Grant is { HasOwnView: true };
 
-    /// <summary>Returns a page, which may end earlier than the owner's.</summary>
+    /// <summary>Verifies and returns the recipient's page of items, which may end earlier than the owner's.</summary>
     /// <exception cref="UnavailableException">It differs.</exception>
     public ItemPage Verify(ItemPage shown)
     {
@@ -28,7 +28,7 @@ internal readonly struct ShareCheck(SubscriberClient holder, SharedAnswer answer
         return shown;
     }
 
-    /// <summary>Returns the items that were read by name, which may be fewer than the owner's.</summary>
+    /// <summary>Verifies and returns the items that the recipient read by name, which may be fewer than the owner's.</summary>
     /// <exception cref="UnavailableException">They differ.</exception>
     public IReadOnlyList<Item?> Verify(IReadOnlyList<Item?> shown)
     {
@@ -37,7 +37,7 @@ internal readonly struct ShareCheck(SubscriberClient holder, SharedAnswer answer
         return shown;
     }
 
-    /// <summary>Returns a page of changes. It may leave out only removals that the caller cannot need: in a first sync, or before its token.</summary>
+    /// <summary>Verifies and returns a page of changes. It may omit only needless removals: in a first sync, or before the caller's token.</summary>
     /// <exception cref="UnavailableException">It differs.</exception>
     public SyncPage Verify(SyncRequest request, SyncPage shown)
     {

@@ -18,9 +18,9 @@ internal sealed class SyncCheck : CallObserver
     /// <param name="subscriber">The client.</param>
     /// <param name="since">The sequence number that the caller has seen.</param>
     /// <param name="loop">The loop, given the client that it must use.</param>
-    /// <param name="reports">Whether a value of the loop says what a page says.</param>
+    /// <param name="reports">Tests whether a value that the loop yields matches the grain's page.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
-    /// <exception cref="UnavailableException">It does not. No position after a lost change is yielded.</exception>
+    /// <exception cref="UnavailableException">The loop skipped or altered a change. No position after a lost change is yielded.</exception>
     public static async IAsyncEnumerable<T> RunAsync<T>(
         SubscriberClient subscriber, long since, Func<SubscriberClient, CancellationToken, IAsyncEnumerable<T>> loop, Func<T, SyncPage, bool> reports,
         [EnumeratorCancellation] CancellationToken cancellationToken)

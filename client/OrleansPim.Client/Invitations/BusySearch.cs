@@ -4,7 +4,7 @@ using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client.Invitations;
 
-/// <summary>Finds the busy time of one request's people, one after another, within limits on time, bytes and recurrence steps.</summary>
+/// <summary>Answers one free/busy request, person by person, within limits on time, bytes and recurrence steps.</summary>
 /// <remarks>A partial result would be taken for free time, so any failure or limit yields <see cref="BusyStatus.Unavailable"/>.</remarks>
 internal sealed class BusySearch(SubscriberClient asker, TimeRange range, IReadMemory? memory, TimeProvider time)
 {
@@ -42,9 +42,9 @@ internal sealed class BusySearch(SubscriberClient asker, TimeRange range, IReadM
         return first is not null;
     }
 
-    /// <param name="address">A normalized address; <see langword="null"/> for a text that is none.</param>
+    /// <param name="address">A normalized e-mail address; <see langword="null"/> if the requested one is invalid.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The busy time only with <see cref="BusyStatus.Known"/>.</returns>
+    /// <returns>The status, and the busy time if the status is <see cref="BusyStatus.Known"/>.</returns>
     public async Task<(BusyStatus Status, BusyTime? Busy)> FindAsync(string? address, CancellationToken cancellationToken)
     {
         if (address is null)

@@ -7,10 +7,10 @@ using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client.Invitations;
 
-/// <summary>Stores a guest's answer as a person's change, which sends the reply.</summary>
+/// <summary>Writes a guest's answer into the event as the guest's own change, which makes the service send the reply to the organizer.</summary>
 /// <param name="subscriber">The client that serves the calendar.</param>
 /// <param name="maximumLength">The longest item, in bytes.</param>
-/// <param name="memory">Is told of each body.</param>
+/// <param name="memory">The memory budget in which each body is reserved; <see langword="null"/> for none.</param>
 /// <param name="guard">Sees each change before it is sent, and may throw.</param>
 internal sealed class InvitationAnswering(SubscriberClient subscriber, int maximumLength, IReadMemory? memory, Action<IReadOnlyList<Change>>? guard)
 {
@@ -23,7 +23,7 @@ internal sealed class InvitationAnswering(SubscriberClient subscriber, int maxim
     {
         var (status, instance) = (InvitationAnswers.StatusOf(reply.Answer), ReadInstance(reply.Instance));
 
-        // An answer that is stored already commits nothing, so this read must be the newest.
+        // If the answer is already stored, success is reported without a commit, so the read must not be stale.
         await subscriber.ConfirmAsync(cancellationToken).ConfigureAwait(false);
         if (await subscriber.GetItemAsync(reply.Calendar, name, cancellationToken).ConfigureAwait(false) is not { Info: var info } item)
             return new AnswerResult(NoCollection.Answer(RefusalReason.ItemMissing), null);
@@ -51,7 +51,7 @@ internal sealed class InvitationAnswering(SubscriberClient subscriber, int maxim
         if (reply is not { Instance: null, IfMatch: null, Calendar.Kind: CollectionKind.Calendar } || subscriber.Source is not null)
             throw new InvalidException(InvalidReason.Argument, "A stranger's invitation is answered as a whole, into one of the subscriber's own calendars.");
 
-        // Only a retry of this very answer finds the event under this name.
+        // The item's name derives from the request, the message and the answer, so only a retry of this answer finds an event under it.
         var id = reply.RequestId.Derive($"{message} {status}");
         var name = new ItemName($"{id.Value}.ics");
         await subscriber.ConfirmAsync(cancellationToken).ConfigureAwait(false);
@@ -97,7 +97,7 @@ internal sealed class InvitationAnswering(SubscriberClient subscriber, int maxim
         }
     }
 
-    /// <returns><see langword="null"/> if the invitation does not wait, perhaps because an earlier attempt has stored it.</returns>
+    /// <returns><see langword="null"/> if the invitation is not waiting in the inbox, perhaps because an earlier attempt has stored it.</returns>
     private async Task<ChangeResult?> StoreAsync(
         Guid id, InvitationReply reply, ItemName name, (byte[] Body, ETag Tag)? plain, CancellationToken cancellationToken)
     {

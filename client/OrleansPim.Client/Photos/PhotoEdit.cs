@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Photos;
 
 namespace OrleansPim.Client.Photos;
 
-/// <summary>A change of a <see cref="PhotoRecord"/>. What is <see langword="null"/> stays as it is, and an empty text removes the value.</summary>
+/// <summary>A change of a <see cref="PhotoRecord"/>. A <see langword="null"/> property keeps the value, and an empty string removes it.</summary>
 /// <remarks>It changes neither the photo's bytes, nor its ETag, nor its modification time, so no app downloads the file again.</remarks>
 public sealed record PhotoEdit
 {
@@ -21,7 +21,7 @@ public sealed record PhotoEdit
     /// <summary>Gets a value indicating whether the photo is a favorite.</summary>
     public bool? IsFavorite { get; init; }
 
-    /// <summary>Gets a value indicating whether the photo is hidden. Hiding fails with <see cref="InvalidReason.UpgradeNotFinalized"/> beside 0.5.0.</summary>
+    /// <summary>Gets whether the photo is hidden. Hiding needs a finalized upgrade (<see cref="InvalidReason.UpgradeNotFinalized"/>).</summary>
     public bool? IsHidden { get; init; }
 
     /// <summary>Gets the albums to add the photo to.</summary>

@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Photos;
 
 namespace OrleansPim.Client.Photos;
 
-/// <summary>Edits the records of one subscriber's photos, and manages the albums. <see cref="PhotoRecord.Of"/> reads a record.</summary>
+/// <summary>Edits the records (metadata) of one subscriber's photos, and manages the albums. <see cref="PhotoRecord.Of"/> reads a record.</summary>
 /// <remarks>
 /// Thread-safe. Throws and retries like <see cref="SubscriberClient"/>. After an <see cref="UnknownOutcomeException"/>, repeat the call with the same
 /// arguments. An album that does not exist is reported as <see cref="RefusalReason.CollectionMissing"/> or <see cref="InvalidReason.CollectionMissing"/>.
@@ -121,6 +121,7 @@ public sealed class SubscriberPhotos
 
     private static int CountPerCommit(IReadOnlyList<PhotoPlace> photos, IReadOnlyDictionary<string, string?> properties)
     {
+        // The estimated overhead in a ledger entry, in bytes.
         const int PerChange = 80, PerProperty = 16;
         var length = PerChange + photos.Max(photo => Encoding.UTF8.GetByteCount(photo.ToString()))
             + properties.Sum(property => PerProperty + Encoding.UTF8.GetByteCount(property.Key + property.Value));

@@ -4,16 +4,16 @@ namespace OrleansPim.Client.Queries;
 /// <remarks>A body that is damaged, or belongs to a long photo, is left out and fails no page. Reading that item alone reports the damage.</remarks>
 internal sealed class BodyPages(SubscriberClient subscriber, CollectionId collection, IReadMemory? memory)
 {
-    /// <summary>The memory of a body: its bytes, and the text that a front end makes of it.</summary>
+    /// <summary>The factor from a body's length to its memory use: the bytes, and the text that a front end makes of them.</summary>
     public const int Copies = 3;
 
     private const int BytesOfItem = 512;
 
-    /// <summary>The bytes that an item adds to a page.</summary>
+    /// <summary>The body bytes that an item adds to a page; 0 for a missing item and for a long photo.</summary>
     public static long LengthOf(ItemInfo? item) =>
         item is null || item is { Collection.Kind: CollectionKind.Photos, Length: > PutItem.MaximumInlineLength } ? 0 : item.Length;
 
-    /// <summary>The first of some items, as many as one page holds, and at least one.</summary>
+    /// <summary>Reads the named items in order, as many as fit in one page, and at least one.</summary>
     /// <inheritdoc cref="SubscriberQueries.ReadItemsAsync"/>
     public async Task<IReadOnlyList<Item?>> ReadAsync(IReadOnlyList<ItemName> names, CancellationToken cancellationToken)
     {
@@ -37,7 +37,8 @@ internal sealed class BodyPages(SubscriberClient subscriber, CollectionId collec
 
     /// <summary>A page of changes, which is shortened until its bodies fit, and those bodies.</summary>
     /// <remarks>
-    /// A page cannot end within an entry, so its last items may still lack a body. So does an item that has changed again, which a later page reports.
+    /// A page cannot end within a ledger entry, so its last bodies may not fit and are omitted. So is the body of an item that has changed again,
+    /// which a later page reports.
     /// </remarks>
     public async Task<(SyncPage? Page, IReadOnlyDictionary<ItemName, byte[]> Bodies)> SyncAsync(SyncRequest request, CancellationToken cancellationToken)
     {
@@ -93,7 +94,7 @@ internal sealed class BodyPages(SubscriberClient subscriber, CollectionId collec
         return count;
     }
 
-    // Ends the page before the entry whose bodies do not fit, unless that is the first entry.
+    // Returns a limit that ends the page before the first entry whose bodies do not fit, but at least 1; null if all bodies fit.
     private static int? FindShorterLimit(SyncPage page) => CountFitting(page.Changes.Select(change => change.Info)) is var count && count < page.Changes.Count
         ? Math.Max(1, page.Changes.Take(count).Count(change => change.Sequence != page.Changes[count].Sequence))
         : null;

@@ -3,7 +3,7 @@ using OrleansPim.Formats.Search;
 
 namespace OrleansPim.Client.Queries;
 
-/// <summary>Reads a collection in the order of its names, and keeps the items that contain some words.</summary>
+/// <summary>Scans a collection in name order for the items that contain the query's words.</summary>
 internal static class ItemSearch
 {
     /// <summary>The most items and bytes that one page searches.</summary>

@@ -8,7 +8,7 @@ using OrleansPim.Formats.Scheduling;
 
 namespace OrleansPim.Client.Queries;
 
-/// <summary>Expands the series of a calendar, and keeps the earliest occurrences, at most two pages of them. For one query; not thread-safe.</summary>
+/// <summary>Expands a calendar's series into a page of the earliest occurrences, buffering at most two pages. For one query; not thread-safe.</summary>
 internal sealed class OccurrenceSearch(SubscriberClient subscriber, OccurrenceQuery query, IReadMemory? memory)
 {
     private const int BytesOfOccurrence = 1_024, BytesOfLine = 32, MaximumIncomplete = 1_000;
@@ -23,7 +23,7 @@ internal sealed class OccurrenceSearch(SubscriberClient subscriber, OccurrenceQu
     // The earliest occurrence that was dropped. The page ends before it.
     private Key? _next;
 
-    /// <exception cref="InvalidException">The range is empty, or at the edge of the calendar.</exception>
+    /// <exception cref="InvalidException">The range is empty, or outside the years 2 to 9998.</exception>
     public static TimeRange RangeOf(DateTimeOffset start, DateTimeOffset end) => start < end && start.Year > 1 && end.Year < DateTime.MaxValue.Year
         ? new TimeRange(start.UtcDateTime, end.UtcDateTime)
         : throw new InvalidException(InvalidReason.Argument, "The start must be before the end, and both must be in the years 2 to 9998.");
@@ -117,7 +117,7 @@ internal sealed class OccurrenceSearch(SubscriberClient subscriber, OccurrenceQu
         _found.RemoveRange(count, _found.Count - count);
     }
 
-    /// <summary>The place of an occurrence in the result.</summary>
+    /// <summary>An occurrence's sort key, also used as the page cursor. Start and Instance (the recurrence id) are ticks, or 0 if absent.</summary>
     private readonly record struct Key(long Start, long Instance, string Item)
     {
         public static Key Parse(string text) =>

@@ -8,12 +8,12 @@ namespace OrleansPim.Client.Sharing;
 /// <remarks>It remembers its result for each long item by ETag, so a listing does not fetch them again. Thread-safe; one for a process.</remarks>
 internal sealed class ReaderFilter
 {
-    /// <summary>About 8 MB; beyond it all are forgotten.</summary>
+    /// <summary>The most cached results, about 8 MB. A full cache is cleared.</summary>
     private const int MaximumRemembered = 16_384;
 
     private readonly ConcurrentDictionary<Key, View?> _views = new();
 
-    /// <summary>The pass for calls whose items go through this filter.</summary>
+    /// <summary>The share pass, which authorizes calls to the owner's grain. It declares that the caller filters private items.</summary>
     public static SharePass PassOf(ShareLink link, SubscriberId holder) => link.PassOf(holder) with { ProtectsPrivateItems = true };
 
     /// <summary>Whether a body is neither private nor confidential.</summary>
@@ -25,10 +25,10 @@ internal sealed class ReaderFilter
         : seen.Info.ETag == item.Info.ETag ? ItemVisibility.Whole
         : ItemVisibility.Busy;
 
-    /// <summary>The item as the reader sees it. A long one in which nothing differs stays content, which the caller fetches if it needs it.</summary>
-    /// <param name="owner">Whose item it is.</param>
-    /// <param name="item">As it is stored, with its body if that is short.</param>
-    /// <param name="view">The reader's.</param>
+    /// <summary>The item as the reader sees it. A long body that the filter leaves unchanged is returned as a content reference.</summary>
+    /// <param name="owner">The client of the item's owner.</param>
+    /// <param name="item">The stored item, with its body if that is inline.</param>
+    /// <param name="view">The rules for what the reader sees.</param>
     /// <param name="withBody">Whether the caller needs the body.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns><see langword="null"/> if the reader may not see it.</returns>

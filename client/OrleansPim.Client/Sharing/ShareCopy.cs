@@ -5,8 +5,8 @@ namespace OrleansPim.Client.Sharing;
 
 /// <summary>Copies what a recipient sees of a share into a collection of their own. It replaces nothing and invites nobody, so it can be repeated.</summary>
 /// <remarks>For one copy; not thread-safe.</remarks>
-/// <param name="own">The recipient, in one batch of the history.</param>
-/// <param name="owner">Whose collection it is.</param>
+/// <param name="own">The recipient's client, which groups its changes into one event of the history.</param>
+/// <param name="owner">The client of the collection's owner.</param>
 /// <param name="link">The share.</param>
 /// <param name="filter">Removes what the recipient may not see.</param>
 /// <param name="device">The author of the changes.</param>
@@ -55,7 +55,8 @@ internal sealed class ShareCopy(SubscriberClient own, SubscriberClient owner, Sh
         return places.ToLookup(one => one.Uid, one => one.Place, StringComparer.Ordinal);
     }
 
-    // An event to which the recipient is invited would appear twice. But their own may be one occurrence, cancelled or outdated.
+    // Whether the recipient already has the item, from an earlier copy or as an invited guest. For a guest's event, an equal UID is not enough:
+    // it may hold only one occurrence, or be cancelled or outdated.
     private async Task<bool> IsKnownAsync(Item item, IEnumerable<Place> places, CancellationToken cancellationToken)
     {
         foreach (var (collection, name) in places.OrderBy(place => place.Collection != _target))

@@ -4,7 +4,7 @@ using OrleansPim.Contracts.History;
 namespace OrleansPim.Client.Sharing;
 
 /// <summary>A recipient's own changes in a shared collection. The owner's grain selects them; this class hides items that have become private since.</summary>
-/// <remarks>Results name the collection by its mount, and the author by <see cref="AuthorOf"/>, so that a span also identifies its ledger.</remarks>
+/// <remarks>Results use the recipient's address of the collection, and <see cref="AuthorOf"/> as author, so that a span identifies its share.</remarks>
 internal sealed class SharedHistory(SubscriberClient owner, ShareLink link, SubscriberId holder, ReaderFilter filter) : IUndoableHistory
 {
     private readonly SharedRead _read = new() { Pass = ReaderFilter.PassOf(link, holder) };
@@ -79,7 +79,7 @@ internal sealed class SharedHistory(SubscriberClient owner, ShareLink link, Subs
         return hidden;
     }
 
-    // Long versions stay as they are stored, so that a page downloads none.
+    // Only inline bodies get the recipient's reminders, so that reading a page downloads no long body.
     private async Task<List<ChangeDetail>> WithOwnRemindersAsync(SharedAnswer answer, IEnumerable<ChangeDetail> changes, CancellationToken cancellationToken)
     {
         var (view, shown) = (RecipientView.Of(answer.Grant!, holder) with { HidesPrivate = false }, new List<ChangeDetail>());

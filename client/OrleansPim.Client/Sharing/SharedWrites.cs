@@ -32,7 +32,7 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
             var result = await CommitAsync(pass, request, plan.Changes, cancellationToken).ConfigureAwait(false);
             switch (result.Refusal)
             {
-                // The mount's copy of the access level may be out of date.
+                // The access level in the recipient's link may be stale, so the next attempt reads the owner's grant.
                 case { Reason: RefusalReason.NotAllowed } when !mustRead:
                     mustRead = true;
                     break;
@@ -101,7 +101,7 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
         {
             var name = NameOf(plan.Changes[index]);
 
-            // A later change of the same name meets only the result of the first.
+            // Only the first change of a name is bound to the stored item. Later ones apply to that change's result.
             if (answer is not null && !visible.ContainsKey(name))
                 visible[name] = await BindAsync(plan, index, answer.Items![names.IndexOf(name)], view, cancellationToken).ConfigureAwait(false);
 
@@ -126,7 +126,7 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
                 throw new InvalidException(InvalidReason.TooLarge, $"The item is too large with everybody's reminders, which must be kept. {tooLarge.Message}");
             }
 
-            // The item would disappear from its author's devices, and nobody but the owner could delete it.
+            // A recipient may not store a private item: it would disappear from their devices, and only the owner could delete it.
             if (plan.ProtectsPrivateItems && !ReaderFilter.IsPublic(body))
                 plan.Bind(index, stored: null, RefusalReason.NotAllowed);
         }
@@ -170,7 +170,7 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
         if (alarms.Listed != before.Listed)
             properties[view.ListProperty] = null;
 
-        // Scheduling changes an event with an organizer a moment later, so its writer needs the tag that outlasts that.
+        // Scheduling soon rewrites an event with an organizer and changes its ETag, so the writer gets a tag that survives the rewrite.
         ETag? sent = put.Scheduling is not null && OrganizerScan.MayHaveOrganizer(body) ? null : RecipientView.TagOf(body);
         plan.Tags[index] = tag => tag == sent ? RecipientView.TagOf(alarms.Show(body)) : RecipientView.VersionOf(tag, alarms);
         put = put with { Properties = properties.Count == 0 ? null : properties };
@@ -207,10 +207,10 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
     {
         public List<Change> Changes => changes;
 
-        /// <summary>The changes that got a condition from this class. If that fails, the attempt is repeated.</summary>
+        /// <summary>The indexes of the changes to which Bind added a version condition. If one fails, the attempt is repeated.</summary>
         public HashSet<int> Bound { get; } = [];
 
-        /// <summary>The changes that must fail, with the reasons for the caller.</summary>
+        /// <summary>The indexes of the changes that must fail, with the reasons for the caller.</summary>
         public Dictionary<int, RefusalReason> Refusals { get; } = [];
 
         /// <summary>Whether the changes were checked for private items.</summary>

@@ -71,7 +71,7 @@ internal readonly struct SignIns(PimClient client)
         }
         catch (PimException exception)
         {
-            // Any other kind would say that the secret is unused.
+            // The secret is already redeemed, and any other exception would tell the caller that it is still unused.
             throw new UnknownOutcomeException("The sign-in with the new password failed. Retry with the same attempt.", exception) { RequestId = attempt };
         }
     }

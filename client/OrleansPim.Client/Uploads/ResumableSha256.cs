@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 namespace OrleansPim.Client.Uploads;
 
 /// <summary>SHA-256 (FIPS 180-4, section 6.2) whose state can be stored, so that another process continues it. Not thread-safe.</summary>
-/// <remarks>.NET's own implementation does not expose its state. Without it, an upload that resumes would have to read all its chunks again.</remarks>
+/// <remarks>.NET's own implementation does not expose its state, so with it a resumed upload would have to read all its chunks again.</remarks>
 internal sealed class ResumableSha256
 {
     private const int BlockLength = 64, Words = 8, Rounds = 64;

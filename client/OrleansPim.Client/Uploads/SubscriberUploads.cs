@@ -135,7 +135,7 @@ public sealed class SubscriberUploads
         await FindAsync(id, cancellationToken).ConfigureAwait(false)
         ?? throw new InvalidException(InvalidReason.UploadMissing, "The upload does not exist, or has expired. Begin it again.");
 
-    // A sender that merely asked for the offset and continued would join the bytes of two files.
+    // An upload that does not match the sender's file is discarded. Otherwise the sender could resume at its offset and join two different files.
     private async Task<T> DiscardIfWrongAsync<T>(UploadId id, Task<T> work)
     {
         try

@@ -1,10 +1,10 @@
 namespace OrleansPim.Client.Uploads;
 
 /// <summary>Records the chunks of one long stream in an upload, so that they count in the quota and garbage collection keeps them. Not thread-safe.</summary>
-/// <remarks>Short content never begins one. The change that names the content ends it, and otherwise it expires within an hour.</remarks>
+/// <remarks>A short stream needs no upload session. The session ends when a change refers to the content, or expires within an hour.</remarks>
 internal sealed class TransientUpload(SubscriberClient subscriber, RequestIdSource ids)
 {
-    // Far below the lifetime, and below the collector's usual grace period.
+    // The interval for recording progress: far below the session's lifetime, and below garbage collection's usual grace period.
     private static readonly TimeSpan RecordDelay = TimeSpan.FromMinutes(5);
 
     private UploadInfo? _upload;
@@ -42,7 +42,7 @@ internal sealed class TransientUpload(SubscriberClient subscriber, RequestIdSour
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UploadMissing)
         {
-            // It has expired or was replaced. The change that names the content then checks every chunk.
+            // The upload has expired or was replaced. That is safe: the grain then checks every chunk when a change refers to the content.
             _isOff = true;
         }
     }

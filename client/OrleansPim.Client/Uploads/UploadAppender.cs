@@ -3,7 +3,7 @@ using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Client.Uploads;
 
-/// <summary>Adds one body to an upload: compares what it repeats, stores the rest as chunks, and records the progress. Not thread-safe.</summary>
+/// <summary>Adds one body to an upload: compares bytes that were sent before, stores the rest as chunks, and records the progress. Not thread-safe.</summary>
 /// <remarks>
 /// A chunk is written while the next one is read. Progress is committed at the end of the body, also of a broken one, after
 /// <see cref="RecordUpload.MaximumChunks"/> chunks, and after <see cref="RecordDelay"/>. No call to the grain takes the caller's token, because what has
@@ -11,7 +11,7 @@ namespace OrleansPim.Client.Uploads;
 /// </remarks>
 internal sealed class UploadAppender
 {
-    /// <summary>How long a chunk stays unrecorded. A sender often reconnects long before its old connection is known to be dead.</summary>
+    /// <summary>The longest delay before a chunk is recorded. A sender often resumes before its old connection times out, and needs a recent offset.</summary>
     public static readonly TimeSpan RecordDelay = TimeSpan.FromSeconds(15);
 
     private readonly SubscriberClient _subscriber;
@@ -78,7 +78,7 @@ internal sealed class UploadAppender
                 await BeginWriteAsync(chunk).ConfigureAwait(false);
                 _hash.Append(chunk);
 
-                // A grain in the same process receives that very array.
+                // The buffer cannot be reused, because a grain in the same process receives the array itself, not a copy.
                 (_buffer, _filled) = (GC.AllocateUninitializedArray<byte>(ContentReference.ChunkLength), 0);
             }
         }
@@ -131,7 +131,7 @@ internal sealed class UploadAppender
             _unrecordedSince = Time.GetTimestamp();
         _unrecorded.Add(id);
 
-        // Only a chunk without a position is refused once the sender's allowance is used up.
+        // The grain refuses only chunks without a position once the sender's upload allowance is used up, so the first unrecorded chunk gets none.
         var before = (_unrecorded.Count - 1L) * ContentReference.ChunkLength;
         _writing = WriteAsync(chunk, id, before == 0 ? null : new UploadPosition(_unrecorded[0], before));
     }
@@ -156,7 +156,7 @@ internal sealed class UploadAppender
 
 /// <summary>Where a piece belongs in an upload. The grain checks the same again with each commit; this spares a sender from sending in vain.</summary>
 /// <param name="Offset">The position of the piece's first byte.</param>
-/// <param name="FixedEnd">The end of a part that is complete, and so can only be repeated.</param>
+/// <param name="FixedEnd">The end offset if the piece repeats a complete part, which cannot grow; otherwise <see langword="null"/>.</param>
 /// <param name="MaximumLength">The most bytes that the piece may have.</param>
 /// <param name="TooLong">Creates the error for a longer piece.</param>
 internal sealed record UploadPlace(long Offset, long? FixedEnd, long MaximumLength, Func<InvalidException> TooLong)

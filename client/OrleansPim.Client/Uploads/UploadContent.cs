@@ -21,7 +21,7 @@ internal sealed class UploadContent(SubscriberClient subscriber, UploadInfo uplo
     public async Task<byte[]> ReadTailAsync(CancellationToken cancellationToken) =>
         upload.Offset % ContentReference.ChunkLength == 0 ? [] : await ReadAsync(FullChunks, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Reads a body as far as it repeats a stored range.</summary>
+    /// <summary>Reads the start of a body, and compares it with a range of bytes that the upload already has.</summary>
     /// <returns>The position that was reached: <paramref name="end"/>, unless the body ends before it.</returns>
     /// <exception cref="InvalidException">The bytes differ.</exception>
     public async Task<long> CompareAsync(Stream body, long position, long end, CancellationToken cancellationToken)

@@ -36,13 +36,13 @@ public sealed class CarrierClient
     /// <summary>Suspends an account.</summary>
     public Task<Account> SuspendAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Put, id, "/suspension", cancellationToken);
 
-    /// <summary>Ends a suspension. A program cannot end that of a person (<see cref="AdministrationError.Refused"/>).</summary>
+    /// <summary>Ends a suspension. A program cannot end one that a person imposed (<see cref="AdministrationError.Refused"/>).</summary>
     public Task<Account> ResumeAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Delete, id, "/suspension", cancellationToken);
 
-    /// <summary>Deletes an account. It can be returned for 30 days.</summary>
+    /// <summary>Deletes an account. It can be reinstated for 30 days.</summary>
     public Task<Account> DeleteAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Delete, id, "", cancellationToken);
 
-    /// <summary>Returns a deleted account, with its data and device passwords.</summary>
+    /// <summary>Reinstates a deleted account, with its data and device passwords.</summary>
     public Task<Account> ReturnAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Post, id, "/return", cancellationToken);
 
     /// <summary>Gives the number of a deleted account to a new account, which gets an id of its own.</summary>
@@ -53,7 +53,7 @@ public sealed class CarrierClient
     public Task<Account> ReclaimNumberAsync(string id, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Delete, id, "/successor", cancellationToken);
 
-    /// <summary>Gets the share of the calling program.</summary>
+    /// <summary>Gets the calling program's share: how many accounts it may suspend, delete or downgrade within 24 hours.</summary>
     public Task<ProgramShare> GetShareAsync(CancellationToken cancellationToken) =>
         _calls.SendAsync<ProgramShare>(HttpMethod.Get, "admin/v1/share", null, cancellationToken);
 

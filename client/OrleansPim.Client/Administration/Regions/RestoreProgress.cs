@@ -25,7 +25,7 @@ public sealed record RestoreProgress(long Back, long Total)
     /// <summary>Gets when the first phase is expected to end, or <see langword="null"/> if that is unknown or it has ended.</summary>
     public DateTimeOffset? ServedAt { get; init; }
 
-    /// <summary>Gets when the current pass of the second phase is expected to end, or <see langword="null"/> if that is unknown.</summary>
+    /// <summary>Gets when the second phase's current pass (photos, then history) is expected to end, or <see langword="null"/> if unknown.</summary>
     public DateTimeOffset? CompleteAt { get; init; }
 
     /// <summary>Gets the shards that have not finished the current phase, such as <c>3/8, 5/8</c>. It is empty for a restore without shards.</summary>
