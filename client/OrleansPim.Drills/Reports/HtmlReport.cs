@@ -5,7 +5,7 @@ using OrleansPim.Drills.Running.Alerts;
 
 namespace OrleansPim.Drills.Reports;
 
-/// <summary>Renders reports as one page that needs nothing else: no script, no font, no picture from anywhere.</summary>
+/// <summary>Renders drill reports as one self-contained HTML page, without scripts, external fonts or images.</summary>
 internal static class HtmlReport
 {
     private const string Style = """

@@ -17,7 +17,7 @@ internal sealed class TimelineChart
     private const double RegionTop = 382;
     private const double RegionHeight = 18;
 
-    // Names of marks stand in rows, so that those of marks close to each other can be read, on a phone too, where letters are larger.
+    // The labels of marks (events such as "injected") are staggered in rows, so that close ones do not overlap, even in a phone's larger font.
     private const double MarkRow = 30;
     private const double HalfMarkName = 44;
     private const int MarkRows = 3;

@@ -88,7 +88,7 @@ internal sealed class GameDay(
 
     private async Task<DrillReport> TryRunAsync(DrillDefinition drill, Action<string> say, CancellationToken cancellationToken)
     {
-        // A drill may also hang before its first await.
+        // Yields first, so that the time limit also applies to a drill that hangs before its first await.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {

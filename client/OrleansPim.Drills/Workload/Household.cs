@@ -12,7 +12,8 @@ internal sealed class Household : IDisposable
     private readonly SubscriberAdded _phone;
     private readonly SubscriberAdded _tablet;
 
-    // Some contacts are changed through both clusters, where conditions fail; some through one only, where it is the ledger that they fight for.
+    // The contacts changed through this cluster, and through the rival one. Those in both lists cause ETag conflicts; the others only make the
+    // clusters contend for the ledger.
     private readonly IReadOnlyList<string> _here;
     private readonly IReadOnlyList<string> _there;
 
@@ -31,7 +32,7 @@ internal sealed class Household : IDisposable
             Devices.Add(NewDevice(grains, _here));
     }
 
-    /// <summary>Whose it is.</summary>
+    /// <summary>The subscriber id.</summary>
     public string Subscriber => _phone.Id;
 
     /// <summary>The contacts that are read and written.</summary>
@@ -40,16 +41,16 @@ internal sealed class Household : IDisposable
     /// <summary>The devices' labels.</summary>
     public IReadOnlyList<string> Labels => [_phone.Device, _tablet.Device];
 
-    /// <summary>The phone's way in.</summary>
+    /// <summary>The phone's CardDAV client. A "door" is a client for one of the service's APIs.</summary>
     public DavDoor Dav { get; }
 
-    /// <summary>The tablet's way in.</summary>
+    /// <summary>The tablet's JSON API client.</summary>
     public JsonDoor Json { get; }
 
     /// <summary>The devices.</summary>
     public List<WorkloadDevice> Devices { get; }
 
-    /// <summary>As many devices of the same subscriber again, which connect to another cluster.</summary>
+    /// <summary>Creates a second set of the subscriber's devices, which connect to another cluster.</summary>
     public IReadOnlyList<WorkloadDevice> NewRivals(Uri gateway, GrainConnection grains) =>
     [
         NewDevice(new DavDoor(NewDoor(gateway, _phone), Subscriber), _phone.Device, _there),

@@ -3,9 +3,9 @@ using System.Text.Json;
 
 namespace OrleansPim.Drills.Workload;
 
-/// <summary>The plain JSON interface, whose requests have ids: the same intention may be sent again.</summary>
-/// <param name="http">Sends it.</param>
-/// <param name="subscriber">Whose contacts.</param>
+/// <summary>The workload's client ("door") for the JSON API. Its writes carry request ids, so they are safe to retry.</summary>
+/// <param name="http">Sends the requests.</param>
+/// <param name="subscriber">The id of the subscriber whose contacts are used.</param>
 internal sealed class JsonDoor(HttpDoor http, string subscriber) : IDoor
 {
     private const string Collection = "kind=addressBook&collection=contacts";

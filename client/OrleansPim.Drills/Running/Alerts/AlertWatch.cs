@@ -89,7 +89,8 @@ internal sealed class AlertWatch : IDisposable
         }
     }
 
-    // The announcement proves that Prometheus scrapes this very cluster, and its labels name the cluster. A rate needs samples from before the fault.
+    // Waits for the metric that announces the drill, which proves that Prometheus scrapes this cluster, and returns its namespace label.
+    // It also waits for three scrapes, because the rules' rates need samples from before the fault.
     private async Task<string?> AwaitScrapeAsync(string drill, CancellationToken cancellationToken)
     {
         var query = Uri.EscapeDataString($$"""pim_drill_running{drill="{{drill}}"} and on (job, instance) count_over_time(up[5m]) >= 3""");

@@ -35,7 +35,7 @@ internal static class MonitoringJudge
         if (!figures.ReachedPhones)
             absence.Add(CheckAbsorbed(drill, figures));
 
-        // An alert that was seen is a fact. An alert that was not seen proves nothing while there is doubt.
+        // If the observation is in doubt (see FindDoubt), a check that rests on not seeing an alert becomes "not checked".
         return new MonitoringVerdict(
             figures,
             [

@@ -7,7 +7,7 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Sets the clock of one silo wrong: by another offset each time. Probes activations after each jump back.</summary>
+/// <summary>Skews one silo's clock, by another offset in each pulse (repetition), and tests grain activation after each jump back.</summary>
 internal sealed class ClockInjection(DrillInjection injection, DrillSilo silo, ActivationProbe probe) : IInjection
 {
     private const int GraceSeconds = 15;

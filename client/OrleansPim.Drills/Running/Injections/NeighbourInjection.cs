@@ -71,7 +71,7 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
     private static double P99(IEnumerable<PhoneTurn> turns) =>
         turns.Select(turn => turn.Duration.TotalMilliseconds).Order().ToList() is { Count: > 0 } sorted ? sorted[(sorted.Count - 1) * 99 / 100] : double.NaN;
 
-    // The noise still runs, the account is full, and its device has sent forged sync tokens.
+    // Tests revocation in the worst case: during the noise, with a full account, after forged sync tokens. Returns the failure, or null.
     private async Task<string?> RevokeAsync(HttpClient http, SubscriberAdded account, CancellationToken cancellationToken)
     {
         try

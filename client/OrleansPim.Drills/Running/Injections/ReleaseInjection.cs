@@ -7,8 +7,8 @@ using OrleansPim.Drills.Workload;
 
 namespace OrleansPim.Drills.Running.Injections;
 
-/// <summary>Lets a release that does not exist write garbage over a subscriber, and takes it back as an operator would.</summary>
-/// <param name="silos">Damage, list and revert.</param>
+/// <summary>Overwrites a subscriber's contacts in the name of a made-up software version, and reverts that version as an operator would.</summary>
+/// <param name="silos">The silos whose admin API causes, lists and reverts the damage.</param>
 /// <param name="pile">The subscriber that is damaged.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ReleaseInjection(SiloGroup silos, BlobPile pile, TimeProvider time) : IInjection

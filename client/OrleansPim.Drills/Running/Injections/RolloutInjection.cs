@@ -15,7 +15,7 @@ internal sealed class RolloutInjection(
     private const string Good = "good";
     private const int StopWithinSeconds = 120;
 
-    /// <summary>The cohort's share at the first step, and the most that a random cohort of that share plausibly has.</summary>
+    /// <summary>In percent of the subscribers: the first step's cohort, and the largest size that its random selection plausibly gives.</summary>
     private const double FirstStep = 1, LargestFirstCohort = 2.5;
 
     private static readonly TimeSpan StepLength = TimeSpan.FromSeconds(20), PollInterval = TimeSpan.FromSeconds(1);
@@ -152,7 +152,7 @@ internal sealed class RolloutInjection(
             }
             catch (AdministrationException refusal) when (refusal.Error == AdministrationError.Refused)
             {
-                // A suspicion has come up since the status was read.
+                // The rollout has begun to suspect the new version since its status was read, so wait for more evidence.
                 say(refusal.Message);
                 await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
                 report = await AwaitEvidenceAsync().ConfigureAwait(false);

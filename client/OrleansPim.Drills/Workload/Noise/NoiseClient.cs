@@ -67,10 +67,10 @@ internal sealed class NoiseClient(Uri gateway, SubscriberAdded account, NoiseTal
     }
 
     /// <summary>Begins a request and leaves its connection open: it sends only part of the body, and reads only the response's status.</summary>
-    /// <param name="kind">The line of the report.</param>
-    /// <param name="request">The head. Its body is the start of what is sent.</param>
+    /// <param name="kind">The name under which the report counts the outcome.</param>
+    /// <param name="request">The request. Its body, if any, is sent first.</param>
     /// <param name="length">The declared length of the body.</param>
-    /// <param name="sent">How many further bytes are sent.</param>
+    /// <param name="sent">The number of filler bytes that are sent after that body.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public async Task StallAsync(string kind, NoiseRequest request, int length, int sent, CancellationToken cancellationToken)
     {

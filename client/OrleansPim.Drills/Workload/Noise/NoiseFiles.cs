@@ -6,10 +6,10 @@ using System.Text;
 
 namespace OrleansPim.Drills.Workload.Noise;
 
-/// <summary>Valid files that are costly to show.</summary>
+/// <summary>Creates valid items that are expensive for the server to render, for the noisy-neighbour drill.</summary>
 internal static class NoiseFiles
 {
-    /// <summary>An event with further lines.</summary>
+    /// <summary>An event that also contains the given iCalendar lines.</summary>
     public static string Event(int number, DateTimeOffset start, string lines) => string.Create(
         CultureInfo.InvariantCulture,
         $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nBEGIN:VEVENT\r\nUID:{number}\r\nDTSTART:{start:yyyyMMdd}T100000Z\r\n"

@@ -32,7 +32,7 @@ internal sealed class ColdPhones(DrillTarget target, TimeProvider time) : IDispo
             throw new DrillRefusedException($"Could not create the drill's data: {failure.Message}");
         }
 
-        // The first round only compiles the code.
+        // The first round only warms up the JIT compiler, and is discarded.
         await MeasureAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         Undelayed = await MeasureAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
     }
@@ -72,7 +72,7 @@ internal sealed class ColdPhones(DrillTarget target, TimeProvider time) : IDispo
 
 /// <summary>The latency of one kind of cold request.</summary>
 /// <param name="Method">The HTTP method.</param>
-/// <param name="Fastest">The shortest time in milliseconds. A busy machine only adds time.</param>
+/// <param name="Fastest">The shortest time in milliseconds, which other load on the machine distorts least.</param>
 /// <param name="Median">The median in milliseconds.</param>
 /// <param name="Failure">The first failure; <see langword="null"/> if all requests were served.</param>
 internal sealed record ColdLatency(string Method, double Fastest, double Median, string? Failure);

@@ -102,7 +102,7 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
     /// <summary>Downloads all contacts and events, and returns a digest of each one's address, ETag and text.</summary>
     public Task<IReadOnlySet<string>> ReadItemsAsync(CancellationToken cancellationToken) => ReadItemsAsync(_shape, cancellationToken);
 
-    /// <summary>The same, even if imported items are missing.</summary>
+    /// <summary>Returns the digests of all contacts and events, without failing if imported items are missing.</summary>
     public Task<IReadOnlySet<string>> ListItemsAsync(CancellationToken cancellationToken) => ReadItemsAsync(new SubscriberShape(0, 0), cancellationToken);
 
     private async Task<IReadOnlySet<string>> ReadItemsAsync(SubscriberShape expected, CancellationToken cancellationToken)

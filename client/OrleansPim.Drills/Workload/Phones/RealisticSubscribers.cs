@@ -170,7 +170,7 @@ internal sealed class RealisticSubscribers(DrillTarget target, TimeProvider time
         return true;
     }
 
-    // No response is not a fault: no process listens before the restore has begun, or while the node takes over.
+    // An unanswered request is not a fault: no process listens before the restore has begun, or while the node takes over.
     private async Task<bool> TryAsync(Subscriber one, Func<Task> task)
     {
         var turn = await PhoneTurn.RunAsync(task, time).ConfigureAwait(false);

@@ -5,7 +5,7 @@ using OrleansPim.Drills.Targets;
 namespace OrleansPim.Drills.Workload.Phones;
 
 /// <summary>The subscribers of a rollout drill. Each phone keeps editing one contact, so a change of any other item is damage.</summary>
-/// <remarks>Most accounts are small and edit every 20 s. The listed ones have a typical size and a year of changes, and edit every second.</remarks>
+/// <remarks>Most accounts are small and edit every 20 s. The "listed" ones, which are in every cohort, have a typical size and edit every second.</remarks>
 internal sealed class RolloutCrowd(DrillTarget target, TimeProvider time) : IDisposable
 {
     private const int ListedCount = 3;
