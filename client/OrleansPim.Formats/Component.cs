@@ -25,8 +25,8 @@ public sealed record Component(string Name, ContentLine Begin)
         return null;
     }
 
-    /// <summary>The property of that name, which careless programs write twice.</summary>
-    /// <returns><see langword="null"/> if there is none, or if there are several that say different things.</returns>
+    /// <summary>Returns a property that should occur once. Duplicates with the same value are tolerated, since some programs write them.</summary>
+    /// <returns><see langword="null"/> if there is none, or if there are several with different values.</returns>
     internal ContentLine? Single(string name)
     {
         var first = Find(name);
@@ -44,7 +44,7 @@ internal static class ComponentReader
     public const int MaximumDepth = 8;
 
     /// <summary>Reads a body that holds exactly one outermost component and nothing else.</summary>
-    /// <exception cref="ContentFormatException">It does not.</exception>
+    /// <exception cref="ContentFormatException">The body is malformed, or does not hold exactly one such component.</exception>
     public static Component Read(ReadOnlyMemory<byte> body)
     {
         var reader = new ContentLineReader(body);

@@ -4,8 +4,8 @@ namespace OrleansPim.Formats;
 
 /// <summary>Cuts a body into content lines and unfolds them (RFC 5545 section 3.1, RFC 6350 section 3.2).</summary>
 /// <remarks>
-/// CRLF and bare LF both end a line, since desktop clients write either; the body is stored as it came. Checked on the way: UTF-8,
-/// once folds within characters are taken out, and no character that XML cannot carry, because the body must fit into an XML report.
+/// CRLF and bare LF both end a line, since desktop clients write either; the body is stored as it came. The body must be valid UTF-8 once folds
+/// within characters are removed. It may have only characters that XML allows, because DAV reports embed it in XML.
 /// It creates objects for lines only, whose number is limited; <see cref="ParseCost"/> relies on that.
 /// </remarks>
 internal sealed class ContentLineReader
@@ -101,8 +101,8 @@ internal sealed class ContentLineReader
 
     private static bool IsFold(ReadOnlySpan<byte> body, int position) => position < body.Length && (body[position] is (byte)' ' or (byte)'\t');
 
-    /// <summary>Finds the end of the line that starts somewhere.</summary>
-    /// <returns>Its length without its end, and where the next one starts.</returns>
+    /// <summary>Finds the end of the physical line that starts at an offset.</summary>
+    /// <returns>Its length without the line ending, and the offset of the next line.</returns>
     private (int Length, int Next) PhysicalLine(ReadOnlySpan<byte> body, int start)
     {
         var rest = body[start..];

@@ -17,16 +17,16 @@ internal sealed class CodePageCensus
     private byte[]? _text;
     private bool _isWide;
 
-    /// <summary>How many bytes there are that are no UTF-8.</summary>
+    /// <summary>The number of bytes that are not valid UTF-8.</summary>
     public long Strays { get; private set; }
 
     /// <summary>The first words with such bytes.</summary>
     public IReadOnlyList<byte[]> Words => _words;
 
-    /// <summary>Some text around the first of them; empty if there is none.</summary>
+    /// <summary>The text around the first invalid byte; empty if there is none.</summary>
     public ReadOnlySpan<byte> Word => _text;
 
-    /// <summary>Looks at all of a file.</summary>
+    /// <summary>Scans a whole file.</summary>
     public static async Task<CodePageCensus> TakeAsync(Stream file, CancellationToken cancellationToken)
     {
         const int BufferLength = 64 * 1024;
@@ -44,7 +44,7 @@ internal sealed class CodePageCensus
         return census;
     }
 
-    /// <summary>Looks at the next part of a file.</summary>
+    /// <summary>Scans the next part of a file.</summary>
     public void Add(ReadOnlySpan<byte> part)
     {
         if (_isWide || (_carried.Length == 0 && Utf8.IsValid(part)))
@@ -80,7 +80,7 @@ internal sealed class CodePageCensus
         }
     }
 
-    /// <summary>Keeps the word around a byte, with the plain letters beside it: they show whether it may be a letter itself.</summary>
+    /// <summary>Stores the word around an invalid byte. The adjacent ASCII letters help to decide whether that byte is a letter.</summary>
     /// <returns>Where the word ends.</returns>
     private int Sample(byte[] text, int position)
     {
@@ -88,7 +88,7 @@ internal sealed class CodePageCensus
         while (start > 0 && position - start < MaximumWord && IsOfWord(text[start - 1]))
             start--;
 
-        // In some character sets every second byte is a plain letter or sign.
+        // In double-byte character sets, a character's second byte can be in the ASCII range, from 0x40.
         while (end < text.Length && (IsOfWord(text[end]) || (text[end - 1] >= 0x80 && text[end] >= 0x40)))
             end++;
         var word = text[start..Math.Min(end, position + MaximumWord)];

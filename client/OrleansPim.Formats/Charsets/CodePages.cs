@@ -11,7 +11,7 @@ internal static class CodePages
     /// <summary>The margin by which a character set must beat the most common one.</summary>
     private const double Doubt = 0.06;
 
-    /// <summary>The lead, in letters, from which a guess is certain.</summary>
+    /// <summary>The lead over other character sets (score difference times non-ASCII bytes) from which a guess is certain.</summary>
     private const double Evidence = 1;
 
     private static readonly (string[] Names, string[] Alphabets)[] Families =
@@ -28,10 +28,10 @@ internal static class CodePages
         (["windows-874"], ["านรอกเงมยลวดท่สต้ะปบคัหแจพชขใไโผิีืุูึำธศษซถณญฟฝภ์็ฉฐฎฏฆฌฮฤๆ๊๋"]),
     ];
 
-    /// <summary>That of old desktops in the West.</summary>
+    /// <summary>The default guess: Windows-1252, used by old Western desktop programs.</summary>
     public static Encoding Usual { get; } = Find("windows-1252")!;
 
-    /// <summary>The encoding of a name; <see langword="null"/> if there is none, or none that a file can be in.</summary>
+    /// <summary>The encoding with a name; <see langword="null"/> if it is unknown or unsupported.</summary>
     public static Encoding? Find(string name)
     {
         try
@@ -73,15 +73,15 @@ internal static class CodePages
 
 /// <summary>Scores how well words fit the alphabets of some languages in one character set.</summary>
 /// <remarks>
-/// An alphabet has the letters beyond ASCII, the most frequent first; those behind a bar are far more frequent in other languages. Beside the letters it counts where they
-/// stand: text in the wrong character set has capitals, quotes and foreign letters in the middle of its words.
+/// An alphabet lists a language's non-ASCII letters, the most frequent first; those after a '|' are far more frequent in other languages.
+/// A letter's position counts too: text in the wrong character set has capitals, quotes and foreign letters in the middle of its words.
 /// </remarks>
 internal static class AlphabetFit
 {
     /// <summary>How much less the rarest letter is worth than the most frequent one.</summary>
     private const double Slope = 0.1;
 
-    /// <summary>The same of an alphabet that shares no letter with ASCII.</summary>
+    /// <summary>The slope for a non-Latin ("whole") alphabet, which shares no letter with ASCII.</summary>
     private const double WholeSlope = 0.25;
 
     /// <summary>The score of a letter after the bar.</summary>
@@ -98,7 +98,7 @@ internal static class AlphabetFit
 
     private const string Signs = "\u00A0“”„‘’‚–—…€«»°§·©®ªº´¿¡";
 
-    /// <summary>From 0 to 1. Many address books have names of several languages, and most of them are of one.</summary>
+    /// <summary>A score from 0 to 1. Address books mix languages, so it averages the best fit per word and that of the best single language.</summary>
     public static double Of(IReadOnlyList<byte[]> words, Encoding encoding, IReadOnlyList<string> alphabets)
     {
         var (letters, best) = (0, 0.0);

@@ -8,7 +8,7 @@ internal static class DoubleBytePages
     /// <summary>The score of a common character that is not among the most frequent.</summary>
     private const double CommonValue = 0.8;
 
-    // In names, addresses and calendars.
+    // Each character set with the characters that are most frequent in names, addresses and calendars.
     private static readonly Page[] Pages =
     [
         new("gb2312", "王李张刘陈杨黄赵周吴徐孙马朱胡郭何高林罗郑梁谢宋唐许韩冯邓曹彭曾肖田董袁潘于蒋蔡余杜叶程苏魏吕丁任沈姚卢姜崔钟谭陆汪范金石廖贾夏韦付方白邹孟熊秦邱江尹薛闫段雷侯"
@@ -22,7 +22,7 @@ internal static class DoubleBytePages
             + "麗英玉蘭芳淑惠美玲雅婷怡君家豪俊傑宗翰宏台北市區路號街縣中大學公司醫院電話手機人爸媽老師朋友生日會議的一是在不了有和這我他來到時地們為子年月東南西新春海雲"),
     ];
 
-    /// <summary>Each of them with how well words fit, from 0 to 1.</summary>
+    /// <summary>Scores how well the words fit each double-byte character set, from 0 to 1.</summary>
     /// <param name="words">The words, as bytes.</param>
     public static IEnumerable<(Encoding Encoding, double Fit)> Fit(IReadOnlyList<byte[]> words) => Pages.Select(page => (page.Encoding, Fit(words, page)));
 

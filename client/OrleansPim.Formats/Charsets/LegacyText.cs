@@ -5,14 +5,14 @@ using System.Text.Unicode;
 
 namespace OrleansPim.Formats.Charsets;
 
-/// <summary>The value of a property of a vCard 2.1 as text of version 3.0.</summary>
+/// <summary>Decodes legacy text, and converts property values of vCard 2.1 to those of version 3.0.</summary>
 internal static class LegacyText
 {
     private const string Escaped = "\\;,nN";
 
     /// <summary>Decodes bytes in the property's character set, or else as UTF-8. Invalid bytes are decoded in the legacy character set.</summary>
     /// <param name="bytes">The bytes.</param>
-    /// <param name="charset">The name; <see langword="null"/> if there is none.</param>
+    /// <param name="charset">The character set that the property declares; <see langword="null"/> if it declares none.</param>
     /// <param name="old">The file's legacy character set.</param>
     public static string Decode(byte[] bytes, string? charset, Encoding old)
     {
@@ -21,11 +21,12 @@ internal static class LegacyText
         if (IsUtf8(bytes, old))
             return Encoding.UTF8.GetString(bytes);
 
-        // There, a stray byte is half a character, and what is beside it the other half.
+        // Double-byte text cannot be decoded byte by byte. It is decoded whole, unless that yields replacement characters ('?').
         if (IsEastern(old) && old.GetString(bytes) is var whole && whole.Count(letter => letter == '?') == bytes.Count(unit => unit == '?'))
             return whole;
 
-        // Character by character: one stray byte must not spoil all others. In an old text, two letters may look like one of UTF-8.
+        // Decodes character by character, so that one invalid byte does not spoil UTF-8 text. If invalid bytes outnumber the multi-byte characters,
+        // the whole text is taken as legacy, because two legacy letters may look like one UTF-8 character.
         var text = new StringBuilder(bytes.Length);
         var (strays, others) = (0, 0);
         for (ReadOnlySpan<byte> rest = bytes; !rest.IsEmpty;)
@@ -83,9 +84,9 @@ internal static class LegacyText
     }
 
     /// <summary>Escapes a text as version 3.0 asks for.</summary>
-    /// <remarks>Version 2.1 knows one escape, <c>\;</c>. Phones write the later ones as well, so those stay what they are.</remarks>
-    /// <param name="text">Not folded.</param>
-    /// <param name="isList">Whether a semicolon is between two parts and no text.</param>
+    /// <remarks>Version 2.1 defines only the escape <c>\;</c>. Phones also write the escapes of 3.0, so those are not escaped again.</remarks>
+    /// <param name="text">The unfolded value.</param>
+    /// <param name="isList">Whether semicolons separate the value's parts, and so stay unescaped.</param>
     public static string Escape(string text, bool isList)
     {
         var escaped = new StringBuilder(text.Length);

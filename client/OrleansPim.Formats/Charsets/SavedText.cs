@@ -4,10 +4,10 @@ using System.Text;
 
 namespace OrleansPim.Formats.Charsets;
 
-/// <summary>Text in UTF-8, however a program saved it.</summary>
+/// <summary>Normalizes the encoding and the line endings of text files that other programs saved.</summary>
 internal static class SavedText
 {
-    /// <summary>Room for the first lines, which show how all of them end.</summary>
+    /// <summary>The number of bytes from which a file's encoding and line endings are detected.</summary>
     private const int StartLength = 4_096;
 
     /// <summary>The encoding of a UTF-16 file; <see langword="null"/> for any other file.</summary>
@@ -19,7 +19,7 @@ internal static class SavedText
         _ => null,
     };
 
-    /// <summary>A file as if it had been saved with one byte for each plain letter, and with lines that end as usual.</summary>
+    /// <summary>Returns a stream that converts UTF-16 to UTF-8 and repairs unusual line endings. Other encodings are not converted.</summary>
     /// <param name="file">The file. It is read from its current position, and left open.</param>
     /// <param name="cancellationToken">Stops the wait for its first bytes.</param>
     public static async Task<Stream> OpenAsync(Stream file, CancellationToken cancellationToken)
@@ -33,7 +33,7 @@ internal static class SavedText
         return LineEndStream.IsDoubled(wide is null ? start : Encoding.UTF8.GetBytes(wide.GetString(start))) is { } isDoubled ? new LineEndStream(text, isDoubled) : text;
     }
 
-    /// <summary>The same of contacts or events whose lines are in UTF-8 or in an old character set.</summary>
+    /// <summary>Converts contacts or events to UTF-8. Each line may be in UTF-8 or in the given legacy character set.</summary>
     public static byte[] ToUtf8(byte[] body, Encoding old)
     {
         var unfolded = FoldedCharacters.Mend(body);
@@ -50,15 +50,15 @@ internal static class SavedText
     }
 }
 
-/// <summary>A text whose lines end as no program of today ends them, with ends that all know.</summary>
+/// <summary>A stream that converts unusual line endings (CR CR LF, or a lone CR) to LF.</summary>
 /// <param name="inner">The text.</param>
-/// <param name="isDoubled">Whether its ends have a carriage return too many, which is left out; otherwise some have nothing else, which is replaced.</param>
+/// <param name="isDoubled">True for CR CR LF: every CR is dropped. False for lone CRs: CR and CR LF both become LF.</param>
 internal sealed class LineEndStream(Stream inner, bool isDoubled) : ForwardStream
 {
     private bool _isAfterReturn;
 
-    /// <summary>Looks at how a text's lines end.</summary>
-    /// <returns><see langword="null"/> if they end as they should.</returns>
+    /// <summary>Detects unusual line endings at the start of a text.</summary>
+    /// <returns>True for CR CR LF, false for a lone CR, and <see langword="null"/> for normal endings.</returns>
     public static bool? IsDoubled(ReadOnlySpan<byte> start) =>
         start.IndexOf("\r\r\n"u8) >= 0 ? true : HasLoneReturn(start) ? false : null;
 
@@ -86,7 +86,7 @@ internal sealed class LineEndStream(Stream inner, bool isDoubled) : ForwardStrea
         return false;
     }
 
-    /// <summary>Has every line end in the same way: some programs add lines to a file of another system.</summary>
+    /// <summary>Converts CR and CR LF to LF in place, and returns the new length. A file that was edited on two systems may have both.</summary>
     private int Unite(Span<byte> text)
     {
         var length = 0;

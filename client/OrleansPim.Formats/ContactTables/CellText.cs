@@ -12,7 +12,7 @@ internal static partial class CellText
         "\u00AD\u061C\u200B\u200E\u200F\u202A\u202B\u202C\u202D\u202E\u2060\u2061\u2062\u2063\u2064\u2066\u2067\u2068\u2069"
         + "\u206A\u206B\u206C\u206D\u206E\u206F\u3164\uFEFF\uFFA0\uFFF9\uFFFA\uFFFB");
 
-    // As PlainWords.Split writes them.
+    // The captions of summary rows, normalized by PlainWords.Split like the cells that they are compared with.
     private static readonly HashSet<string> Totals =
     [
         .. PlainWords.Split("total totals subtotal grandtotal sum count average summe gesamt gesamtsumme gesamtergebnis zwischensumme insgesamt ergebnis "
@@ -32,7 +32,7 @@ internal static partial class CellText
         Spaces().Replace(Joiners().Replace(WithoutMarks(cell), string.Empty), " ").Replace('\u2011', '-').Trim();
 
     /// <summary>A whole number without the fraction that it gets in a column of numbers, as in <c>10001.0</c> or <c>10001,00</c>.</summary>
-    /// <remarks>More zeros count only behind many digits: <c>555.0000</c> is a phone number, and <c>10.000</c> may be ten thousand.</remarks>
+    /// <remarks>Over two zeros are removed only after five or more digits: <c>555.0000</c> is a phone number, and <c>10.000</c> may be 10,000.</remarks>
     public static string WithoutFraction(string cell) => Fraction().Match(cell) is { Success: true } number ? number.Groups["whole"].Value : cell;
 
     /// <summary>Whether a cell is a number in scientific notation, of which a spreadsheet may have dropped digits.</summary>

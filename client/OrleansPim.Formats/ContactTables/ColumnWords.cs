@@ -2,7 +2,7 @@ using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
 
-/// <summary>What programs call the columns of their tables, in the common languages.</summary>
+/// <summary>Maps the column headings of contact tables, in the common languages, to contact fields.</summary>
 internal static class ColumnWords
 {
     private static readonly Dictionary<string, TableField> Whole = Read(
@@ -22,7 +22,7 @@ internal static class ColumnWords
         (TableField.Web, "WEB PAGE;WEBPAGE;WEB PAGE 1;WEB PAGE 2;PERSONAL WEB PAGE;BUSINESS WEB PAGE;PERSONAL WEBSITE;BUSINESS WEBSITE;WEBSITE;WEBSITE 1 VALUE;URL;HOMEPAGE;WWW;WEBSEITE;SITE WEB;PAGE WEB;PAGINA WEB;SITIO WEB;SITO WEB;WEBOVA STRANKA;STRONA WWW"),
         (TableField.Ignored, "FILE AS;PHONETIC FIRST NAME;PHONETIC MIDDLE NAME;PHONETIC LAST NAME;GIVEN YOMI;SURNAME YOMI;COMPANY YOMI;INITIALS;PRIORITY;PRIVATE;SENSITIVITY"));
 
-    // In this order: an "e-mail address" is no address, and a "home phone country code" no country.
+    // The first match wins, so "e-mail address" is not read as a postal address, nor "home phone country code" as a country.
     private static readonly (TableField Field, HashSet<string> Words)[] Single =
     [
         (TableField.Email, ["EMAIL", "MAIL", "COURRIEL", "MESSAGERIE", "CORREO"]),
@@ -41,7 +41,7 @@ internal static class ColumnWords
     private static readonly HashSet<string> Nothing = ["DISPLAY", "YOMI", "PHONETIC"];
     private static readonly HashSet<string> Own = ["CUSTOM", "BENUTZERDEFINIERT", "PERSONNALISE", "PERSONALIZADO", "PERSONALIZZATO", "VLASTNI", "AANGEPAST"];
 
-    // Where a number is reached, without a word for number.
+    // Headings that can mean a phone number although they lack a word such as "phone".
     private static readonly HashSet<string> Places = ["HOME", "WORK", "OTHER", "OFFICE", "BUSINESS", "MAIN", "PRIVATE"];
 
     private static readonly HashSet<string> Anniversaries =
@@ -53,7 +53,7 @@ internal static class ColumnWords
     /// <summary>A column of wedding days.</summary>
     public static TableColumn Anniversary { get; } = new(TableField.Day, string.Empty, string.Empty, "Anniversary");
 
-    /// <summary>What a column says; <see langword="null"/> if nobody here knows its name.</summary>
+    /// <summary>The meaning of a column heading; <see langword="null"/> if it is not recognized.</summary>
     public static TableColumn? Find(string name)
     {
         var words = PlainWords.Split(name);
@@ -67,7 +67,7 @@ internal static class ColumnWords
             return new TableColumn(TableField.Ignored, string.Empty, string.Empty);
         if (words.Any(Own.Contains))
         {
-            // Two columns for one: what it is called, and what it says.
+            // A custom field may have two columns, a label and a value, which the number in their headings links.
             var own = $"CUSTOM {words.FirstOrDefault(word => word.All(char.IsAsciiDigit))}";
             return new TableColumn(words.Any(Labels.Contains) ? TableField.Label : TableField.Custom, own, string.Empty);
         }
@@ -79,20 +79,20 @@ internal static class ColumnWords
         var number = words.FirstOrDefault(word => word.All(char.IsAsciiDigit));
         var types = LabelWords.TypesOf(words);
 
-        // Only where a column tells what another one is about they need a number in common; an address is told by its kind as well.
+        // The group links related columns, such as "Phone 1 Label" and "Phone 1 Value", by their number. An address's group also has its type.
         var group = isAddress ? AddressOf(number, types) : $"{known.Field} {number}";
         return words.Any(Labels.Contains)
             ? new TableColumn(TableField.Label, group, types)
             : new TableColumn(known.Field, group, types, isAddress || LabelWords.IsPlain([.. words.Except(known.Words)]) ? string.Empty : name.Trim());
     }
 
-    /// <summary>A column that names nothing but a place, as a number's in a table that has other columns of numbers; <see langword="null"/> for any other.</summary>
+    /// <summary>Reads a heading that is only a place, such as "Home", as a phone column; <see langword="null"/> for any other heading.</summary>
     public static TableColumn? FindPlace(string name) => PlainWords.Split(name) is [var place] && Places.Contains(place)
         ? new TableColumn(TableField.Phone, $"{TableField.Phone} ", LabelWords.TypesOf([place]))
         : null;
 
     /// <summary>The group of the columns that are parts of one address.</summary>
-    /// <param name="number">Which of several; <see langword="null"/> if their names have none.</param>
+    /// <param name="number">The number in the headings, as in "Address 2"; <see langword="null"/> if they have none.</param>
     /// <param name="types">What kind of address it is.</param>
     public static string AddressOf(string? number, string types) => $"ADR {number} {types}";
 
@@ -100,10 +100,10 @@ internal static class ColumnWords
         fields.SelectMany(field => field.Names.Split(';').Select(name => (name, field.Field))).ToDictionary(pair => pair.name, pair => pair.Field, StringComparer.Ordinal);
 }
 
-/// <summary>What people and programs call a number or an address, as the types of a vCard.</summary>
+/// <summary>Maps the words in labels of phone numbers and addresses to vCard TYPE values.</summary>
 internal static class LabelWords
 {
-    /// <summary>Words this short say nothing by themselves.</summary>
+    /// <summary>Words of up to this many letters, such as "de", are ignored.</summary>
     private const int MaximumParticle = 2;
 
     private static readonly (string Type, HashSet<string> Words)[] Types =

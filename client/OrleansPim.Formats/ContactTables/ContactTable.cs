@@ -5,13 +5,13 @@ using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
 
-/// <summary>Contacts as a table, as spreadsheets and many programs save them: a row for each, under a row that names the columns.</summary>
+/// <summary>Reads contacts from a CSV table: one row for each, under a header row that names the columns.</summary>
 internal sealed class ContactTable
 {
-    /// <summary>How many rows may stand above the names of the columns.</summary>
+    /// <summary>The most rows above the header row.</summary>
     private const int MaximumTitleRows = 10;
 
-    /// <summary>Within how many characters the names of the columns stand.</summary>
+    /// <summary>The number of characters at the start of the text that are searched for the header row.</summary>
     private const int MaximumStart = 64 * 1024;
 
     /// <summary>The most columns of a row, as in Excel. Each takes memory, even if it is empty.</summary>
@@ -20,10 +20,10 @@ internal sealed class ContactTable
     /// <summary>The most characters in the known columns of a row, whose texts are split into words.</summary>
     private const int MaximumRowLength = 1024 * 1024;
 
-    /// <summary>Where Thunderbird has the year of birth, in every language.</summary>
+    /// <summary>The index of the birth year's column in Thunderbird's exports, in every language.</summary>
     private const int ThunderbirdYear = 29;
 
-    // Of the names of such columns in the common languages.
+    // Word stems in the headings of birthday columns, in the common languages.
     private static readonly string[] BirthWords =
         ["BIRTH", "GEBURT", "NAISSANCE", "NACIMIENTO", "NASCITA", "NASCIMENTO", "URODZENI", "NAROZENI", "NARODENI", "GEBOORTE", "FODSEL", "FODELSE", "SYNTYMA", "SZULETES"];
 
@@ -38,11 +38,11 @@ internal sealed class ContactTable
     {
         var end = FindEnd(text, delimiter, header, out _hasLongRow);
 
-        // A quotation without an end may hold all that follows, and its first characters say whose row it is in.
+        // An unclosed quote may swallow the rest of the file. Only the start of that row is kept, which is enough to identify its contact.
         (_text, _rest, _delimiter, _titleRows, _header) = (text[..end], text[end..Math.Min(text.Length, end + MaximumStart)], delimiter, titleRows, header);
     }
 
-    /// <summary>The names of columns that say something and that nobody here knows.</summary>
+    /// <summary>The headings of unrecognized columns that contain data.</summary>
     public IReadOnlyList<string> FindUnknown()
     {
         var columns = _header.Names.Index().Where(column => column.Item.Trim().Length > 0 && _header.Columns[column.Index] is null).ToList();
@@ -64,7 +64,7 @@ internal sealed class ContactTable
     /// <summary>The caption of a row of totals that <see cref="Read"/> has skipped so far; <see langword="null"/> if there is none.</summary>
     public string? SkippedTotal { get; private set; }
 
-    /// <summary>The last contact, if its row has fewer columns than all others and no end: the file may be cut off there.</summary>
+    /// <summary>The last contact, if its row has fewer columns than all others and no line ending: the file may be truncated.</summary>
     /// <returns><see langword="null"/> if it is like the others.</returns>
     public byte[]? FindShort()
     {
@@ -85,7 +85,7 @@ internal sealed class ContactTable
         return (Copies * length) + (PerRowCharacter * Math.Min(length, MaximumRowLength));
     }
 
-    /// <summary>Finds out how a text is laid out.</summary>
+    /// <summary>Detects a text's delimiter and header row.</summary>
     /// <returns><see langword="null"/> if no row near its beginning names a contact's columns.</returns>
     public static ContactTable? Find(string text)
     {
@@ -121,7 +121,7 @@ internal sealed class ContactTable
         return rows.Count < Telling || rows.Count(row => row.Length > 1) * 2 >= rows.Count;
     }
 
-    /// <summary>Where a birthday begins that has a column for the year, one for the month and one for the day, as Thunderbird writes it in whatever language.</summary>
+    /// <summary>The index of the first of three columns with a birthday's year, month and day, as Thunderbird writes them.</summary>
     /// <returns><see langword="null"/> if there is none.</returns>
     private int? FindBirthday()
     {
@@ -147,7 +147,7 @@ internal sealed class ContactTable
 
     private static bool IsNumber(string text, int from, int to) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= from && number <= to;
 
-    /// <summary>One contact for each row that says something.</summary>
+    /// <summary>Returns one vCard for each row with contact data.</summary>
     public IEnumerable<byte[]> Read()
     {
         var days = new DayOrder();
@@ -161,7 +161,7 @@ internal sealed class ContactTable
         return Contacts().Where(row => !SkipsTotal(row)).Select(card.Write).OfType<byte[]>();
     }
 
-    // A person or a company may be called Total or Suma. So the rest of the row must be sums in columns of other programs, or counts.
+    // A person or a company may be called Total or Suma. So the other cells must be numbers too: short counts, or any in unrecognized columns.
     private bool SkipsTotal(string[] row)
     {
         const int MaximumCountLength = 4;
@@ -174,19 +174,19 @@ internal sealed class ContactTable
         return isTotal;
     }
 
-    /// <summary>The contact in the middle of which the file ends, as far as it goes.</summary>
+    /// <summary>The partial contact of a file that ends inside a quoted field.</summary>
     /// <returns><see langword="null"/> if it does not end within quotes.</returns>
-    /// <exception cref="ContentFormatException">The rows end before one that is too long.</exception>
+    /// <exception cref="ContentFormatException">Reading stopped at a row that is too long.</exception>
     public byte[]? FindCutOff() => _hasLongRow
         ? throw new ContentFormatException($"A row is limited to {MaximumColumns} columns and {MaximumRowLength} characters.")
         : _rest.Length == 0 ? null : Rows(_rest, _delimiter).Select(new TableCard(_header, new DayOrder()).Write).First() ?? [];
 
     private IEnumerable<string[]> Contacts() => Rows(_text, _delimiter).Skip(_titleRows + 1).Where(row => row.Any(IsSaid));
 
-    /// <summary>Lines of dashes and the like are no people.</summary>
+    /// <summary>Whether a cell has content. Separators such as a line of dashes have none.</summary>
     private static bool IsSaid(string field) => field.Any(letter => !char.IsAscii(letter) || char.IsAsciiLetterOrDigit(letter));
 
-    /// <summary>Where the rows end that are whole: before one that is too long or has a quotation without an end, otherwise with the text.</summary>
+    /// <summary>The offset of the first row that is too long or has an unclosed quote; the text's length if there is none.</summary>
     private static int FindEnd(ReadOnlySpan<char> text, char delimiter, TableHeader header, out bool isTooLong)
     {
         (var row, var column, var known, isTooLong) = (0, 0, 0, false);
@@ -194,7 +194,7 @@ internal sealed class ContactTable
         {
             var start = position;
 
-            // Only at the beginning of a field a quote begins a quotation. Within one, two in a row are text.
+            // A quote opens a quoted field only at the field's start. Inside one, two quotes stand for a literal quote.
             for (var isOpen = text[position] == '"'; isOpen; isOpen = position < text.Length && text[position] == '"')
             {
                 if (text[(position + 1)..].IndexOf('"') is not (>= 0 and var length))

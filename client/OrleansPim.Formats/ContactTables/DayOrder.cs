@@ -10,13 +10,13 @@ internal sealed partial class DayOrder
     private const int MaximumMonth = 12;
     private const string LeapYear = "2000";
 
-    // Born in 30 is born in 1930. Who was born in 05 may be a child or very old.
+    // Two-digit years from 30 on mean 19xx. Lower ones are not read, because 05 may be 1905 or 2005.
     private const int FirstSureYear = 30;
 
-    // Spreadsheets count days, and save the number where a column has lost its format. They take 1900 for a leap year.
+    // Spreadsheets save a date without a format as the days since this origin, which allows for their taking 1900 for a leap year.
     private static readonly DateOnly SerialOrigin = new(1899, 12, 30);
 
-    // Who writes 02/29 once writes every date like that.
+    // One unambiguous date, such as 02/29, decides the order of all. If neither or both are set, the order is unknown.
     private bool _isDayFirst;
     private bool _isMonthFirst;
 
@@ -30,8 +30,8 @@ internal sealed partial class DayOrder
         _isMonthFirst |= second > MaximumMonth;
     }
 
-    /// <summary>A date as a vCard writes it, which begins with two dashes if nobody knows the year.</summary>
-    /// <returns><see langword="null"/> if it is none, or if it can be meant in two ways.</returns>
+    /// <summary>Converts a date to the vCard form: yyyy-MM-dd, or --MM-dd without a year.</summary>
+    /// <returns><see langword="null"/> if the text is not a date, or is ambiguous.</returns>
     public string? Read(string text)
     {
         text = text.Trim();
@@ -113,8 +113,8 @@ internal static class MonthNames
         }.Select(names => names.Split(' ')),
     ];
 
-    /// <summary>The month of a name in plain capitals, from 1.</summary>
-    /// <returns><see langword="null"/> if it is none, or that of two months in two languages.</returns>
+    /// <summary>The month (1 to 12) of a name or abbreviation in unaccented capitals.</summary>
+    /// <returns><see langword="null"/> if the name is unknown, or abbreviates several months.</returns>
     public static int? Find(string name)
     {
         if (name.Length < ShortestName)

@@ -17,7 +17,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
     private static readonly TableField[] AddressParts =
         [TableField.PostBox, TableField.Extension, TableField.Street, TableField.City, TableField.Region, TableField.PostalCode, TableField.Country];
 
-    /// <summary>The contact; <see langword="null"/> if the row says nothing.</summary>
+    /// <summary>The row as a vCard; <see langword="null"/> if it has no contact data.</summary>
     public byte[]? Write(string[] row)
     {
         var cells = header.Columns.Zip(row, (column, text) => (Column: column, Text: Read(column?.Field, Clean(text))))
@@ -40,7 +40,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
         return ForeignCard.Mend(output.WrittenSpan.ToArray());
     }
 
-    // In free text, direction marks are part of the writing.
+    // Free text keeps its invisible marks, such as those for the writing direction. Other fields lose them.
     private static string Read(TableField? field, string text) => field switch
     {
         null or TableField.Note or TableField.Custom => text,
@@ -61,7 +61,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
     }
 
     /// <summary>Writes anniversaries and other days as Apple's programs do.</summary>
-    /// <returns>A line for the note for each cell that is no unambiguous day.</returns>
+    /// <returns>One line of the contact's note for each cell that is not an unambiguous date.</returns>
     private List<string> WriteDays(ArrayBufferWriter<byte> output, List<(TableColumn Column, string Text)> cells)
     {
         var notes = new List<string>();
@@ -75,7 +75,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
             }
             else if (text.Any(letter => char.IsLetterOrDigit(letter) && letter != '0'))
             {
-                // Outlook writes 0/0/00 for no day.
+                // The condition skips 0/0/00, which Outlook writes for a missing date.
                 notes.Add($"{(label.Length > 0 ? label : Clean(column.Name))}: {text}");
             }
         }
@@ -89,7 +89,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
         var full = Find(cells, TableField.FullName) is { Length: > 0 } name ? name : spoken;
         var parts = string.Join(';', NameParts.Select(part => Escape(Find(cells, part))));
 
-        // A name in one piece is no family's: nobody knows where it ends.
+        // A full name cannot be split reliably, so all of it is stored as the given name.
         Write(output, "N", spoken.Length == 0 ? $";{Escape(full)};;;" : parts);
         if (full.Length > 0)
             Write(output, "FN", Escape(full));
@@ -123,21 +123,21 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
 
         notes.AddRange(WriteDays(output, cells));
 
-        // Whoever has invented a column knows what is in it.
+        // Custom columns have no vCard property, so they go into the note, under their label or heading.
         notes.AddRange(cells.Where(cell => cell.Column.Field == TableField.Custom)
             .Select(cell => $"{(LabelOf(cells, cell.Column.Group) is { Length: > 0 } own ? own : Clean(cell.Column.Name))}: {cell.Text}"));
 
-        // A contact has one name and one company; what other columns call so is kept as well.
+        // A contact has only one name, company and so on. Differing values in further columns go into the note.
         notes.AddRange(cells.Where(cell => Single.Contains(cell.Column.Field) && cell.Text != Find(cells, cell.Column.Field)).Select(cell => $"{Clean(cell.Column.Name)}: {cell.Text}"));
 
-        // Each value repeats its label, so a long label is cut there, and kept whole here.
+        // A long label is truncated in the card, where each value repeats it, so the note keeps its full text.
         notes.AddRange(cells.Where(cell => (cell.Column.Field == TableField.Label ? cell.Text : cell.Column.Label).Length > GroupLabels.MaximumLength)
             .Select(cell => $"{Clean(cell.Column.Name)}: {cell.Text}"));
 
         if (notes.Count > 0)
             Write(output, "NOTE", Escape(string.Join('\n', notes)));
 
-        // A star marks the groups that a service makes itself.
+        // A leading star marks a group that the exporting service created itself. Such groups are dropped.
         var categories = Values(Find(cells, TableField.Categories)).SelectMany(value => value.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
             .Where(value => !value.StartsWith('*')).Select(Escape).ToList();
         if (categories.Count > 0)
@@ -158,7 +158,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
                 continue;
             }
 
-            // Each value repeats the label, so the card must not grow until it is checked.
+            // Each value repeats the label, so the line limit is checked here, before the card can grow very large.
             if (++items > ContentLineReader.MaximumLines)
                 throw new ContentFormatException($"A contact is limited to {ContentLineReader.MaximumLines} lines.");
             Write(output, $"item{items}.{name}", Escape(value));
@@ -170,7 +170,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
     {
         var parts = AddressParts.Select(part => string.Join('\n', cells.Where(cell => cell.Column.Field == part).Select(cell => cell.Text))).ToArray();
 
-        // Without a street beside it, it says where the house is: alone, or before the town. A service repeats in it what stands beside it.
+        // An "Address" column is used as the street if there is none, unless it only repeats the words of the other address columns.
         var whole = string.Join('\n', cells.Where(cell => cell.Column.Field == TableField.Address).Select(cell => cell.Text));
         var street = Array.IndexOf(AddressParts, TableField.Street);
         if (parts[..(street + 1)].All(part => part.Length == 0) && PlainWords.Split(whole).Except(parts.SelectMany(PlainWords.Split)).Any())
@@ -192,7 +192,7 @@ internal sealed class TableCard(TableHeader header, DayOrder days)
     private static string Clean(string text) =>
         text.Any(IsNoText) ? string.Concat(text.Where(character => !IsNoText(character))).Trim() : text.Trim();
 
-    // What fixed columns and terminals leave behind, and what is no character at all.
+    // Control characters, which fixed-width exports and terminals leave behind, and the noncharacters U+FFFE and U+FFFF.
     private static bool IsNoText(char character) => (char.IsControl(character) && character is not ('\n' or '\r' or '\t')) || character >= '\uFFFE';
 
     private static string Escape(string text) => text.ReplaceLineEndings("\n").Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal)

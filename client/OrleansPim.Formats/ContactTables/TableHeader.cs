@@ -6,7 +6,7 @@ namespace OrleansPim.Formats.ContactTables;
 /// <summary>The row of a table that names its columns.</summary>
 internal sealed class TableHeader
 {
-    /// <summary>No program has more for a contact, and each costs time in each row.</summary>
+    /// <summary>No program exports more columns for a contact, and each column costs time in each row.</summary>
     private const int MaximumColumns = 500;
 
     private static readonly HashSet<TableField> Telling =
@@ -30,24 +30,24 @@ internal sealed class TableHeader
     /// <summary>The given or the family name, if only the other one has a column.</summary>
     public TableField? MissingNamePart { get; }
 
-    /// <summary>The names as they stand.</summary>
+    /// <summary>The headings as written in the file.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>What each column says; <see langword="null"/> where nobody knows.</summary>
+    /// <summary>The meaning of each column; <see langword="null"/> for an unrecognized one.</summary>
     public IReadOnlyList<TableColumn?> Columns => _columns;
 
     /// <summary>How many columns are understood.</summary>
     public int Known => _columns.Count(column => column is not null);
 
     /// <summary>Takes three columns side by side for the year, the month and the day of a birthday.</summary>
-    /// <param name="year">The first of them.</param>
+    /// <param name="year">The index of the first column.</param>
     public void TakeBirthday(int year)
     {
         foreach (var (offset, field) in new[] { TableField.BirthYear, TableField.BirthMonth, TableField.BirthDay }.Index())
             _columns[year + offset] = new TableColumn(field, string.Empty, string.Empty) { Name = Names[year + offset].Trim() };
     }
 
-    /// <summary>Nobody calls a column so. A text has commas as well, and says "name" or "phone" somewhere.</summary>
+    /// <summary>Whether a cell looks like prose or code. Such text also has commas and words like "name", and must not pass as a header.</summary>
     private static bool IsSentence(string name)
     {
         const int MaximumSpaces = 5;
@@ -55,7 +55,7 @@ internal sealed class TableHeader
     }
 
     /// <summary>Reads a row as a header.</summary>
-    /// <returns><see langword="null"/> if it is none: a contact has a name, a number or an address.</returns>
+    /// <returns><see langword="null"/> if it is not a header, which needs a column for a name, a company, a phone or an e-mail address.</returns>
     public static TableHeader? Read(string[] row)
     {
         if (row.Length > MaximumColumns || row.Any(IsSentence))
@@ -68,7 +68,7 @@ internal sealed class TableHeader
         if (columns.Any(column => column?.Field == TableField.Phone))
             columns = [.. columns.Zip(row, (column, name) => column ?? (ColumnWords.FindPlace(name) is { } place ? place with { Name = name.Trim() } : null))];
 
-        // A title stands before a name, unless the table tells of nobody's job otherwise.
+        // "Title" means a name prefix (Dr.) if the table also has a column for the job title or the name suffix. Otherwise it is the job title.
         var title = Array.FindIndex(columns, column => column?.Field == TableField.Prefix);
         if (title >= 0 && PlainWords.Split(row[title]) is ["TITLE"] && !columns.Any(column => column?.Field is TableField.JobTitle or TableField.Suffix))
             columns[title] = columns[title]! with { Field = TableField.JobTitle };
@@ -90,17 +90,17 @@ internal sealed class TableHeader
 }
 
 /// <summary>One column of a table.</summary>
-/// <param name="Field">What it says.</param>
-/// <param name="Group">What it belongs together with, such as the other parts of one address; empty if with nothing.</param>
-/// <param name="Types">What kind of address or number it is, as a vCard says it; empty if it does not tell.</param>
-/// <param name="Label">What else its name says of a number, such as whose it is; empty if nothing.</param>
+/// <param name="Field">The contact field that the column holds.</param>
+/// <param name="Group">A key that related columns share, such as the parts of one address; may be empty.</param>
+/// <param name="Types">The vCard TYPE values that the heading implies, separated by commas; may be empty.</param>
+/// <param name="Label">A label for the values, if the heading says more than the types do, as in "Assistant's Phone"; otherwise empty.</param>
 internal sealed record TableColumn(TableField Field, string Group, string Types, string Label = "")
 {
-    /// <summary>Its name as it stands.</summary>
+    /// <summary>The heading as written in the file.</summary>
     public string Name { get; init; } = string.Empty;
 }
 
-/// <summary>What a column of a table of contacts says.</summary>
+/// <summary>The contact field that a column holds. The order matters: values from PostBox on are treated as parts of an address.</summary>
 internal enum TableField
 {
     GivenName,
@@ -126,12 +126,12 @@ internal enum TableField
     Categories,
     Web,
 
-    /// <summary>What the owner of the table has invented; the column's name says what it is, or a label beside it.</summary>
+    /// <summary>A user-defined field, named by its heading or by a label column.</summary>
     Custom,
     Email,
     Phone,
 
-    /// <summary>What the address or number of the same group is called: home, work, or as its owner likes.</summary>
+    /// <summary>The label of the address or number in the same group: home, work, or free text.</summary>
     Label,
     PostBox,
     Extension,
@@ -144,6 +144,6 @@ internal enum TableField
     /// <summary>A whole address in one cell.</summary>
     Address,
 
-    /// <summary>Says nothing that a contact has, such as how a name sounds or how a program sorts it.</summary>
+    /// <summary>A recognized column that is not imported, such as a phonetic name or a sort key.</summary>
     Ignored,
 }

@@ -89,7 +89,7 @@ internal sealed class AlarmMove(BodyEdit edit, ClockSet clocks)
         }
         catch (ArgumentOutOfRangeException)
         {
-            // An alarm at either end of the calendar stands for "never".
+            // A trigger near year 1 or 9999 cannot be shifted. It stands for "never", and stays unchanged.
             return at;
         }
     }

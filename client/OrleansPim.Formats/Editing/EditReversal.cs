@@ -27,7 +27,7 @@ internal static class EditReversal
             return now;
         var (old, edited, present) = (PartsOf(roots[0]), PartsOf(roots[1]), PartsOf(roots[2]));
 
-        // Exceptions and time zones depend on the times of a series.
+        // Exceptions and time zones depend on a series' times, so times are reset only if all three versions have the same components.
         var mayMove = old.Keys.ToHashSet().SetEquals(present.Keys) && edited.Keys.ToHashSet().SetEquals(present.Keys);
         var edit = new BodyEdit(now);
         foreach (var (key, part) in present.Where(part => part.Value.Name != "VTIMEZONE" && old.ContainsKey(part.Key) && edited.ContainsKey(part.Key)))
@@ -41,7 +41,7 @@ internal static class EditReversal
         return roots[2].Name == "VCARD" ? RemoveStaleLabels(edit.ToArray(), roots[0], roots[2]) : AlignAlarms(edit.ToArray(), old, present);
     }
 
-    /// <summary>Addresses and labels are reset independently, and phones would show the label of an address that the card no longer has.</summary>
+    /// <summary>Removes each LABEL whose address is gone. The two are reset independently, and phones would still show the label.</summary>
     private static byte[] RemoveStaleLabels(byte[] body, Component old, Component present)
     {
         var (card, edit) = (ComponentReader.Read(body), new BodyEdit(body));

@@ -65,7 +65,7 @@ internal static class GroupEdit
         bool IsKept(string part) => !removed.Contains(NameOf(part), StringComparer.OrdinalIgnoreCase);
     }
 
-    /// <summary>Adds the categories of another contact. If it has more than are read, its lines are copied whole, so that none is lost.</summary>
+    /// <summary>Adds another contact's categories. If they reach the parser's limit, its lines are copied whole, so that none is lost.</summary>
     public static byte[] AddCategoriesOf(byte[] body, Component other)
     {
         if (ContactFields.Of(other).Categories is { Count: < ContactFields.MaximumCategories } all)

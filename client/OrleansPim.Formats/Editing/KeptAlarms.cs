@@ -57,7 +57,7 @@ internal static class KeptAlarms
 
     public static List<Component> AlarmsOf(Component part) => part.Components.FindAll(inner => inner.Name == "VALARM");
 
-    // Programs write the same duration in different ways.
+    // Identifies an alarm by its action and trigger. The duration is normalized, because programs write the same one in different ways.
     public static string KeyOf(Component alarm)
     {
         var trigger = alarm.Find("TRIGGER");

@@ -10,8 +10,8 @@ namespace OrleansPim.Formats.Editing;
 /// They are packed as a calendar object with nothing but the alarms and the times for which they were set. So <see cref="KeptAlarms"/> lets them follow
 /// when somebody else moves the event or adds an exception.
 /// </remarks>
-/// <param name="Packed">The person's alarms; <see langword="null"/> if there are none.</param>
-/// <param name="Listed">The <see cref="RecipientAlarms"/> that the person added to the body earlier. The person's next change moves them out.</param>
+/// <param name="Packed">The recipient's alarms: their length, a space, and their Brotli data in Base64; <see langword="null"/> for none.</param>
+/// <param name="Listed">The <see cref="RecipientAlarms"/> that the recipient added to the body earlier. Their next change moves these into Packed.</param>
 /// <param name="ShowsOwners">Whether the person also sees the owner's alarms.</param>
 internal readonly record struct PersonalAlarms(string? Packed, string? Listed, bool ShowsOwners)
 {
@@ -29,7 +29,7 @@ internal readonly record struct PersonalAlarms(string? Packed, string? Listed, b
         }
         catch (Exception exception) when (exception is ItemTooLargeException or ContentFormatException or ArgumentOutOfRangeException or OverflowException)
         {
-            // Somebody else has left the item no room or no time for them. That must not keep the calendar from being listed.
+            // After another person's edit, the alarms no longer fit the item's size or times. They are omitted, so that the calendar can be listed.
         }
 
         return shown.AsSpan().SequenceEqual(stored) ? stored : shown;
@@ -88,7 +88,7 @@ internal readonly record struct PersonalAlarms(string? Packed, string? Listed, b
         return packed.Length <= maximumLength ? packed : null;
     }
 
-    // The owner's devices can set any property. What they have damaged has no alarms.
+    // The packed text is an item property, which the owner's devices can overwrite. A malformed value is read as no alarms.
     private static byte[] Unpack(string packed)
     {
         var input = new byte[packed.Length];

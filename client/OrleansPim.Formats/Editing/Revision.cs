@@ -13,13 +13,13 @@ internal static class Revision
     /// <param name="before">The stored body.</param>
     /// <param name="after">The edited body.</param>
     /// <param name="now">In UTC.</param>
-    /// <returns><paramref name="after"/> itself if no component has, or if a body is no calendar object.</returns>
+    /// <returns><paramref name="after"/> itself if no component was rescheduled, or if a body is not a calendar object.</returns>
     public static byte[] Mark(byte[] before, byte[] after, DateTime now)
     {
         if (CalendarObject.TryRead(before) is not { } old || CalendarObject.TryRead(after) is not { } edited)
             return after;
 
-        // An exception can move to the very times of another one, which had a higher sequence.
+        // SEQUENCE is compared too, because an exception can move to the very times of another one that had a higher sequence.
         var known = old.Instances.Select(part => (ScheduleOf(part), SequenceOf(part))).ToHashSet();
         var changed = edited.Instances.Where(part => !known.Contains((ScheduleOf(part), SequenceOf(part)))).ToList();
         if (changed.Count == 0 || (changed is [var only] && IsAtItsOldTime(old, only)))

@@ -3,7 +3,7 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>What saving the event form does to an event or a series. Pure.</summary>
+/// <summary>Applies the changes from the web portal's event form to an event or a series. Pure.</summary>
 /// <remarks>
 /// <c>SeriesContractTests</c> checks this contract against an independent implementation:
 /// <list type="number">
@@ -23,7 +23,7 @@ internal sealed record SeriesEdit(EditScope Scope, DateTime? Instance, EventFiel
     public bool AlwaysSplits { get; init; }
 
     /// <param name="body">The event as it is now.</param>
-    /// <param name="floating">The reader's clock.</param>
+    /// <param name="floating">The time zone for floating times, which have none of their own.</param>
     /// <param name="newUid">The UID of the second part, if the series is split.</param>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public EditResult Apply(byte[] body, ILocalClock floating, string newUid) => (Scope, Instance) switch

@@ -3,7 +3,7 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>Takes single instances out of a series. All that is written about the others stays.</summary>
+/// <summary>Overrides or deletes single instances of a series, and leaves the others unchanged. An instance's "name" is its RECURRENCE-ID.</summary>
 internal static class SeriesInstances
 {
     /// <summary>Whether an instance's own component also defines the later ones (<c>RANGE</c>), so that it cannot be changed or deleted alone.</summary>
@@ -14,7 +14,7 @@ internal static class SeriesInstances
         return series.Overrides.Any(one => one.Find("RECURRENCE-ID")!.Parameter("RANGE") is not null && series.NameOf(one) == name);
     }
 
-    /// <summary>Gives an instance a component of its own, if it has none: a copy of the one that held for it, at its own time.</summary>
+    /// <summary>Adds an override for an instance, if it has none: a copy of the component that defined it, with the instance's times.</summary>
     /// <returns><see langword="null"/> if the series has no such instance.</returns>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static byte[]? SetApart(ReadOnlyMemory<byte> body, ILocalClock floating, DateTime name)
@@ -61,7 +61,7 @@ internal static class SeriesInstances
         return edit.ToArray();
     }
 
-    /// <summary>Removes all other components of a series. The rest get its strictest class, or readers of a share could see what was hidden.</summary>
+    /// <summary>Removes the components that are not kept. The rest inherit their strictest CLASS, so that a share reveals nothing that was hidden.</summary>
     public static void KeepOnly(EventSeries series, BodyEdit edit, Func<Component, bool> isKept)
     {
         var components = series.Calendar.Instances.ToLookup(isKept);
@@ -71,7 +71,7 @@ internal static class SeriesInstances
         if (ReadersView.StrictnessOf(strictest) <= ReadersView.StrictnessOf(ReadersView.FindStrictestClass(components[true])))
             return;
 
-        // A class that we do not know counts as private, and its text could be of any length.
+        // An unknown CLASS counts as private. It is written as PRIVATE, because its own text could be of any length.
         var name = strictest!.Value.Trim().Equals("CONFIDENTIAL", StringComparison.OrdinalIgnoreCase) ? "CONFIDENTIAL" : "PRIVATE";
         foreach (var kept in components[true])
         {

@@ -29,8 +29,8 @@ internal sealed class SeriesSplit
     private ContentLine? RuleLine => _series.Main.Find("RRULE");
 
     /// <param name="body">The event.</param>
-    /// <param name="floating">The reader's clock.</param>
-    /// <param name="name">The instance with which the second event begins.</param>
+    /// <param name="floating">The time zone for floating times, which have none of their own.</param>
+    /// <param name="name">The RECURRENCE-ID of the instance with which the second event begins.</param>
     /// <returns><see langword="null"/> if there is no such instance or no earlier one, or if another start would change the meaning of the rules.</returns>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static SeriesSplit? Find(ReadOnlyMemory<byte> body, ILocalClock floating, DateTime name) => Find(body, CalendarObject.Read(body), floating, name);
@@ -140,7 +140,7 @@ internal sealed class SeriesSplit
                 edit.Replace(line, string.Join(',', kept));
         }
 
-        // An override replaces an instance only in an event that repeats.
+        // An override applies only to a recurring event, so a part without any recurrence gets an RDATE for its start.
         var components = _series.Calendar.Instances.Where(IsKept).ToList();
         if (!repeats && components.Count > 1)
             new DateLines(_series, edit).Add(_series.Main, "RDATE", start);

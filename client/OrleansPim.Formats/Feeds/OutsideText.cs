@@ -7,7 +7,7 @@ using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.Feeds;
 
-/// <summary>Turns the body that a site sends into the text of its calendar.</summary>
+/// <summary>Converts the HTTP response of an external calendar feed to iCalendar text in UTF-8.</summary>
 internal static partial class OutsideText
 {
     private const int MaximumPreamble = 16 * 1024;
@@ -27,7 +27,7 @@ internal static partial class OutsideText
         if (named is not { IsSingleByte: false })
             return SavedText.ToUtf8(body, named ?? Guess(unfolded));
 
-        // Some of its words may be valid UTF-8 by chance, so the named charset counts for all lines.
+        // Words in a multi-byte charset may be valid UTF-8 by chance, so all lines are decoded with the declared charset.
         var output = new ArrayBufferWriter<byte>(unfolded.Length * 2);
         foreach (var range in unfolded.Split((byte)'\n'))
         {
@@ -38,7 +38,7 @@ internal static partial class OutsideText
         return output.WrittenSpan.ToArray();
     }
 
-    // Blanks, byte order marks, comments and PHP warnings are skipped. A web page that quotes a calendar is not one, nor is a file that lacks its start.
+    // Skips blanks, byte order marks, comments and PHP warnings before the calendar. HTML or parts of another calendar are not skipped.
     private static int FindStart(ReadOnlySpan<byte> body)
     {
         var text = Encoding.Latin1.GetString(body[..Math.Min(body.Length, MaximumPreamble)]);

@@ -8,10 +8,10 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Feeds;
 
-/// <summary>Writes the events of a calendar into one file for strangers. Only lines that are known to be harmless go into it.</summary>
-/// <param name="showsDetails">Whether it says what the events are, or only when.</param>
-/// <param name="key">Hides UIDs, which may tell who invited, where details are not shown.</param>
-/// <param name="since">Events that ended before are left out; UTC.</param>
+/// <summary>Writes a calendar's events into one file for its secret URL. Only properties on an allowlist go into it.</summary>
+/// <param name="showsDetails">Whether titles and other details are included, or only times.</param>
+/// <param name="key">The HMAC key that masks UIDs if details are not shown, since a UID may reveal the organizer.</param>
+/// <param name="since">Events that ended before this UTC time are left out.</param>
 internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime since)
 {
     // Exactly what docs/use/feeds.md lists. A URL, for example, may be the key to a meeting.
@@ -44,8 +44,8 @@ internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime 
         return output.WrittenMemory;
     }
 
-    /// <summary>What the file gets of one item, with the time zones that it has not got yet.</summary>
-    /// <returns>Nothing for what is private, long past, no event, or cannot be understood.</returns>
+    /// <summary>Returns one item's published text, preceded by the time zones that the file does not have yet.</summary>
+    /// <returns>Empty for an item that is private, too old, not an event, or malformed.</returns>
     public ReadOnlyMemory<byte> Add(byte[] body)
     {
         if (ReadersView.Of(body, withReminders: false) is not { } shown || CalendarObject.TryRead(shown) is not { ComponentName: "VEVENT" } calendar || !IsWanted(calendar))
@@ -86,7 +86,7 @@ internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime 
             ? DatabaseClock.Find(id["TZID:".Length..].Trim())
             : null;
 
-    // Stored events are as careless as their clients, and a strict reader rejects the whole file for one of them.
+    // Repairs what clients stored (duplicate or blank properties, no DTSTAMP), because a strict reader rejects the whole file for one bad event.
     private static void WriteEvent(ArrayBufferWriter<byte> output, Component part, string uid, Func<string, string?> nameOf)
     {
         ContentLineWriter.Write(output, "BEGIN:VEVENT");

@@ -8,12 +8,12 @@ namespace OrleansPim.Formats.Feeds;
 
 /// <summary>The time zones of a file that merges many calendar objects: each name is defined once and has one meaning (RFC 5545 section 3.2.19).</summary>
 /// <remarks>
-/// A zone means what it means in CalDAV queries. The database defines the zones that it knows, because an object's copy may be missing, old or shortened.
-/// Not thread-safe.
+/// Zones are resolved as in CalDAV queries. The time zone database defines those that it knows, because an object's own VTIMEZONE may be
+/// missing, outdated or shortened. Not thread-safe.
 /// </remarks>
 internal sealed partial class PublishedZones
 {
-    // A later event may be older than the one that names the zone first, so every definition has the whole history.
+    // A zone is written at its first use, and older events may follow in the file, so every definition starts in this year.
     private const int FirstYear = 1971;
 
     private const int SuffixLength = 8;

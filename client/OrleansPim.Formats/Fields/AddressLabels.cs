@@ -46,7 +46,7 @@ internal static class AddressLabels
         }
     }
 
-    /// <summary>Whether two lines are known to have the same types. That is unknown if they have more than are read.</summary>
+    /// <summary>Whether two lines have the same TYPE values. False if they reach the parser's limit, since unread ones may differ.</summary>
     public static bool HaveSameTypes(ContentLine label, ContentLine address) =>
         LineText.TypesOf(label).Count() < LineText.MaximumTypes && TypesOf(label) == TypesOf(address);
 

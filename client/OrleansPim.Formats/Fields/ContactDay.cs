@@ -3,7 +3,7 @@ namespace OrleansPim.Formats.Fields;
 /// <summary>A day that a contact celebrates every year.</summary>
 /// <param name="Kind">What is celebrated.</param>
 /// <param name="Label">The owner's own name for a day of kind <see cref="ContactDayKind.Other"/>; may be empty.</param>
-/// <param name="Day">When.</param>
+/// <param name="Day">The date, possibly without a year.</param>
 internal sealed record ContactDay(ContactDayKind Kind, string Label, Birthday Day)
 {
     private const string AnniversaryLabel = "_$!<Anniversary>!$_", OtherLabel = "_$!<Other>!$_";
@@ -22,7 +22,7 @@ internal sealed record ContactDay(ContactDayKind Kind, string Label, Birthday Da
     /// <summary>The label as an <c>X-ABLabel</c> value, with escapes.</summary>
     public string WriteLabel() => Kind == ContactDayKind.Anniversary ? AnniversaryLabel : Label.Length > 0 ? LineText.Escape(Label) : OtherLabel;
 
-    /// <summary>The day with a label as programs write it.</summary>
+    /// <summary>Creates a day from its label, which may be one of Apple's built-in labels.</summary>
     public static ContactDay Labelled(string label, Birthday day) =>
         label == AnniversaryLabel || label.Equals("Anniversary", StringComparison.OrdinalIgnoreCase) ? new(ContactDayKind.Anniversary, string.Empty, day)
         : new(ContactDayKind.Other, label.StartsWith("_$!<", StringComparison.Ordinal) ? string.Empty : label, day);
@@ -33,7 +33,7 @@ internal sealed record ContactDay(ContactDayKind Kind, string Label, Birthday Da
         return Distinct(card.Lines.Select(line => Find(line, labels)));
     }
 
-    // An import copies these days to portable properties. If the copy was corrected since, the copy counts.
+    // An import copies Android's days to properties that other phones read. Such a copy takes precedence, since it may have been corrected.
     private static IEnumerable<ContactDay> AndroidOf(Component card, List<ContactDay> portable) =>
         Distinct(card.Lines.Where(line => line.Name == "X-ANDROID-CUSTOM").Select(FindAndroid))
             .Where(day => !portable.Exists(known => known.Kind == day.Kind && known.Label == day.Label));

@@ -27,10 +27,10 @@ internal static class Duplicates
 
     /// <summary>Finds the contacts that match by <see cref="AreSimilar"/>.</summary>
     /// <returns>Pairs of indexes, the lower one first, in the order of the higher one.</returns>
-    /// <remarks>A page does this for ten thousand contacts whenever one of them has changed, so nothing is allocated for a contact or a comparison.</remarks>
+    /// <remarks>The portal runs this on ten thousand contacts whenever one changes, so nothing is allocated per contact or comparison.</remarks>
     public static IReadOnlyList<(int First, int Second)> FindSimilar(IReadOnlyList<ContactKey> contacts)
     {
-        // Those who share a name, a number or an address form a chain, from the last one back.
+        // Contacts that share a name, a number or an address form a linked list in links. last has each list's head, and -1 ends a list.
         var (last, links) = (new Dictionary<string, int>(4 * contacts.Count, StringComparer.Ordinal), new List<(int Contact, int Earlier)>(4 * contacts.Count));
         var (pairs, initials) = (new List<(int First, int Second)>(), contacts.Select(contact => InitialsOf(contact.Name)).ToArray());
         for (var index = 0; index < contacts.Count; index++)
@@ -88,7 +88,7 @@ internal static class Duplicates
         return bits;
     }
 
-    // A phone shows the number of a contact that has no name.
+    // A name that is only a number counts as no name, because phones show the number of a nameless contact as its name.
     private static bool IsNumber(string name) => !name.AsSpan().ContainsAnyExceptInRange(' ', '9');
 
     private static bool AreDifferent(ContactKey one, ContactKey other) =>
@@ -105,7 +105,7 @@ internal static class Duplicates
         Span<Range> words = stackalloc Range[MaximumWords];
         words = words[..whole.AsSpan().Split(words, ' ')];
 
-        // Backwards in the alphabet, so that "Ann" has its word before "A" takes it.
+        // The words are sorted. Going backwards matches "Ann" before its prefix "A", which could otherwise take the same word.
         for (var part = name.AsSpan().Split(parts, ' ') - 1; part >= 0; part--)
         {
             var found = 0;
