@@ -10,10 +10,10 @@ internal readonly record struct ICalendarDate(DateTime Local, bool IsDate, bool 
     private const int DayLength = 8;
     private const int TimeLength = 15;
 
-    /// <summary>Whether it is a time that refers to no zone: the same on every wall.</summary>
+    /// <summary>Whether it is a time without a zone, which means the same local time everywhere.</summary>
     public bool IsFloating => !IsDate && !IsUtc && ZoneId is null;
 
-    /// <summary>Whether another one is read by the same clock, so that both can be compared as written.</summary>
+    /// <summary>Whether another value has the same kind and zone, so that both can be compared as written.</summary>
     public bool HasFormOf(ICalendarDate other) => IsDate == other.IsDate && IsUtc == other.IsUtc && ZoneId == other.ZoneId;
 
     /// <summary>Reads a property's value with its <c>TZID</c>.</summary>
@@ -38,7 +38,7 @@ internal readonly record struct ICalendarDate(DateTime Local, bool IsDate, bool 
             return false;
         }
 
-        // A leap second is legal in iCalendar and unknown to .NET; it is the next second's beginning minus one.
+        // A leap second (60) is legal in iCalendar but not in .NET, so it is read as second 59.
         time += new TimeSpan(hour, minute, Math.Min(second, 59));
         date = new ICalendarDate(time, IsDate: false, isUtc, isUtc ? null : zoneId);
         return true;

@@ -3,7 +3,7 @@ using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.Fields;
 
-/// <summary>The value of a line as people read and type it, and back.</summary>
+/// <summary>Converts between the escaped value of a content line and the plain text that users read and type.</summary>
 internal static class LineText
 {
     /// <summary>An address has 18 parts (RFC 9554), and no other value has more.</summary>
@@ -12,7 +12,7 @@ internal static class LineText
     /// <summary>More types than the standards define for one property.</summary>
     public const int MaximumTypes = 32;
 
-    /// <summary>Without escapes and the space around it; empty if there is no such line.</summary>
+    /// <summary>The unescaped and trimmed value; empty if there is no such line.</summary>
     public static string Of(ContentLine? line) => line is null ? string.Empty : EscapedText.Resolve(WrittenOf(line)).Trim();
 
     /// <summary>The parts of a structured value, each as it is written. The last one contains all beyond <see cref="MaximumParts"/>.</summary>
@@ -24,11 +24,11 @@ internal static class LineText
     /// <summary>One of <see cref="PartsOf"/> without escapes; empty if there are fewer.</summary>
     public static string At(List<string> parts, int index) => index < parts.Count ? EscapedText.Resolve(parts[index]).Trim() : string.Empty;
 
-    /// <summary>A text as it stands in a value.</summary>
+    /// <summary>Escapes a text for use as a property value.</summary>
     public static string Escape(string text) => new StringBuilder(text).Replace("\\", "\\\\").Replace(";", "\\;").Replace(",", "\\,").Replace("\r\n", "\n").Replace('\r', '\n')
         .Replace("\n", "\\n").ToString();
 
-    /// <summary>The first types in capitals, also those that stand alone as in version 2.1.</summary>
+    /// <summary>The line's <c>TYPE</c> values in upper case, up to the limit, including bare ones as in vCard 2.1 (<c>TEL;HOME:</c>).</summary>
     public static IEnumerable<string> TypesOf(ContentLine line) => line.Parameters
         .SelectMany(parameter => parameter.Values.Count == 0 ? [parameter.Name] : parameter.Name == "TYPE" ? parameter.Values : [])
         .SelectMany(types => TextList.Entries(types)).Take(MaximumTypes).Select(type => type.ToUpperInvariant());
@@ -53,7 +53,7 @@ internal static class LineText
         yield return value[start..];
     }
 
-    // Programs that once wrote version 2.1 go on quoting under the number of a newer one.
+    // Some programs still use the quoted-printable encoding of vCard 2.1 in cards of a newer version.
     private static string WrittenOf(ContentLine line) => "QUOTED-PRINTABLE".Equals(line.Parameter("ENCODING"), StringComparison.OrdinalIgnoreCase)
         ? LegacyText.Decode(LegacyText.Unquote(line.Bytes.ToArray()), line.Parameter("CHARSET"), CodePages.Usual)
         : line.Value;

@@ -6,13 +6,13 @@ namespace OrleansPim.Formats.ForeignFiles;
 /// <summary>Takes the file of a whole calendar apart into what a calendar stores: one event or task each, with its overrides and time zones (RFC 4791 section 4.1).</summary>
 internal static class CalendarFile
 {
-    /// <summary>The longest file, in bytes: the parts of one event may stand anywhere in it.</summary>
+    /// <summary>The longest file, in bytes. A file is read into memory whole, because the parts of one event may be anywhere in it.</summary>
     public const int MaximumLength = 64 * 1024 * 1024;
 
     /// <summary>The most events, tasks and time zones of one file: in memory each takes many times its length. More than a subscriber can have.</summary>
     public const int MaximumComponents = 200_000;
 
-    /// <summary>The most bytes that one file is turned into: every event takes its time zones along.</summary>
+    /// <summary>The most bytes of output for one file. The output can exceed the file, because each event gets a copy of its time zones.</summary>
     public const int MaximumWritten = 512 * 1024 * 1024;
 
     /// <summary>The most bytes of time zones that each event takes along, on average: 32 KiB. Real ones, with their whole history, have a few.</summary>
@@ -22,9 +22,9 @@ internal static class CalendarFile
 
     /// <summary>Reads a file, which may hold several calendars.</summary>
     /// <param name="file">The file, in UTF-8.</param>
-    /// <param name="remark">Is told of what was understood otherwise than it is written; <see langword="null"/> if nobody wants to know.</param>
-    /// <returns>One body for each object. What is malformed in it is left to whoever checks it.</returns>
-    /// <exception cref="ContentFormatException">The file is no calendar, or an end is missing: after all that is whole.</exception>
+    /// <param name="remark">Receives a message for each correction of the input; <see langword="null"/> to discard the messages.</param>
+    /// <returns>One body for each object. The caller must validate it.</returns>
+    /// <exception cref="ContentFormatException">The file is not a calendar, or is truncated. The complete objects are returned first.</exception>
     public static IEnumerable<byte[]> Split(ReadOnlyMemory<byte> file, Action<string>? remark = null) => SplitNamed(file, remark).Select(one => one.Body);
 
     /// <summary>Like <see cref="Split"/>, with the name of each object's calendar, if that states one.</summary>
@@ -47,12 +47,12 @@ internal static class CalendarFile
     /// <param name="old">Its character set, where it is not UTF-8.</param>
     public static long CostOf(ReadOnlyMemory<byte> file, Encoding old)
     {
-        // The file and the corrected copies of its events; or also the buffers in which its version or character set is converted.
+        // Copies covers the file and its corrected events, and ConvertedCopies also the buffers of a conversion. The other two are in bytes.
         const long Copies = 2, ConvertedCopies = 8, PerComponent = 512, PerZone = 64;
         var copies = LegacyText.IsUtf8(file.Span, old) && !LegacyLines.Say(file.Span, "VERSION:1.0"u8) ? Copies : ConvertedCopies;
         var components = Math.Min(Lines(file).Count(line => IsNamed(file[line.Start..line.End], "BEGIN:"u8)), MaximumComponents);
 
-        // Each event remembers its TZID parameters, whose name ends like this in either case.
+        // Each event remembers its TZID parameters. Counting "D=" and "d=" finds every "TZID=", whatever its letter case.
         var zones = file.Span.Count("D="u8) + file.Span.Count("d="u8);
         return (copies * file.Length) + (PerComponent * components) + (PerZone * zones) + ParseCost.Of(file.Span);
     }
@@ -127,7 +127,7 @@ internal static class CalendarFile
         throw CutOffFile.Refusal(rest.Span);
     }
 
-    /// <summary>The line that names the series of an exception; empty if an event is none.</summary>
+    /// <summary>The <c>UID</c> line of an override; empty if the component has no <c>RECURRENCE-ID</c>.</summary>
     private static ReadOnlyMemory<byte> SeriesOf(ReadOnlyMemory<byte> source) => source.Span.IndexOf("\nRECURRENCE-ID"u8) < 0 ? default
         : Lines(source).Select(line => source[line.Start..line.End]).FirstOrDefault(line => IsNamed(line, "UID:"u8));
 
@@ -148,7 +148,7 @@ internal static class CalendarFile
         }
     }
 
-    /// <summary>Whether an end has all its letters: a file that is cut off may end with <c>END:VEVEN</c>, which ends nothing.</summary>
+    /// <summary>Whether an <c>END</c> line is complete. A truncated file may end with <c>END:VEVEN</c>, which closes no component.</summary>
     private static bool IsWholeEnd(ReadOnlyMemory<byte> line) =>
         Ends.Any(end => line.Length >= end.Length && Ascii.EqualsIgnoreCase(line.Span[..end.Length], end));
 

@@ -7,22 +7,22 @@ using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>A card of another program as an address book can hold it: with a UID and a name, in version 3.0 if it was in 2.1. What is fine already stays byte for byte.</summary>
+/// <summary>Repairs a third-party vCard for import: adds a missing UID or name, and converts version 2.1 to 3.0. Correct lines keep their bytes.</summary>
 internal static partial class ForeignCard
 {
-    // Where a card has no name of its own, by what a person would find it.
+    // The properties that supply the display name of a card without FN and N, in order of preference.
     private static readonly string[] Names = ["NICKNAME", "ORG", "EMAIL", "TEL"];
 
     /// <param name="card">The card.</param>
-    /// <param name="old">What it was saved in, where it is no UTF-8.</param>
-    /// <param name="remark">Is told of what was understood otherwise than it is written.</param>
-    /// <exception cref="ContentFormatException">It is no card.</exception>
+    /// <param name="old">The character set to assume if the card is not UTF-8.</param>
+    /// <param name="remark">Receives a message if malformed lines were corrected.</param>
+    /// <exception cref="ContentFormatException">The bytes are not a vCard.</exception>
     public static byte[] Mend(byte[] card, Encoding? old = null, Action<string>? remark = null)
     {
         var known = LegacyLines.Say(card, "VERSION:2.1"u8) ? Modernize(card, old ?? CodePages.Usual) : SavedText.ToUtf8(card, old ?? CodePages.Usual);
         if (TryRead(known) is not { } root)
         {
-            // What no line can be put to is told as it was written.
+            // If no broken line can be joined, the original is parsed again, so that the exception describes it as it was written.
             var (joined, first) = BrokenLines.Join(known);
             root = ComponentReader.Read(known = first is null ? known : joined);
             remark?.Invoke($"{ForeignName.Of(known)} is malformed, and was read as it may be meant, near \"{first}\".");
@@ -32,7 +32,7 @@ internal static partial class ForeignCard
             throw new ContentFormatException("The card is empty.");
         var missing = new List<string>();
 
-        // The same card has the same UID in the next export, and is not stored a second time.
+        // The UID is derived from the card's bytes, so that a repeated import does not store the card twice.
         if (root.Lines.TrueForAll(line => line.Name != "UID" || IsBlankUid(line)))
             missing.Add($"UID:{ForeignUid.Of(card)}");
         if (root.Count("VERSION") == 0)
@@ -63,12 +63,12 @@ internal static partial class ForeignCard
 
     private static bool IsBlankUid(ContentLine line) => line.Name == "UID" && string.IsNullOrWhiteSpace(line.Value);
 
-    /// <summary>Version 3.0 knows no quoted-printable, and whoever reads it would show the quotes. Some backup programs write it nevertheless.</summary>
+    /// <summary>Some backup programs write quoted-printable in version 3.0, which lacks that encoding, so clients would show the escapes.</summary>
     private static bool IsQuoted(ContentLine line) => "QUOTED-PRINTABLE".Equals(line.Parameter("ENCODING"), StringComparison.OrdinalIgnoreCase);
 
     private static string Unquote(ContentLine line)
     {
-        // Two in a row are no quote: the first said that the line goes on.
+        // After unfolding, "==" is a soft line break followed by the start of an escape.
         var unfolded = Fold().Replace(Encoding.Latin1.GetString(line.Source.Span), string.Empty).Replace("==", "=", StringComparison.Ordinal);
         using var lines = new LegacyLines(Encoding.Latin1.GetBytes(unfolded));
         return LegacyLine.Read(lines)!;
@@ -97,7 +97,7 @@ internal static partial class ForeignCard
 
     private static string NameOf(Component card)
     {
-        // One after the other: a hostile name has millions of parts.
+        // Only the first two parts are matched, because a hostile name may have millions.
         var family = Structured().Match(card.Find("N")?.Value ?? string.Empty);
         var name = $"{family.NextMatch().Value} {family.Value}".Trim();
         return name.Length > 0 ? name : Names.Select(card.Find).FirstOrDefault(line => line?.Value.Trim(' ', ';').Length > 0)?.Value ?? string.Empty;
@@ -113,15 +113,15 @@ internal static partial class ForeignCard
 
 /// <summary>Writes the birthday and the anniversaries of a card so that all programs read the same day.</summary>
 /// <remarks>
-/// Version 3.0 knows no day without a year. Android writes it there as version 4.0 nearly does, and other phones show a text or nothing; Apple's programs write a year that counts
-/// for nothing, which the conversion to vCard 4.0 understands as well.
+/// Version 3.0 has no date without a year. Android writes nearly the form of version 4.0, which other phones show as text or not at all. Apple's
+/// programs write the placeholder year 1604, which the conversion to vCard 4.0 understands as well.
 /// </remarks>
 internal static partial class ForeignDay
 {
     private const string NoYear = "1604";
 
-    /// <summary>The property in the form of its version.</summary>
-    /// <returns><see langword="null"/> if it is fine already, or no day.</returns>
+    /// <summary>Rewrites a date property for vCard 4.0 if <c>isNewer</c> is set, and otherwise for 3.0.</summary>
+    /// <returns><see langword="null"/> if the line is correct already, or is not a date.</returns>
     public static string? Mend(ContentLine line, bool isNewer)
     {
         if (line.Name is not ("BDAY" or "X-ABDATE" or "ANNIVERSARY") || line.Parameter("X-APPLE-OMIT-YEAR") is not null
@@ -131,7 +131,7 @@ internal static partial class ForeignDay
         return written.EndsWith($":{line.Value.Trim()}", StringComparison.Ordinal) ? null : $"{(line.Group.Length > 0 ? $"{line.Group}." : string.Empty)}{line.Name}{written}";
     }
 
-    /// <summary>The days that an Android phone keeps in a property of its own, as others read them; of a birthday only where the card has none.</summary>
+    /// <summary>Converts the dates in Android's private property to lines that other clients read. A birthday is skipped if the card has one.</summary>
     public static IEnumerable<string> FindAndroid(Component card)
     {
         var count = 0;
@@ -166,7 +166,7 @@ internal static partial class ForeignDay
         return year == "--" ? $";X-APPLE-OMIT-YEAR={NoYear};VALUE=date:{NoYear}-{month}-{day}" : $";VALUE=date:{year}-{month}-{day}";
     }
 
-    /// <summary>A day, perhaps without a year or with midnight behind it: no birthday begins a day earlier in another zone.</summary>
+    /// <summary>A date, perhaps without a year or with the time 00:00. That time is dropped, or another zone could show the day before.</summary>
     [GeneratedRegex("^(?<year>--|[0-9]{4})-?(?<month>0[1-9]|1[0-2])-?(?<day>0[1-9]|[12][0-9]|3[01])(?<time>T00:?00:?00(?:[.,]0+)?Z?)?$", RegexOptions.IgnoreCase)]
     private static partial Regex Form();
 }

@@ -3,13 +3,13 @@ using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>What its owner calls a contact, an event or a task, also if it is malformed.</summary>
+/// <summary>Finds a name by which the owner recognizes a contact, an event or a task in a message, even if the item is malformed.</summary>
 internal static class ForeignName
 {
     private const int MaximumLines = 200;
     private const int MaximumLength = 60;
 
-    // The first that says something, from the best to the last resort.
+    // In order of preference: the first one with a value supplies the name.
     private static readonly string[] Properties = ["FN", "SUMMARY", "N", "ORG", "EMAIL", "TEL", "DESCRIPTION", "DTSTART", "DUE", "UID"];
 
     /// <summary>The name in quotation marks; an empty text if there is none.</summary>

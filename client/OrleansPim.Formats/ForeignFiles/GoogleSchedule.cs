@@ -38,7 +38,7 @@ internal static partial class GoogleSchedule
         var missed = series.Open.Where(one => one.Due is not null).Select(one => DayOf(one.Due)).Where(day => day < today && day > done).ToList();
         (int Index, DateTime Day)? previous = null;
 
-        // Only a count needs the days from the start. The expansion includes the period before the day that it is asked for.
+        // Only a series with a count is expanded from its start. An expansion from today includes the period before, and so the previous occurrence.
         foreach (var (index, day) in expansion.Chosen(fields.Count is null ? today : first).Index())
         {
             if (index >= fields.Count || DateOnly.FromDateTime(day) > fields.Until)

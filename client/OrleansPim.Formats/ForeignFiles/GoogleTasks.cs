@@ -20,7 +20,7 @@ internal static class GoogleTasks
     /// <summary>The longest task, in bytes. Google limits a note to 8,192 characters.</summary>
     private const int MaximumTaskLength = 256 * 1024;
 
-    /// <summary>The most zones in which a due time is compared with midnight.</summary>
+    /// <summary>The most zones that are tried to recognize a due time as local midnight, which stands for a whole day.</summary>
     private const int MaximumZones = 8;
 
     private static readonly JsonDocumentOptions Options = new() { AllowTrailingCommas = true };

@@ -5,10 +5,10 @@ using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
-/// <summary>Rewrites a vCalendar 1.0, which older phones export, as an iCalendar (RFC 5545). What has no place there stays under a name of its own.</summary>
+/// <summary>Rewrites a vCalendar 1.0 of an older phone as an iCalendar (RFC 5545). Unconvertible alarms and attendees get the prefix <c>X-</c>.</summary>
 internal static class LegacyCalendar
 {
-    /// <summary>The longest file, in bytes: whatever wrote one had a few megabytes for everything.</summary>
+    /// <summary>The longest file, in bytes. The phones that wrote this format had only a few megabytes of storage.</summary>
     private const int MaximumLength = 8 * 1024 * 1024;
 
     private const int DayLength = 8;
@@ -17,10 +17,10 @@ internal static class LegacyCalendar
     private const string Absolute = "yyyyMMdd'T'HHmmss'Z'";
     private static readonly string[] Moments = ["yyyyMMdd'T'HHmmss'Z'", "yyyyMMdd'T'HHmmss"];
 
-    /// <summary>A calendar as version 2.0; one that is that already stays as it is.</summary>
+    /// <summary>Converts a calendar of version 1.0 to 2.0, and returns any other file unchanged.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="old">What it was saved in, where it is no UTF-8.</param>
-    /// <exception cref="ContentFormatException">It is too long, or a line of it is none.</exception>
+    /// <param name="old">The character set to assume if the file is not UTF-8.</param>
+    /// <exception cref="ContentFormatException">The file is too long, or has a malformed line.</exception>
     public static byte[] Modernize(byte[] file, Encoding? old = null)
     {
         if (!LegacyLines.Say(file, "VERSION:1.0"u8))
@@ -28,7 +28,7 @@ internal static class LegacyCalendar
         if (file.Length > MaximumLength)
             throw new ContentFormatException($"A calendar of version 1.0 has at most {MaximumLength} bytes.");
 
-        // Of a file that is cut off, the last line may be no property any more. It stays as it is.
+        // The last line of a truncated file may be incomplete, so it is copied without parsing.
         var end = file.AsSpan().LastIndexOf((byte)'\n') + 1;
         using var lines = new LegacyLines(file[..end]) { Old = old ?? CodePages.Usual };
         var output = new ArrayBufferWriter<byte>(file.Length);
@@ -64,11 +64,11 @@ internal static class LegacyCalendar
                 ContentLineWriter.WriteFolded(output, day ?? Rewrite(name, value, line));
         }
 
-        // What CalendarFile knows as the zone of all times that name none.
+        // CalendarFile applies X-WR-TIMEZONE to all times that name no zone.
         if (component.Find(line => line.Name == "TZ").Value is { } offset && LegacyZone.Find(offset, component.Find(line => line.Name == "DAYLIGHT").Value) is { } zone)
             ContentLineWriter.WriteFolded(output, $"X-WR-TIMEZONE:{zone}");
 
-        // The same one in the next import, so that nothing is stored a second time.
+        // A missing DTSTAMP is derived from the start, not from the clock, so that a repeated import stores nothing twice.
         if (component.Exists(line => line.Name is "SUMMARY" or "DTSTART" or "DUE") && !component.Exists(line => line.Name == "DTSTAMP"))
             ContentLineWriter.WriteFolded(output, $"DTSTAMP:{(IsMoment(start, out var began) ? began : DateTime.UnixEpoch).ToString(Absolute, CultureInfo.InvariantCulture)}");
         foreach (var (_, value, line) in component.Where(line => IsAlarm(line.Name)))
@@ -76,7 +76,7 @@ internal static class LegacyCalendar
         component.Clear();
     }
 
-    /// <summary>Whether an event is of whole days, which version 1.0 has no word for: it says so in a word of the phone's own, or goes from midnight to midnight.</summary>
+    /// <summary>Whether an event is all-day. Version 1.0 cannot say so; phones use a vendor property, or times from midnight to midnight.</summary>
     private static bool IsDay(List<(string Name, string Value, string Line)> component)
     {
         if (component.Find(line => line.Name == "DTSTART").Value?.Trim() is not { Length: >= DayLength } start || component.Exists(line => line.Name == "DUE"))
@@ -89,7 +89,7 @@ internal static class LegacyCalendar
         }) || (IsMidnight(start) && component.TrueForAll(line => line.Name != "DTEND" || IsMidnight(line.Value.Trim())));
     }
 
-    /// <summary>The day that begins at a moment, which in UTC is the evening before where clocks are ahead.</summary>
+    /// <summary>The date of a local midnight. East of Greenwich that is still the day before in UTC, so a UTC time from noon on means the next day.</summary>
     private static string DayOf(string time)
     {
         const int Noon = 12;
@@ -100,8 +100,8 @@ internal static class LegacyCalendar
 
     private static bool IsMidnight(string time) => time.EndsWith("T000000", StringComparison.Ordinal);
 
-    /// <summary>A property of an event of whole days.</summary>
-    /// <returns><see langword="null"/> if it is written as for any other event; empty if it says nothing.</returns>
+    /// <summary>Rewrites a property of an all-day event.</summary>
+    /// <returns><see langword="null"/> if it is written as for any other event; empty if it must be omitted.</returns>
     private static string? RewriteDay(string name, string value, string start)
     {
         value = value.Trim();

@@ -24,7 +24,7 @@ internal static class LegacyLine
         if (line is null)
             return null;
 
-        // Phones quote their owners' names for numbers as they quote values, over several lines.
+        // Phones also encode the custom label of a number as quoted-printable, so the part before the colon may span several lines.
         if (!line.Contains(':', StringComparison.Ordinal))
             line = ReadQuoted(card, line);
         var colon = line.IndexOf(':', StringComparison.Ordinal);
@@ -41,7 +41,7 @@ internal static class LegacyLine
             : $"{header}:{Rewrite(header, value, card.Old)}";
     }
 
-    /// <summary>Some phones write text as they write portraits. What is none stays as it is.</summary>
+    /// <summary>Decodes a text that a phone has written in Base64. A value that is not valid Base64 stays as it is.</summary>
     private static byte[] Decode(string value)
     {
         var bytes = new byte[value.Length];
@@ -54,13 +54,13 @@ internal static class LegacyLine
             return ReadQuoted(card, first);
         var value = new StringBuilder(first);
 
-        // Unlike in later versions, the space before a line that goes on belongs to the value. A portrait has none, and many phones add none.
+        // Unlike in later versions, the leading space of a continuation line belongs to the value. Many phones continue Base64 without that space.
         while (card.Peek() is { Length: > 0 } next && (next[0] is ' ' or '\t' || (header.IsBase64 && !next.AsSpan().ContainsAnyExcept(Base64))))
             value.Append(card.Read());
         return value.ToString();
     }
 
-    /// <summary>A quoted line that ends in = goes on in the next one.</summary>
+    /// <summary>Joins quoted-printable lines: one that ends in = continues in the next.</summary>
     private static string ReadQuoted(LegacyLines card, string first)
     {
         var text = new StringBuilder(first);
@@ -73,7 +73,7 @@ internal static class LegacyLine
     {
         var isList = Lists.Contains(header.Name);
 
-        // A semicolon that is quoted belongs to a part, and would end it once it is not quoted any more.
+        // An encoded semicolon (=3B) is text. It gets a backslash (=5C), or it would separate parts after decoding.
         if (isList && header.IsQuotedPrintable)
             value = value.Replace("=3B", "=5C=3B", StringComparison.OrdinalIgnoreCase);
         var bytes = Encoding.Latin1.GetBytes(value);
@@ -96,7 +96,7 @@ internal sealed partial record LegacyHeader(string Name, string Full, string Par
 
     public bool IsBase64 => Encoding is "BASE64" or "B";
 
-    /// <summary>Reads it; whatever has no name is a type (<c>TEL;HOME:</c>), unless it is an encoding.</summary>
+    /// <summary>Parses a header. A bare parameter is a type (<c>TEL;HOME:</c>), unless it names an encoding.</summary>
     /// <exception cref="ContentFormatException">It has more parameters than a line of version 3.0 can hold.</exception>
     public static LegacyHeader Read(string text)
     {
@@ -140,22 +140,22 @@ internal sealed partial record LegacyHeader(string Name, string Full, string Par
     private static string Unquote(string label, string charset) =>
         string.Concat(LegacyText.Decode(LegacyText.Unquote(System.Text.Encoding.Latin1.GetBytes(label)), charset, CodePages.Usual).Where(character => !char.IsControl(character)));
 
-    /// <summary>What the owner of an Android phone calls a number, where that is not ASCII.</summary>
+    /// <summary>Android's form of a custom label for a number, if the label is not ASCII.</summary>
     [GeneratedRegex(@"^X-CUSTOM\(CHARSET=([^,()]+),ENCODING=QUOTED-PRINTABLE,(.*)\)$", RegexOptions.IgnoreCase)]
     private static partial Regex Label();
 }
 
-/// <summary>The lines of a vCard 2.1 or vCalendar 1.0: where a property ends often shows only in the next one.</summary>
+/// <summary>Reads the lines of a vCard 2.1 or vCalendar 1.0 with lookahead, because often only the next line shows where a property ends.</summary>
 /// <param name="card">Read as Latin-1: each property can have a character set of its own.</param>
 internal sealed class LegacyLines(byte[] card) : IDisposable
 {
     private readonly StringReader _lines = new(Encoding.Latin1.GetString(card));
     private string? _next;
 
-    /// <summary>What the file was saved in, where it is no UTF-8.</summary>
+    /// <summary>The character set to assume if the file is not UTF-8.</summary>
     public Encoding Old { get; init; } = CodePages.Usual;
 
-    /// <summary>Whether one of the lines is this one: the property, and not a note that speaks of it, since the lines of a later version are folded in another way.</summary>
+    /// <summary>Whether the file has a given line, such as <c>VERSION:2.1</c>. An indented line does not count: it may continue a folded note.</summary>
     public static bool Say(ReadOnlySpan<byte> file, ReadOnlySpan<byte> property)
     {
         foreach (var line in file.Split((byte)'\n'))

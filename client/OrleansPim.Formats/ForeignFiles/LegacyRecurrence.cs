@@ -5,7 +5,7 @@ namespace OrleansPim.Formats.ForeignFiles;
 /// <summary>Rewrites a rule of a vCalendar 1.0, such as <c>W1 TU #0</c>, as one of an iCalendar.</summary>
 internal static partial class LegacyRecurrence
 {
-    /// <summary>The rule; <see langword="null"/> if it is none.</summary>
+    /// <summary>Returns the <c>RRULE</c> value; <see langword="null"/> if the text is not a vCalendar rule.</summary>
     public static string? Read(string text)
     {
         if (text.Length > RecurrenceRuleReader.MaximumTextLength)
@@ -14,7 +14,7 @@ internal static partial class LegacyRecurrence
         if (words.Length == 0 || Begin().Match(words[0]) is not { Success: true } begin || Find(begin.Groups[1].Value) is not var (frequency, part))
             return null;
 
-        // Without an end it happens twice.
+        // In vCalendar 1.0, a rule without a count or an end date has two occurrences.
         var (end, places, isUsed) = (";COUNT=2", new List<string>(), false);
         var values = new List<string>();
         foreach (var word in words.Skip(1))
@@ -25,7 +25,7 @@ internal static partial class LegacyRecurrence
                 end = $";UNTIL={word}";
             else if (Place().Match(word) is { Success: true } found)
             {
-                // Several places are of all the days that follow them, up to the next place.
+                // A "place" is an ordinal such as 1+ or 2-. A group of them applies to all the weekdays that follow it, up to the next group.
                 if (isUsed)
                     places.Clear();
                 places.Add((found.Groups[2].Value == "-" ? "-" : string.Empty) + found.Groups[1].Value);
@@ -38,7 +38,7 @@ internal static partial class LegacyRecurrence
             }
         }
 
-        // Of a day of the month the place is all there is: 2- is the last but one.
+        // For days of the month, the ordinal itself is the value: 2- is the last day but one.
         if (part == "BYMONTHDAY")
             values.AddRange(places);
 
@@ -61,7 +61,7 @@ internal static partial class LegacyRecurrence
     [GeneratedRegex("^(D|W|MP|MD|YM|YD)([0-9]{1,4})$")]
     private static partial Regex Begin();
 
-    /// <summary>Which of the days or weekdays of a month, counted from its begin or its end.</summary>
+    /// <summary>The ordinal of a day or weekday, counted from the start (+) or the end (-) of the month.</summary>
     [GeneratedRegex("^([1-9]|[12][0-9]|3[01])([+-])$")]
     private static partial Regex Place();
 }

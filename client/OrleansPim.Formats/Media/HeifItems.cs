@@ -51,13 +51,15 @@ internal static class HeifItems
         }
     }
 
-    /// <summary>The offset of an item's first extent.</summary>
+    /// <summary>The file offset of an item's first extent, from the <c>iloc</c> box; <see langword="null"/> if it cannot be located.</summary>
     public static long? Locate(MediaBox meta, long id)
     {
         if (meta.Child("iloc") is not { } locations)
             return null;
         var (file, version, at) = (meta.File, locations.Version, locations.Start + MediaBox.VersionLength);
         var sizes = (int)Next(2);
+
+        // Four bits each give the width of a field in bytes. An item's offsets count from the file's start (method 0) or from the idat box (method 1).
         var (offsetSize, lengthSize, baseSize, indexSize) = ((sizes >> 12) & 15, (sizes >> 8) & 15, (sizes >> 4) & 15, version == 0 ? 0 : sizes & 15);
         var idSize = version < 2 ? 2 : 4;
         for (var left = Math.Min(Next(idSize), FileParts.MaximumListed); left > 0 && at < locations.End; left--)

@@ -57,6 +57,8 @@ internal sealed record HeifLayout(IReadOnlyList<uint> Tiles, int Columns, Vector
     private static HeifLayout Transform(HeifLayout layout, MediaBox property)
     {
         var (width, height, value) = (layout.Size.X, layout.Size.Y, (int)property.File.Number(property.Start, 1));
+
+        // irot counts quarter turns anticlockwise; imir swaps top and bottom (0) or left and right (1); clap crops.
         var (step, size) = (property.Type, value & 3) switch
         {
             ("irot", 1) => (new Matrix3x2(0, -1, 1, 0, 0, width), new Vector2(height, width)),

@@ -36,7 +36,7 @@ internal static class TakenTime
         return listed ?? ExifDate.Find(file.Read(0, StartLength)) ?? InXmp(file, MediaFormat.Of(head));
     }
 
-    /// <summary>Formats a Unix time. Zero and times beyond the calendar are no time.</summary>
+    /// <summary>Formats a Unix time. Returns <see langword="null"/> for zero, and for times outside about the years 1000 to 9998.</summary>
     public static string? OfUnixSeconds(long seconds) => seconds is 0 or < -LastUnixSecond / 8 or > LastUnixSecond
         ? null
         : DateTimeOffset.FromUnixTimeSeconds(seconds).ToString(Format, CultureInfo.InvariantCulture) + UnknownOffset;
@@ -45,7 +45,7 @@ internal static class TakenTime
     public static bool IsValid(string? text) => text is { Length: 19 or 25 }
         && DateTimeOffset.TryParseExact(text, [Format, Format + "zzz"], CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out _);
 
-    /// <summary>A packet is near the beginning, except that PNG and WebP may end with it, and HEIC lists it in its table.</summary>
+    /// <summary>Searches the XMP metadata. It is near the beginning, except that PNG and WebP may end with it, and HEIC lists it in its table.</summary>
     private static string? InXmp(FileParts file, string? format)
     {
         IEnumerable<long> offsets = format is MediaFormat.Png or MediaFormat.Webp ? [Math.Max(0, file.Length - PartLength)]

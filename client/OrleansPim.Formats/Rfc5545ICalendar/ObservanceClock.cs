@@ -2,7 +2,8 @@ using System.Globalization;
 
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
-/// <summary>A clock as a <c>VTIMEZONE</c> describes it, where the database does not know it (RFC 5545 section 3.6.5).</summary>
+/// <summary>Converts local times by a <c>VTIMEZONE</c>, for a zone that the time zone database lacks (RFC 5545 section 3.6.5).</summary>
+/// <remarks>An observance is a <c>STANDARD</c> or <c>DAYLIGHT</c> component. Its onsets are the times at which its offset takes effect.</remarks>
 internal sealed class ObservanceClock : ILocalClock
 {
     /// <summary>The most observances of a zone that are read, and the most listed onsets of each.</summary>
@@ -10,7 +11,7 @@ internal sealed class ObservanceClock : ILocalClock
 
     private const int MaximumYears = 512;
 
-    /// <summary>What a request keeps for its other objects is at most so many years, each with so many onsets, of zones with so many characters.</summary>
+    /// <summary>Limits of the onset cache that a request's objects share: cached years, onsets per year, and characters in a zone's rules.</summary>
     private const int MaximumSharedYears = 1_024, MaximumSharedOnsets = 64, MaximumSharedLength = 2_000;
 
     private readonly List<Observance> _observances = [];
@@ -73,7 +74,7 @@ internal sealed class ObservanceClock : ILocalClock
         if (_years.TryGetValue(year, out var known) || (_sharedName is not null && _budget.Onsets.TryGetValue((_sharedName, year), out known)))
             return known;
 
-        // Without steps a rule yields only its start, so all further years share one list.
+        // Once the step budget is exhausted, a rule yields only its start, so all further years share one list.
         if (!_budget.TrySpend(_observances.Count))
             return _starts ??= [.. _observances.OrderBy(observance => observance.Start).Select(observance => (observance.Start, observance.To))];
         var onsets = new List<(DateTime Onset, TimeSpan Offset)>();

@@ -9,14 +9,14 @@ internal static class ZoneDefinition
 {
     private const int DaysOfWeek = 7;
 
-    // Changes are exact until the later of these. The last year's rules continue without an end.
+    // Clock changes are exact until the year ExactUntil, and for at least ExactYears years. The last year's rules continue without an end.
     private const int ExactUntil = 2050, ExactYears = 10;
 
     private static readonly string[] Days = ["MO", "TU", "WE", "TH", "FR", "SA", "SU"];
 
     /// <summary>The definition as it holds from a year on.</summary>
     /// <param name="id">A name of the zone.</param>
-    /// <param name="year">Of the first event in it.</param>
+    /// <param name="year">The year of the first event in that zone.</param>
     /// <returns>Its lines; <see langword="null"/> if the database does not have the zone.</returns>
     public static IReadOnlyList<string>? Write(string id, int year)
     {
@@ -66,7 +66,7 @@ internal static class ZoneDefinition
             var isLasting = !interval.HasEnd || interval.Duration > Duration.FromDays(365);
             var change = new Change(interval.Start.WithOffset(before).LocalDateTime, before, interval.WallOffset, interval.Savings != Offset.Zero, isLasting);
 
-            // A lasting change stands alone, because readers often expand a rule only for the year that they need and the one before.
+            // A change that lasts over a year joins no rule, because readers often expand a rule only for the year that they need and the one before.
             if (!isLasting && runs.FindLast(run => change.Repeats(run[^1])) is { } continued && WeekOf([.. continued, change]) is not null)
                 continued.Add(change);
             else

@@ -2,7 +2,7 @@ using OrleansPim.Formats.Editing;
 
 namespace OrleansPim.Formats.Scheduling;
 
-/// <summary>Gives instances their own components on behalf of a message, within limits, so that other people cannot inflate an event.</summary>
+/// <summary>Adds the overrides that a message about single instances of a series needs, within limits, so that senders cannot inflate an event.</summary>
 internal static class AddedOverrides
 {
     /// <summary>No override is added to an event that has this many.</summary>
@@ -11,22 +11,22 @@ internal static class AddedOverrides
     /// <summary>No override is added that would make the event larger. This is half of the longest event that is scheduled.</summary>
     private const int MaximumBytes = 512 * 1024;
 
-    /// <summary>The same for a guest's reply.</summary>
+    /// <summary>The lower size limit for overrides that a guest's reply adds.</summary>
     private const int MaximumBytesForReplies = 256 * 1024;
 
     /// <summary>Leaves room for the organizer's own edits.</summary>
     private const int MaximumLines = ContentLineReader.MaximumLines * 3 / 4;
 
-    /// <summary>The room for replies is divided by the number of guests, but by no more than this.</summary>
+    /// <summary>Each guest gets a share of the overrides that replies may add: their limit divided by the number of guests, but by no more than this.</summary>
     private const int MaximumShares = 4;
 
     /// <summary>The property that names the guest towards whose share an override counts.</summary>
     private const string GuestProperty = "X-PIM-ADDED-FOR";
 
-    /// <summary>Its value in an override that remains of one of the organizer's own.</summary>
+    /// <summary>The property's value if the override replaces one that the organizer made, and so counts towards no share.</summary>
     private const string NoGuest = "-";
 
-    /// <summary>Skips the keys that have an override, that the series does not have, or that exceed a limit.</summary>
+    /// <summary>Adds an override for each key (the instant of a <c>RECURRENCE-ID</c>) that is in the series and has none, up to the limits.</summary>
     public static ScheduledEvent Add(ScheduledEvent series, IEnumerable<DateTime> keys) => Add(series, keys, MaximumOverrides, MaximumBytes);
 
     /// <summary>The same for the instances that a guest has answered, within that guest's share.</summary>

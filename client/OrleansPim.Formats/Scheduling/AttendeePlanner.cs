@@ -51,7 +51,7 @@ internal sealed class AttendeePlanner(ScheduledEvent? before, ScheduledEvent? af
         return [.. answers.DistinctBy(answer => answer.Key).OrderBy(answer => answer.Key)];
     }
 
-    /// <summary>The organizer may have reset these answers, or never have got them, while the instances stay deleted.</summary>
+    /// <summary>Declines again the instances that the guest has deleted. The organizer may have reset these answers, or never have received them.</summary>
     private IEnumerable<InstanceAnswer> AnswersToDeletedInstances(ScheduledEvent edited) => ReceivedExceptions.Of(edited) is not { } received ? []
         : edited.Excluded.Where(key => key > change.Now.UtcDateTime.AddDays(-1) && edited.PartOf(key) is null && !received.IsRemoved(key))
             .Select(key => new InstanceAnswer(edited, key, Guest.Declined) { SequenceOfMoved = received.SequenceOfMoved(key) });
@@ -72,9 +72,9 @@ internal sealed class AttendeePlanner(ScheduledEvent? before, ScheduledEvent? af
     }
 }
 
-/// <summary>A guest's answer for the instance with a key, and the version of the event that describes the instance.</summary>
+/// <summary>A guest's answer for one instance (for the series if the key is null), and the version of the event that describes the instance.</summary>
 internal sealed record InstanceAnswer(ScheduledEvent Event, DateTime? Key, string Answer)
 {
-    /// <summary>The <c>SEQUENCE</c> of a moved instance that the guest has deleted. Its time went with its override, so the reply has none.</summary>
+    /// <summary>The <c>SEQUENCE</c> of a moved instance that the guest has deleted. Only the deleted override had its time, so the reply has none.</summary>
     public int? SequenceOfMoved { get; init; }
 }

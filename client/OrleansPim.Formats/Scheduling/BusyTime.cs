@@ -17,6 +17,8 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
 
     private readonly List<(DateTime Start, DateTime End)> _firm = [];
     private readonly List<(DateTime Start, DateTime End)> _tentative = [];
+
+    // The numbers of events that were expanded completely, and that a limit cut short.
     private int _whole;
     private int _cut;
     private bool _isFull;
@@ -24,7 +26,7 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
     /// <summary>Whether somebody may be busy at other times too, because a limit was reached.</summary>
     public bool IsIncomplete => _cut > 0 || IsOver;
 
-    /// <summary>Whether the result may be shown. An endless event must not hide the others; if it is the only one, its rest would look free.</summary>
+    /// <summary>Whether the result may be shown. An event that was cut short must not hide complete ones; shown alone, its rest would look free.</summary>
     public bool CanBeTold => !IsOver && (_cut == 0 || _whole > 0 || _firm.Count + _tentative.Count == 0);
 
     /// <summary>Whether an event was left out because it cannot be parsed, or its times cannot be computed.</summary>
@@ -77,7 +79,7 @@ internal sealed class BusyTime(TimeRange range, StepBudget budget)
             }
             Join(status == "TENTATIVE" ? tentative : firm, (start < range.Start ? range.Start : start, end > range.End ? range.End : end));
 
-            // No further instance of this event can be computed.
+            // Once the event covers the whole range, further instances add nothing.
             isWhole = firm is [var only] && only == (range.Start, range.End);
             if (isWhole || firm.Count + tentative.Count > MaximumSpans)
                 break;

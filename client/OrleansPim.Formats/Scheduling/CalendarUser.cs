@@ -42,8 +42,8 @@ internal sealed record CalendarUser(string Address, string Name, string? Subscri
 
     /// <summary>The other address under which the person takes part in an event; <see langword="null"/> if it names the main one, or none.</summary>
     /// <remarks>
-    /// At most one address of an event is the person's, and a present one comes first. So the person can invite another own mailbox, and can exchange
-    /// invitations with whoever has a former address now. A user name in the form of an address proves nothing, and counts as a former one.
+    /// At most one address in an event counts as the person's, and a current one is preferred. So the person can invite another mailbox of their own, or
+    /// exchange invitations with the new holder of a former address. A user name that looks like an address is unconfirmed, and counts as a former one.
     /// </remarks>
     public string? FindAlias(IEnumerable<Component> parts)
     {

@@ -3,7 +3,7 @@ using System.Net;
 
 namespace OrleansPim.Formats.Scheduling;
 
-/// <summary>Reduces a description or a link to what it says. Clients rewrite the notation with any upload, which must not mail the guests. Pure.</summary>
+/// <summary>Normalizes a description or a link for comparison. Clients reformat them with any upload, which must not mail the guests. Pure.</summary>
 internal static class ComparedText
 {
     private static readonly string[] Schemes = ["https://", "http://", "mailto:", "tel:"];

@@ -2,8 +2,9 @@ namespace OrleansPim.Formats.Scheduling;
 
 /// <summary>The answers of other guests that the writer of an upload has changed, as a guest does in the organizer's shared calendar. Pure.</summary>
 /// <remarks>
-/// This is a three-way merge of the upload, the stored event and the <see cref="AnswerMark"/> that the writer has read. The entered answers are written after
-/// all other merges, so none of those can drop one.
+/// This is a three-way merge of the upload, the stored event and the <see cref="AnswerMark"/> ("the mark"), a property in which the upload returns the
+/// answers that its writer has read. A "stamp" is the time of a guest's latest reply. The entered answers are written after all other merges, so none of
+/// those can drop one.
 /// </remarks>
 internal sealed class EnteredAnswers
 {
@@ -31,7 +32,7 @@ internal sealed class EnteredAnswers
                 Compare(uploaded, part, old, MarkOf(AnswerMark.IsIn(part) ? part : uploaded.Master ?? part));
         }
 
-        // An answer for the series also holds for an instance that the writer has not seen apart, unless the guest has answered differently for it.
+        // An answer for the series also applies to a stored override that the upload lacks, unless the guest has answered differently for it.
         foreach (var unseen in stored.Overrides.Values.Where(part => uploaded.PartOf(part.Key) is null))
         {
             foreach (var guest in unseen.Guests.Where(guest => guest.Answer == stored.Master?.Find(guest.Key)?.Answer))
@@ -101,7 +102,8 @@ internal sealed class EnteredAnswers
         bool IsRescheduled() => uploaded.MeaningAt(part.Key).Time != _stored!.MeaningAt(part.Key).Time;
     }
 
-    // This matters only with a new time, which resets the reply. An upload with the status mark comes from a client that returns properties.
+    // Whether the writer has entered the same answer as a reply that the writer has not read. This matters only with a new time, which resets the reply.
+    // An upload with the status mark comes from a client that preserves our properties, so it would have returned an answer mark too.
     // A stamp without the answer mark is that of a reply which a version before 0.6.0 recorded, and which the writer has read.
     private bool RepeatsUnseenReply(Guest guest, EventPart old, AnswerMark read, bool hasStatusMark) => guest.Answer != Guest.NeedsAction
         && (!read.IsMissing || (hasStatusMark && guest.Line.Parameter(Guest.RepliedParameter) is null))

@@ -10,7 +10,7 @@ namespace OrleansPim.Formats.Scheduling;
 /// <param name="Guests">The guests whom the server invites; empty if the person is a guest.</param>
 internal sealed record EventOutline(string Title, DateOnly Day, string Content, IReadOnlyList<string> Guests)
 {
-    /// <summary>A phone may upload a new event this much later.</summary>
+    /// <summary>How long after creating an event a phone may upload it.</summary>
     private static readonly TimeSpan UploadDelay = TimeSpan.FromDays(1);
 
     /// <summary>Whether the person is a guest.</summary>
@@ -22,10 +22,10 @@ internal sealed record EventOutline(string Title, DateOnly Day, string Content, 
     /// <summary>A time at which the event is certainly over; <see langword="null"/> for a series.</summary>
     public DateTimeOffset? OverAt { get; private init; }
 
-    /// <summary>Whether the event says that it was created long ago, as those of an export do.</summary>
+    /// <summary>Whether its <c>CREATED</c> is more than a day ago, as in an exported event.</summary>
     public bool IsCreatedEarlier { get; private init; }
 
-    /// <summary>Whether its text was written long ago.</summary>
+    /// <summary>Whether its <c>DTSTAMP</c> or <c>LAST-MODIFIED</c> is more than a day ago.</summary>
     public bool IsWrittenEarlier { get; private init; }
 
     /// <returns><see langword="null"/> if the event is unreadable or past, or if the person has nobody to notify.</returns>

@@ -74,7 +74,7 @@ internal sealed class EventPart
     }
 }
 
-/// <summary>What guests are told about when it changes.</summary>
+/// <summary>The time and the texts of an instance. Guests are notified when these change.</summary>
 internal readonly record struct InstanceMeaning(InstanceTime Time, InstanceTexts Texts)
 {
     public ChangedFacts Compare(InstanceMeaning other) => (Time == other.Time ? 0 : ChangedFacts.Time)

@@ -53,7 +53,7 @@ internal sealed record ForwardedInvitation(byte[] Body, ItipMessage? Message, bo
             RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
     }
 
-    // A file may have one calendar for each flight, and a site's template around them.
+    // A file may contain several calendars, such as one for each flight of a booking, and other text around them.
     private static IEnumerable<(byte[] Text, string Method)> ReadCalendars(byte[] file, Regex tokens)
     {
         var text = Encoding.UTF8.GetString(file).TrimStart('\uFEFF').Replace("\r\n", "\n", StringComparison.Ordinal)
@@ -75,7 +75,7 @@ internal sealed record ForwardedInvitation(byte[] Body, ItipMessage? Message, bo
             if (method.Length == 0 && line.Length > "METHOD:".Length && line[.."METHOD:".Length].ToUpperInvariant() is "METHOD:" or "METHOD;")
                 method = line[(line.LastIndexOf(':') + 1)..].Trim().ToUpperInvariant();
 
-            // Outlook names the recipients of a forwarded meeting as guests.
+            // Outlook lists the recipients of a forwarded meeting as guests, so an ATTENDEE with a forwarding address is dropped.
             if (!line.StartsWith("ATTENDEE", StringComparison.OrdinalIgnoreCase) || !tokens.IsMatch(line))
                 writer.Write(tokens.Replace(line, string.Empty));
         }

@@ -11,7 +11,7 @@ internal sealed record Guest(ContentLine Line, string Key, bool IsValid)
     public const string NeedsAction = "NEEDS-ACTION";
     public const string Declined = "DECLINED";
 
-    /// <summary>The status of a guest whose reply is recorded, and of one with answers for instances that are not (RFC 5546 section 3.6).</summary>
+    /// <summary>The <c>SCHEDULE-STATUS</c> of a guest whose reply is recorded fully, or without some of its instances (RFC 5546 section 3.6).</summary>
     public const string Replied = "2.0", RepliedInPart = "2.6";
 
     /// <summary>The parameter that keeps the <c>DTSTAMP</c> of the guest's latest reply (RFC 5546 section 2.1.5).</summary>
@@ -35,7 +35,7 @@ internal sealed record Guest(ContentLine Line, string Key, bool IsValid)
     public string Spelling => CalendarAddress.Spell(Line.Value.Trim()) ?? Key;
 
     /// <param name="line">The line.</param>
-    /// <param name="own">The reader.</param>
+    /// <param name="own">The reader: the person from whose point of view the event is read, if any.</param>
     /// <param name="alias">The result of <see cref="CalendarUser.FindAlias"/>. A line with that address gets the reader's key.</param>
     public static Guest Of(ContentLine line, CalendarUser? own, string? alias = null) => CalendarAddress.Of(line, own) is { } address
         ? new(line, address == alias ? own!.Address : address, IsValid: true)

@@ -23,7 +23,7 @@ internal sealed class GuestChanges
             return;
         _ofMaster = before.Master.Meaning.Compare(after.Master.Meaning);
 
-        // A new start changes what the same rule means.
+        // A new start alone can make the rules compare as different. That counts as a new recurrence only if the RRULE text has changed too.
         var isRewritten = before.Master.Component.Find("RRULE")?.Value != after.Master.Component.Find("RRULE")?.Value;
         if (!before.Rules.IsSameAs(after.Rules) && (isRewritten || !_ofMaster.HasFlag(ChangedFacts.Time)))
             _ofMaster |= ChangedFacts.Recurrence;

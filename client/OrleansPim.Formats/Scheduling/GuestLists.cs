@@ -2,7 +2,7 @@ using OrleansPim.Formats.Editing;
 
 namespace OrleansPim.Formats.Scheduling;
 
-/// <summary>Keeps the other guests and their answers up to date in the copies of guests who are subscribers. That is worth no mail. Pure.</summary>
+/// <summary>Plans and applies quiet updates, which refresh the guest list and its answers in subscribers' copies of an event without any mail. Pure.</summary>
 internal static class GuestLists
 {
     /// <summary>The longest event that gets quiet updates, in bytes. They count towards no limit of their sender.</summary>

@@ -89,7 +89,7 @@ internal sealed record ItipMessage(string Method, string Uid, string Component, 
     public static string? MethodOf(ScheduledEvent message) =>
         message.Calendar.Root.Single("METHOD")?.Value.Trim().ToUpperInvariant() is { Length: > 0 } method ? method : null;
 
-    /// <summary>The same message with its times in UTC, which say nothing about where the event is, on the clock of a zone.</summary>
+    /// <summary>Converts the message's UTC times to a zone for display, because UTC says nothing about where the event is.</summary>
     /// <param name="zone">Its name. An unknown one changes nothing.</param>
     public ItipMessage WithUtcIn(string? zone)
     {
@@ -97,7 +97,7 @@ internal sealed record ItipMessage(string Method, string Uid, string Component, 
             return this;
         var exceptions = Exceptions.Select(other => other.WithUtcIn(zone)).ToList();
 
-        // The days of a rule are those of UTC.
+        // A rule's BYDAY and similar parts refer to UTC days, so such a series stays in UTC if the conversion would change its date.
         if (Zone is not ("UTC" or "Etc/UTC" or "GMT" or "Etc/GMT") || (Rule is { ChoosesDays: true } && Shift(Start)?.Date != Start?.Date))
             return this with { Exceptions = exceptions };
         return this with

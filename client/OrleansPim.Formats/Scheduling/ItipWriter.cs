@@ -9,7 +9,7 @@ internal static class ItipWriter
     /// <summary>The most components of a reply, which keeps it within the lines that a reader accepts.</summary>
     private const int MaximumAnswers = 1_000;
 
-    /// <summary>A reply or a cancellation repeats texts and names for every instance, so it cuts them.</summary>
+    /// <summary>The most characters of a title or a location in a reply or a cancellation, which repeats them for every instance.</summary>
     private const int MaximumRepeatedLength = 500;
 
     /// <param name="message">From a plan.</param>
@@ -93,7 +93,7 @@ internal static class ItipWriter
             edit.Set(part.Component, "DTSTAMP", time);
             foreach (var guest in part.Guests)
             {
-                // Nobody speaks under an address that is not proved now.
+                // A reply uses the invited address only if that is still confirmed as the sender's.
                 var address = sender.Receives(CalendarAddress.Normalize(guest.Spelling)) ? guest.Spelling : sender.Address;
                 var header = MessageWriter.WithName(LineHeader.Of(guest.Line), guest.Line.Parameter("CN") is null ? sender.Name : string.Empty);
                 edit.Replace(guest.Line, $"mailto:{address}", header);

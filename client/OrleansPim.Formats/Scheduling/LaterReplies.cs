@@ -1,7 +1,7 @@
 namespace OrleansPim.Formats.Scheduling;
 
 /// <summary>Keeps the guests' newer replies when an undo or a stale upload replaces an organizer's event by a version that lacks them. Pure.</summary>
-/// <remarks>Guests do not send their replies again. A reply counts only for its own time. An answer that the organizer entered is no reply.</remarks>
+/// <remarks>Guests do not reply again. A reply is kept only if the event's time is the same. An answer that the organizer entered is not a reply.</remarks>
 internal static class LaterReplies
 {
     /// <returns>The earlier version with those replies; <see langword="null"/> if there are none, if they do not fit, or if a body is malformed.</returns>
@@ -26,7 +26,7 @@ internal static class LaterReplies
         }
     }
 
-    /// <summary>Returns an upload with those replies, and with the present statuses. For a new time, they stay until its invitation has its own.</summary>
+    /// <summary>Adds those replies and the stored delivery statuses to an upload. After a new time, the statuses stay until the next delivery.</summary>
     public static ScheduledEvent CopyInto(ScheduledEvent uploaded, ScheduledEvent present) => Copy(uploaded, present, isUpload: true);
 
     private static ScheduledEvent Copy(ScheduledEvent next, ScheduledEvent present, bool isUpload)
@@ -56,7 +56,8 @@ internal static class LaterReplies
 
     private static bool HasReplied(Guest guest) => guest.HasReplied || guest.Line.Parameter(Guest.RepliedParameter) is not null;
 
-    // The stamps are in UTC and of one length. Two replies may share one; an upload then has the earlier, or an answer that EnteredAnswers restores.
+    // The stamps are in UTC and of one length, so they sort as text. On a tie the stored reply wins over an upload, which has either the earlier
+    // reply or an answer that EnteredAnswers restores.
     private static bool IsNewer(Guest known, Guest guest, bool isUpload) => !HasReplied(guest)
         || string.CompareOrdinal(known.Line.Parameter(Guest.RepliedParameter), guest.Line.Parameter(Guest.RepliedParameter)) >= (isUpload ? 0 : 1);
 }

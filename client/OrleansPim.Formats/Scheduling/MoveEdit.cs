@@ -5,7 +5,7 @@ namespace OrleansPim.Formats.Scheduling;
 /// <summary>The edits that carry answers and reminders over to an event that is moved under a new UID. Pure; bad input throws nothing.</summary>
 internal static class MoveEdit
 {
-    /// <summary>Gives an organizer's event the answers back that were reset in its upload. A reply or a new time since then wins.</summary>
+    /// <summary>Restores the guests' answers that were reset when the organizer uploaded the event. A reply or a new time since then wins.</summary>
     /// <param name="body">The event.</param>
     /// <param name="uploaded">Its upload; empty if that had no such answers.</param>
     /// <param name="own">The organizer.</param>
@@ -28,7 +28,7 @@ internal static class MoveEdit
     });
 
     /// <summary>Turns a guest's copy into the one that the invitation under the new UID is applied to.</summary>
-    /// <remarks>It is cancelled, whichever half arrives first, so the guest's answer stays only if the organizer has it too.</remarks>
+    /// <remarks>The copy is marked cancelled even if the old UID's cancellation comes later, so its answer stays only if the organizer has it too.</remarks>
     /// <returns><see langword="null"/> unless the body is the guest's copy of an event of that organizer.</returns>
     public static byte[]? Rename(byte[]? copy, string uid, string organizer, CalendarUser own) => ScheduleEdit.OrElse(null, () =>
     {

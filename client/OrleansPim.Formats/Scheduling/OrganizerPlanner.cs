@@ -88,7 +88,7 @@ internal sealed class OrganizerPlanner(ScheduledEvent? before, ScheduledEvent? a
 
     private void Revise(BodyEdit edit, ScheduledEvent stored, bool isCurrent)
     {
-        // A forced message must also win over the cancellation of a deletion that was undone, which had the next number.
+        // A forced message adds 2: a deletion that was undone may have sent a cancellation with SEQUENCE + 1, which it must supersede.
         var common = change.IsForced && isCurrent ? Math.Max(before?.Sequence ?? 0, stored.Sequence) + 2L
             : _cancelledKeys.Contains(null) ? Math.Max(before!.Sequence + 1L, stored.Sequence)
             : 0;

@@ -12,7 +12,7 @@ internal static class ReplyOverrides
         var stale = FindFollowers(before, after, onlyStale: true);
         var complete = AddedOverrides.Add(Without(after, stale), stale.Select(part => part.Key!.Value));
 
-        // Only a new time, which resets the answers anyway, may cost an override.
+        // If an override could not be recreated, its answers would be lost. That is acceptable only with a new time, which resets them anyway.
         if (stale.Exists(part => complete.PartOf(part.Key) is null) && before.Master!.Meaning.Time == after.Master!.Meaning.Time)
             return after;
         return complete.Edit(edit =>
@@ -28,7 +28,7 @@ internal static class ReplyOverrides
         });
     }
 
-    /// <summary>An override would keep its instance in the calendars although the master has excluded it, or no longer spans it.</summary>
+    /// <summary>Removes the added overrides of instances that the series no longer has. They would keep those instances in the calendars.</summary>
     private static ScheduledEvent WithoutLostInstances(ScheduledEvent before, ScheduledEvent after)
     {
         if (after.Overrides.Count == 0

@@ -30,7 +30,7 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
         return answers.Count == 0 ? IncomingResult.Of(refusal!.Value) : Record([.. answers.DistinctBy(answer => answer.Key)]);
     }
 
-    /// <summary>The addresses that are no alias of the sender; <see langword="null"/> if none is, as the sender has replied under their own.</summary>
+    /// <summary>The addresses that cannot be the sender's alias; <see langword="null"/> (no alias allowed) after a reply from the invited address.</summary>
     private HashSet<string>? FindTakenAddresses() => _invitedTo.Exists(part => IsOwnReply(part.Find(sender)!))
         ? null
         : [.. stored.Parts.SelectMany(part => part.Guests.Concat(part.Organizers)).Select(person => person.Key)];
@@ -117,7 +117,7 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
         ICalendarDate.TryParse(guest.Line.Parameter(Guest.RepliedParameter) ?? string.Empty, null, out var stamp) ? stamp.Local : null;
 
     /// <remarks>
-    /// What fits is recorded even if the rest does not. A client may repeat all its answers in each reply, so refusing the whole would lock its guest out.
+    /// The answers within the override limits are recorded. A client may repeat all its answers in each reply, so refusing the whole would lock its guest out.
     /// </remarks>
     private IncomingResult Record(List<Answer> answers)
     {
@@ -142,10 +142,11 @@ internal sealed class ReplyReceiver(ScheduledEvent stored, ScheduledEvent reply,
             ? IncomingResult.Of(isPartial ? IncomingOutcome.Invalid : IncomingOutcome.Outdated)
             : IncomingResult.Of(stored, StatusMark.Set(result), changesOnlyAnswers: true) with { IsPartial = isPartial };
 
-        // Nobody misses an answer that the series gives too, or one for a past instance.
+        // An answer can be dropped without loss if it equals that for the series, or if its instance was over a day before the reply.
         bool Matters(Answer answer) => answer.Value != (series?.Value ?? usual) && !(answer.Stamp - answer.Key > TimeSpan.FromDays(1));
 
-        // The guest may not know an override, such as one that another guest's reply has made. A guest who has answered for a moved one knows it.
+        // Whether a new answer for the series also applies to an override that the reply omits. The guest may not know that override, for example if
+        // another guest's reply added it. A moved instance follows only if the guest has answered before, and so knows its time.
         bool FollowsSeries(EventPart part) => series is not null && series.Value != usual
             && part.Find(sender) is { } guest && guest.Answer == usual && !(series.Stamp < RepliedAt(guest))
             && (usual != Guest.NeedsAction || complete.IsAtUsualTime(part));

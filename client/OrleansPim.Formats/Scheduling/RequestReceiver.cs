@@ -29,7 +29,7 @@ internal static class RequestReceiver
         return ScheduledEvent.ReadMessage(edit.ToArray(), message.Own);
     }
 
-    /// <summary>A request without the guest's answer may only have crossed the reply, unless it says that the organizer asks again.</summary>
+    /// <summary>Resets the guest's answers only if the request says that the organizer asks again. Any other request may just predate the reply.</summary>
     private static ScheduledEvent WithoutResetAnswers(ScheduledEvent stored, ScheduledEvent message) =>
         !ChangeMark.Read(message.Parts[0]).HasFlag(ChangedFacts.Answer) ? stored : stored.Edit(edit =>
         {

@@ -94,7 +94,7 @@ internal static class SchedulePlanner
         return ReferenceEquals(plan.Rewritten, change.After) ? plan with { Rewritten = null } : plan;
     }
 
-    // An event is stored as it was sent until an answer changes, and as long as the service has exchanged no message about it.
+    // An event gets its first AnswerMark when a writer changes another guest's answer after the service has exchanged a message about the event.
     private static bool NeedsMark(ScheduledEvent? before, ScheduledEvent? after, EnteredAnswers entered) =>
         AnswerMark.IsIn(before) || AnswerMark.IsIn(after)
         || (!entered.IsEmpty && (IsDelivered(before!) || before!.Parts.Any(part => part.Guests.Any(guest => guest.Status is not null))));

@@ -11,7 +11,7 @@ internal sealed class ScheduledEvent
     /// <summary>The steps for all conversions of times. Searches for instances have their own budget, so that they cannot exhaust this one.</summary>
     private const int ClockSteps = 10 * StepBudget.ForObject;
 
-    /// <summary>The name of a zone is looked up for each of perhaps thousands of dates.</summary>
+    /// <summary>The longest <c>TZID</c>, in characters. It is limited because it is looked up for each of perhaps thousands of dates.</summary>
     private const int MaximumZoneLength = 255;
 
     private readonly EventSeries _series;
@@ -151,7 +151,7 @@ internal sealed class ScheduledEvent
 
     public int SequenceAt(DateTime? key) => (PartOf(key) ?? Master)?.Sequence ?? 0;
 
-    /// <summary>The meaning of an instance for which <see cref="PartAt"/> finds a component.</summary>
+    /// <summary>The meaning (time and texts) of an instance for which <see cref="PartAt"/> finds a component.</summary>
     public InstanceMeaning MeaningAt(DateTime? key) => PartOf(key)?.Meaning ?? DerivedMeaning(key!.Value);
 
     /// <summary>The meaning that the master gives an instance.</summary>
@@ -184,7 +184,7 @@ internal sealed class ScheduledEvent
     /// <summary>The instant of a date that stands for one of this event, but may be written in another form.</summary>
     public DateTime InstantOf(ICalendarDate date, ICalendarDate form, ClockSet source)
     {
-        // Outlook names a day by its local midnight, sometimes in UTC.
+        // Outlook names a day by its local midnight, sometimes in UTC. Adding 12 hours rounds that to the nearest date.
         if (form.IsDate)
             return date.IsUtc && date.Local.Year < 9999 ? date.Local.AddHours(12).Date : date.Local.Date;
         if (date.IsDate)
@@ -210,7 +210,7 @@ internal sealed class ScheduledEvent
     /// <summary>Whether the series has an instance. The work of all calls together is bounded; beyond the bound the answer is no.</summary>
     public bool HasInstance(DateTime key) => _overrides.ContainsKey(key) || FindInstance(key) is not null;
 
-    /// <summary>The opposite, except that beyond the bound the answer is no too.</summary>
+    /// <summary>Whether the series certainly lacks an instance. False if the search has exhausted its budget.</summary>
     public bool LacksInstance(DateTime key) => !HasInstance(key) && _search is not { IsIncomplete: true };
 
     /// <summary>A new override that changes nothing; <see langword="null"/> if the series has no such instance.</summary>

@@ -72,7 +72,7 @@ internal sealed class SeriesRules
         return isDaily ? (local - _start.Local.TimeOfDay).Date + _start.Local.TimeOfDay : local;
     }
 
-    /// <summary>Two zones give a series the same times only if they agree in every season.</summary>
+    /// <summary>The zone's UTC offset in each week of the first year. Two zones give a series the same times only if they agree in every season.</summary>
     private string OffsetsInFirstYear() => _start.Local.Year is 1 or >= 9998 ? string.Empty : string.Join(',', Enumerable.Range(0, 53)
         .Select(week => _start with { Local = _start.Local.AddDays(7 * week) }).Select(date => (date.Local - _event.Clocks.ToUtc(date)).Ticks));
 

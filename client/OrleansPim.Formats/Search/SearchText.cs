@@ -3,7 +3,7 @@ using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Formats.Search;
 
-/// <summary>The title, place and note of an event or a task in UTF-8. The first search folds them, so a digest costs little until then.</summary>
+/// <summary>The searchable title, place and note of an event or task, in UTF-8. Folding (normalizing case and accents) waits for the first search.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class SearchText
 {
@@ -18,7 +18,7 @@ internal sealed class SearchText
     {
         _bytes = Encoding.UTF8.GetBytes(text);
 
-        // Folding writes a word with an umlaut in two spellings.
+        // Non-ASCII text counts double, because folding writes a word with an umlaut in two spellings.
         Size = (2 * BytesOfObjects) + (_bytes.Length == text.Length ? _bytes.Length : 2 * _bytes.Length);
     }
 

@@ -4,8 +4,8 @@ using System.Text;
 
 namespace OrleansPim.Formats.Unicode;
 
-/// <summary>Puts letters together with their accents: macOS takes them apart in the names of files, and other systems do not (UAX #15, form C).</summary>
-/// <remarks>For names, so symbols stay as they are. The runtime's own normalisation does nothing where it runs without ICU, as ours does.</remarks>
+/// <summary>Composes letters with their accents (UAX #15, form C). macOS decomposes them in file names, and other systems do not.</summary>
+/// <remarks>It is meant for names, and leaves symbols alone. The runtime's own normalisation does nothing without ICU, which we do not load.</remarks>
 internal static class ComposedText
 {
     private const int HangulStart = 0xAC00;
@@ -17,10 +17,10 @@ internal static class ComposedText
     private const int Trails = 0x11A7;
     private const int TrailCount = 28;
 
-    // Each letter by the parts that it is taken apart into.
+    // Maps a decomposition to its composed letter.
     private static readonly Lazy<FrozenDictionary<string, char>> Letters = new(ReadLetters);
 
-    /// <summary>The text as other systems write it.</summary>
+    /// <summary>Returns the text in composed form.</summary>
     public static string Of(string text)
     {
         if (Ascii.IsValid(text))
@@ -65,7 +65,7 @@ internal static class ComposedText
         return letters.ToFrozenDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>Whether a character is a letter with accents that belongs together in form C. The last conditions are those that stay apart in every form.</summary>
+    /// <summary>Whether form C composes this accented letter. The last condition lists Unicode's composition exclusions.</summary>
     private static bool IsLetter(int code, string parts) => code is < 0x2000 or (>= 0x3000 and < 0x3100)
         && parts.Length > 1 && parts[0] != ' ' && parts.Skip(1).All(IsMark)
         && !(code is 0x344 or (>= 0x958 and <= 0x95F) or (>= 0xF00 and < 0x1000) || parts[^1] is '\u09BC' or '\u0A3C' or '\u0B3C');
