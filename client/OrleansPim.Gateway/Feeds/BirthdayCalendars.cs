@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>Makes a subscriber's birthdays from their own address books. Only cards that have changed are read again.</summary>
+/// <summary>Builds a subscriber's birthday calendar from their own address books. Only cards that have changed are parsed again.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class BirthdayCalendars(FeedMemory memory, GatewayLimits limits, TimeProvider time)
 {
@@ -14,7 +14,7 @@ internal sealed class BirthdayCalendars(FeedMemory memory, GatewayLimits limits,
 
     private const int BytesOfCard = 400;
 
-    /// <exception cref="PimException">A card cannot be read now, or there are too many dates: there is no calendar that lacks some.</exception>
+    /// <exception cref="PimException">A card cannot be read now, or there are too many dates. A partial calendar is never returned.</exception>
     /// <exception cref="HttpRefusal">429 or 503: there is no memory to build it now.</exception>
     public async Task<MadeCalendar> MakeAsync(SubscriberClient subscriber, SubscriberInfo info, FeedSettings settings, CancellationToken cancellationToken)
     {

@@ -11,7 +11,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Feeds;
 
-/// <summary>Fetches an outside calendar. Of a failure only its kind is told, and nothing is logged: the address is a secret, and so is what is behind it.</summary>
+/// <summary>Fetches an external calendar. Its URL and content are secret, so nothing is logged, and only the kind of a failure is returned.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class FeedFetcher : IDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class FeedFetcher : IDisposable
         (_guard, _time, _http) = (guard, time, new HttpClient(handler));
     }
 
-    /// <summary>The URL that somebody means; <see langword="null"/> if there is none to which we may go.</summary>
+    /// <summary>Parses a URL that a user has typed; <see langword="null"/> if it is malformed or the outbound guard forbids it.</summary>
     /// <remarks><c>webcal:</c> means HTTPS, and so does <c>http:</c> where that is not allowed: most sites have both.</remarks>
     /// <param name="typed">The URL, which may contain a user name and a password.</param>
     /// <param name="user">A user name that was typed separately; it replaces the URL's.</param>
@@ -61,7 +61,7 @@ internal sealed class FeedFetcher : IDisposable
     public static bool MayHidePassword(string typed) => typed.Split("://", 2)[^1] is var rest && rest.LastIndexOf('@') is >= 0 and var end
         && rest.AsSpan(0, end).Contains(':') && rest.AsSpan(0, end).ContainsAny("/?#");
 
-    /// <summary>Reads it once. Whatever goes wrong, the copy from before stays.</summary>
+    /// <summary>Fetches the calendar once. After any failure, the result keeps the former copy.</summary>
     public async Task<FeedState> FetchAsync(Uri address, bool keepsReminders, FeedCopy? former)
     {
         // In whole milliseconds, as the ledger keeps it.
@@ -109,7 +109,7 @@ internal sealed class FeedFetcher : IDisposable
         return (credentials.Length > 0 ? $"{credentials}@" : null) + rest[(end + 1)..];
     }
 
-    // An empty calendar never replaces events. This gateway may not know that there were fifty, so OutsideCalendars also asks the ledger.
+    // An empty calendar never replaces one with events. This gateway may have no former copy, so OutsideCalendars also asks the ledger.
     private static FeedState Take(OutsideFile? file, HttpResponseMessage response, FeedState failed)
     {
         if (file is null || (file.Events.Count == 0 && (!file.IsCalendar || failed.Copy is { IsEmpty: false })))
@@ -126,7 +126,7 @@ internal sealed class FeedFetcher : IDisposable
         ContentFormatException or InvalidDataException or InvalidOperationException => FeedTrouble.NoCalendar,
         HttpRequestException or IOException or OperationCanceledException or UriFormatException => FeedTrouble.Unreachable,
 
-        // Whatever a site sends, the home and the pages of whoever subscribed to it go on.
+        // No response of a site may break the subscriber's calendar home or web portal.
         FormatException or OverflowException or ArgumentException => FeedTrouble.NoCalendar,
         _ => null,
     };
@@ -145,7 +145,7 @@ internal sealed class FeedFetcher : IDisposable
         return OutsideText.Read(whole.ToArray(), content.Headers.NonValidated.TryGetValues("Content-Type", out var type) ? type.ToString() : null);
     }
 
-    /// <returns><see langword="null"/> if it leads where we may not go, or too far.</returns>
+    /// <returns><see langword="null"/> if a URL is forbidden, or if there are too many redirects.</returns>
     private async Task<HttpResponseMessage?> FollowAsync(Uri first, FeedCopy? former, CancellationToken cancellationToken)
     {
         var (address, cookies) = (first, new SiteCookies());
@@ -173,7 +173,7 @@ internal sealed class FeedFetcher : IDisposable
         if (former?.Tag is { } tag)
             request.Headers.IfNoneMatch.Add(tag);
 
-        // The password is for the site that was named, and for none to which that one sends us.
+        // The password goes only to the original scheme and server, never to another one that a redirect names.
         if (first.UserInfo.Length > 0 && Uri.Compare(address, first, UriComponents.SchemeAndServer, UriFormat.UriEscaped, StringComparison.OrdinalIgnoreCase) == 0)
         {
             var pair = Uri.UnescapeDataString(first.UserInfo.Contains(':', StringComparison.Ordinal) ? first.UserInfo : $"{first.UserInfo}:");
@@ -184,17 +184,17 @@ internal sealed class FeedFetcher : IDisposable
     }
 }
 
-/// <summary>What a gateway has of an outside calendar.</summary>
+/// <summary>A gateway's cached state of an external calendar.</summary>
 /// <param name="Copy">Its last good state; <see langword="null"/> if there is none to show.</param>
 /// <param name="Trouble">What went wrong at the last attempt; <see langword="null"/> if nothing did.</param>
 /// <param name="TriedAt">When that began.</param>
 internal sealed record FeedState(FeedCopy? Copy, FeedTrouble? Trouble, DateTimeOffset TriedAt)
 {
-    /// <summary>Up to a tenth more of each interval, so that what was added together is not fetched together for ever.</summary>
+    /// <summary>Jitter: a factor of 1 to 1.1 for the refresh interval, so that calendars that were added together are not always fetched together.</summary>
     public double Spread { get; } = 1 + (RandomNumberGenerator.GetInt32(100) / 1_000.0);
 }
 
-/// <summary>A good answer: its events, when it was given last, what it says of itself, and by what its site knows it.</summary>
+/// <summary>The result of a successful fetch: the events, the fetch time, the file's own name and refresh interval, and the HTTP validators.</summary>
 internal sealed record FeedCopy(
     MadeCalendar Calendar, DateTimeOffset ReadAt, string? Name, TimeSpan? Interval, EntityTagHeaderValue? Tag, DateTimeOffset? LastModified)
 {
@@ -202,13 +202,13 @@ internal sealed record FeedCopy(
     public bool IsEmpty => Calendar.Events.Count == 0;
 }
 
-/// <summary>Why an answer was not taken.</summary>
+/// <summary>Why a fetch failed, or its response was rejected.</summary>
 internal enum FeedTrouble
 {
-    /// <summary>There was none, or it was an error, or the way there is not allowed.</summary>
+    /// <summary>The site sent no response or an error, or the URL or a redirect is forbidden.</summary>
     Unreachable,
 
-    /// <summary>It is something else, or only a part of a calendar.</summary>
+    /// <summary>The response is not a calendar, or is truncated.</summary>
     NoCalendar,
 
     /// <summary>The site asks for credentials (401), and the address has none.</summary>

@@ -2,8 +2,8 @@ namespace OrleansPim.Gateway.Feeds;
 
 /// <summary>A gateway's cache of feeds and links. Everything in it can be made again.</summary>
 /// <remarks>
-/// Each entry counts for one subscriber. Beyond that subscriber's share their own least recently used entries are dropped, and only beyond the capacity
-/// those of everybody. Thread-safe; one for a process.
+/// Each entry is charged to one subscriber. A subscriber who exceeds a quarter of the capacity (the share) loses their own least recently used entries.
+/// Other subscribers' entries are evicted only when the whole cache is full. Thread-safe; one for a process.
 /// </remarks>
 /// <param name="capacity">In bytes.</param>
 /// <param name="time">Tells when entries expire.</param>
@@ -44,11 +44,11 @@ internal sealed class FeedMemory(long capacity, TimeProvider time)
     }
 
     /// <summary>Keeps a value, if it <see cref="Fits"/>.</summary>
-    /// <param name="user">For whom it counts.</param>
+    /// <param name="user">The subscriber who is charged for it.</param>
     /// <param name="key">Unique among the values of its type.</param>
     /// <param name="value">The value, which is returned.</param>
     /// <param name="bytes">About how much memory it takes.</param>
-    /// <param name="placeholder">Makes a small value that replaces it when it is dropped for the user's share.</param>
+    /// <param name="placeholder">Makes a small value that replaces it when it is evicted because the user's share is full.</param>
     public T Keep<T>(SubscriberId user, string key, T value, long bytes, Func<T>? placeholder = null)
         where T : class
     {
@@ -122,7 +122,7 @@ internal sealed class FeedMemory(long capacity, TimeProvider time)
     }
 }
 
-/// <summary>Limits how often one link is read, and how often one person has something fetched at once.</summary>
+/// <summary>Limits how often one secret calendar URL is read, and how often one subscriber triggers an immediate fetch.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class FeedLimit(TimeProvider time)
 {

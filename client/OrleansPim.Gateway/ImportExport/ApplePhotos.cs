@@ -5,10 +5,10 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Reads Apple's export of iCloud Photos. Each part has <c>Photos</c> with tables of details; one has a list of names for each album.</summary>
+/// <summary>Reads Apple's export of iCloud Photos. Each of its ZIP files (parts) has CSV tables of details; one also has a CSV list for each album.</summary>
 /// <remarks>
-/// Only a part's root is named in the account's language. Cameras reuse names, so a row describes the photo in its own folder. A list cannot say which
-/// of several photos it means, and gets all. For one import; not thread-safe.
+/// Only a part's root folder is named in the account's language. Cameras reuse file names, so a table's row describes the photo in its own folder. An
+/// album's list has no folders, so the album gets all photos of a listed name. For one import; not thread-safe.
 /// </remarks>
 internal sealed partial class ApplePhotos : IPhotoSource
 {
@@ -40,7 +40,7 @@ internal sealed partial class ApplePhotos : IPhotoSource
     /// <summary>Whether a table could not be read.</summary>
     public bool IsDamaged(string path) => _damaged.Contains(path);
 
-    /// <summary>The path of a photo without the folders into which Apple packs all.</summary>
+    /// <summary>The path of a photo without Apple's root folder and <c>Photos/</c>.</summary>
     public string PlaceOf(string path) =>
         Below(path) is not { } rest ? path : rest.StartsWith("Photos/", StringComparison.Ordinal) ? rest["Photos/".Length..] : rest;
 

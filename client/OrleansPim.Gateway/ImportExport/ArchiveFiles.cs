@@ -6,12 +6,12 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>The files of an archive under the names that they were given, whoever packed them again since.</summary>
+/// <summary>Lists the files of an archive under their original paths, even if it was unpacked and packed again on another system.</summary>
 internal sealed class ArchiveFiles
 {
     private static readonly string[] OfSystems = [".DS_Store", "Thumbs.db", "desktop.ini"];
 
-    // What programs keep beside contacts and events, also in a folder that is named as ours are.
+    // The private folders of other programs. They are skipped even at a path that looks like one of our export.
     private static readonly string[] OfPrograms = [".git", ".hg", ".svn", ".Radicale", ".cache", ".Trash", ".Spotlight", ".fseventsd", ".thumbnails"];
 
     private readonly IReadOnlyList<ArchiveEntry> _entries;
@@ -21,19 +21,19 @@ internal sealed class ArchiveFiles
     {
         _entries = entries;
 
-        // macOS packs an unpacked folder with the folder itself.
+        // macOS adds a top folder when it packs an unpacked archive again, so the manifest may be one level down.
         ManifestEntry = entries.FirstOrDefault(entry => entry.FullName == Manifest.Path)
             ?? entries.FirstOrDefault(entry => entry.FullName.Split('/') is [_, Manifest.Path]);
         _top = ManifestEntry?.FullName[..^Manifest.Path.Length] ?? string.Empty;
     }
 
-    /// <summary>The list of files, if there may be one of ours; <see langword="null"/> if there is none.</summary>
+    /// <summary>The entry that may be the manifest of our own export; <see langword="null"/> if there is none.</summary>
     public ArchiveEntry? ManifestEntry { get; }
 
-    /// <summary>Whether the list can only be ours.</summary>
+    /// <summary>Whether the manifest must be valid, because it is at the root. One in a folder may be another program's file.</summary>
     public bool IsManifestNeeded => _top.Length == 0;
 
-    /// <summary>All files that somebody has put into it.</summary>
+    /// <summary>All files except the manifest and the metadata files of operating systems.</summary>
     public IEnumerable<(string Path, ArchiveEntry Entry)> All()
     {
         foreach (var entry in _entries)
@@ -44,14 +44,14 @@ internal sealed class ArchiveFiles
         }
     }
 
-    /// <summary>Whether a file lies in a hidden folder, where programs keep what is for themselves. A collection of an export may have such a name.</summary>
+    /// <summary>Whether a file is in a folder whose name begins with a dot. A collection of our export may have such a name, and is not hidden.</summary>
     public static bool IsHidden(string path)
     {
         var hidden = path.Split('/')[..^1].Where(folder => folder.StartsWith('.') && folder is not ("." or "..")).ToList();
         return hidden.Count > 0 && (!ArchivePath.IsOfExport(path) || hidden.Exists(folder => OfPrograms.Any(known => folder.StartsWith(known, StringComparison.OrdinalIgnoreCase))));
     }
 
-    /// <summary>A path as all systems write it: some separate folders in another way, and macOS takes letters apart from their accents.</summary>
+    /// <summary>Normalizes a path: some systems separate folders with backslashes, and macOS decomposes accented letters.</summary>
     public static string Clean(string path) => ComposedText.Of(path.Contains('/', StringComparison.Ordinal) ? path : path.Replace('\\', '/'));
 
     private static bool IsOfSystem(string path)
@@ -62,7 +62,7 @@ internal sealed class ArchiveFiles
     }
 }
 
-/// <summary>An archive whose directory is read under a limit: all of it stays in memory, and only then it is known how many files there are.</summary>
+/// <summary>Limits the bytes that are read of a ZIP directory. The ZIP reader loads all of it before the number of files can be checked.</summary>
 /// <param name="file">The archive; it is left open.</param>
 /// <param name="limit">The longest directory, in bytes.</param>
 /// <param name="reserve">Gets the length of each piece of the directory before it is parsed.</param>
@@ -70,7 +70,7 @@ internal sealed class ArchiveDirectoryLimit(Stream file, long limit, Action<int>
 {
     private long _read;
 
-    /// <summary>Whether the directory is read, and all else may be.</summary>
+    /// <summary>Set once the directory has been read. Later reads have no limit.</summary>
     public bool IsLifted { get; set; }
 
     public override bool CanRead => true;

@@ -36,10 +36,10 @@ internal sealed class ArchiveImport(
         /// <summary>A photo or video of another program.</summary>
         Photo,
 
-        /// <summary>Its path names a folder above.</summary>
+        /// <summary>Its path contains <c>..</c>.</summary>
         Outside,
 
-        /// <summary>A table, which may be one of contacts: services put tables of many things beside their exports.</summary>
+        /// <summary>A CSV file, which may or may not have contacts: exports include tables of many kinds.</summary>
         Table,
 
         /// <summary>The task lists of Google Takeout.</summary>
@@ -55,8 +55,8 @@ internal sealed class ArchiveImport(
         Other,
     }
 
-    /// <summary>Stores all files that can be stored; the others are told of.</summary>
-    /// <exception cref="HttpRefusal">It has too many files, no readable one, or a list of them that is not ours.</exception>
+    /// <summary>Stores all files that can be stored, and reports the others.</summary>
+    /// <exception cref="HttpRefusal">The archive has too many files, no readable one, or an invalid manifest.</exception>
     public async Task ImportAsync(FileStream file)
     {
         await using var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes, KeepDirectory);
@@ -143,7 +143,7 @@ internal sealed class ArchiveImport(
 
         await photos.CompleteAsync(files, parts);
 
-        // Not refused: whoever splits a long archive has the list in one part only.
+        // Missing files are only noted: if a user splits a large archive, the manifest in one part also lists the files of the others.
         if (missing.Count > 0)
             tally.Note($"Files listed in the archive but missing from it: {missing.Count}, such as {missing.Order(StringComparer.Ordinal).First()}.");
     }
@@ -167,7 +167,7 @@ internal sealed class ArchiveImport(
         }
     }
 
-    /// <summary>What a file is that no list of ours names.</summary>
+    /// <summary>Classifies a file that the manifest does not list.</summary>
     private async Task<FileKind> KindOfAsync(ArchiveFile file, ArchivePhotos photos) => file.Path switch
     {
         var path when ForeignImport.KindOf(path) is { } kind && !await IsItemAsync(file, kind) => FileKind.Foreign,
@@ -214,7 +214,7 @@ internal sealed class ArchiveImport(
         }
     }
 
-    // An archive that was packed again may have lost the folder that tells a Takeout, and a browser's logins have a name, a URL and a note.
+    // A browser's saved passwords have name, URL and note columns, like contacts. Their header identifies them, since repacking may change the path.
     private async Task<bool> MayBeContactTableAsync(ArchiveFile file) => Path.GetExtension(file.Path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
         && file.Length <= CalendarFile.MaximumLength
         && !Encoding.ASCII.GetString(await file.ReadStartAsync(LoginHeaderLength, call.Cancellation)).Replace("\"", string.Empty, StringComparison.Ordinal)
@@ -224,7 +224,7 @@ internal sealed class ArchiveImport(
         || (Path.GetExtension(file.Path).ToUpperInvariant() is ".JSON" or ".TASKS"
             && GoogleTasks.IsStart(await file.ReadStartAsync(GoogleTasks.StartLength, call.Cancellation)));
 
-    /// <summary>Whether a file without a description is one item under its own name, as in an archive of ours: it is stored as it is.</summary>
+    /// <summary>Whether an unlisted file is one valid item at a path of our export. Such a file is stored unchanged.</summary>
     private async Task<bool> IsItemAsync(ArchiveFile file, CollectionKind kind)
     {
         if (ArchivePath.Read(file.Path)?.Collection.Kind != kind || file.Length > options.MaximumItemLength)
@@ -248,7 +248,7 @@ internal sealed class ArchiveImport(
         return true;
     });
 
-    /// <summary>Reads a file once to its end before anything in it is stored: only there it shows that it is damaged.</summary>
+    /// <summary>Reads a file to its end before it imports it, because damage shows only in the checksum of the whole file.</summary>
     private async Task<bool> ReadTextAsync(ArchiveFile file, Func<CodePageCensus, Stream, Task<bool>> import)
     {
         var census = await file.ReadAsync(
@@ -256,7 +256,7 @@ internal sealed class ArchiveImport(
         return await file.ReadAsync(ImportLimits.ArchiveBytes, null, text => import(census, text), call.Cancellation);
     }
 
-    /// <summary>Makes a collection; one that cannot be made is told of, and the others are stored without it.</summary>
+    /// <summary>Creates a collection. A refusal is reported, and the import continues.</summary>
     private async Task EnsureAsync(ManifestCollection model)
     {
         try

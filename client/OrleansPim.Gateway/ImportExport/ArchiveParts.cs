@@ -6,14 +6,14 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Keeps what one part of a split archive says about photos for the other parts, which may be imported in any order.</summary>
+/// <summary>Saves the photo metadata of each part (ZIP file) of a split export, so that the parts can be imported in any order.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
 internal sealed class ArchiveParts(ImportLogFiles files, ImportMemory memory, TimeProvider time)
 {
     private const int Files = 256, MaximumBytes = 4 * 1024 * 1024, MaximumUnpackedBytes = 48 * 1024 * 1024, EntryBytes = 256;
     private const string Prefix = "part-";
 
-    /// <summary>An older part is of another download, whose names may mean other photos.</summary>
+    /// <summary>How long a saved part is used. An older one counts as another download, whose file names may mean other photos.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
 
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
@@ -65,7 +65,7 @@ internal sealed class ArchiveParts(ImportLogFiles files, ImportMemory memory, Ti
 
     private bool IsCurrent(Item file) => time.GetUtcNow() - file.Info.ModifiedAt < Lifetime;
 
-    /// <summary>A file that is malformed or lost says nothing.</summary>
+    /// <summary>Parses a saved part. A malformed or lost file yields an empty part.</summary>
     private async Task<ArchivePart> ParseAsync(byte[] body, CancellationToken cancellationToken)
     {
         var cost = 0L;
@@ -99,7 +99,7 @@ internal sealed class ArchivePart
 /// <param name="IsDescribed">Whether its sidecar was found. No later one applies to it then.</param>
 internal sealed record PartPhoto(string Path, string Tag, bool IsDescribed);
 
-/// <summary>A sidecar of a part.</summary>
+/// <summary>The contents of a sidecar, which is the JSON file or table row with a photo's metadata.</summary>
 internal sealed record PartSidecar(string Path, Sidecar Says);
 
 /// <summary>A line of an album's list of photos.</summary>

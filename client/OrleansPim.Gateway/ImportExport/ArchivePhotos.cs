@@ -4,7 +4,7 @@ using OrleansPim.Gateway.Dav.Resources;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Stores the photos and videos of another service's archive, each once and with its record.</summary>
+/// <summary>Stores the photos and videos of another service's archive, each once and with its metadata (date, caption, albums and flags).</summary>
 /// <remarks>Photos of no known service keep their folders, even if they are equal. For one import; not thread-safe.</remarks>
 internal sealed class ArchivePhotos(ImportCall call, ItemImport items, ImportBatch batch, ImportTally tally, ImportMemory memory, ArchiveSources sources)
 {
@@ -71,7 +71,7 @@ internal sealed class ArchivePhotos(ImportCall call, ItemImport items, ImportBat
             await parts.SaveAsync(_part, call.Cancellation);
     }
 
-    /// <summary>Google Photos keeps a file's name as it was uploaded, even without an extension.</summary>
+    /// <summary>Recognizes a photo or video by its first bytes, because Google Photos keeps uploaded names, even without an extension.</summary>
     private async Task<bool> HasMediaFormatAsync(ArchiveFile file)
     {
         try
@@ -84,7 +84,7 @@ internal sealed class ArchivePhotos(ImportCall call, ItemImport items, ImportBat
         }
     }
 
-    /// <summary>The first of equal files gets the facts of all.</summary>
+    /// <summary>Stores only the first of identical files, with the merged metadata of all.</summary>
     /// <returns>The photo's ETag, if it is known and the photo may be in the account.</returns>
     private async Task<string?> ImportOnceAsync(ArchiveFile file, CollectionId folder, ItemName name)
     {

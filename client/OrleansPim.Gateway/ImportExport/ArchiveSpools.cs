@@ -5,8 +5,8 @@ namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Opens the temporary files of imports, and keeps idle ones for a while, so that a large archive is uploaded only once.</summary>
 /// <remarks>
-/// Idle files count towards <see cref="GatewayLimits.TemporaryFiles"/>. Another subscriber's file is deleted only for bytes that have arrived and then
-/// fit, so neither a refused request nor a declared length costs anyone an upload. Thread-safe.
+/// Idle files count towards <see cref="GatewayLimits.TemporaryFiles"/>. Another subscriber's idle file is evicted only for bytes that have arrived, and only
+/// if they then fit. So neither a refused request nor a mere Content-Length forces anyone to upload again. Thread-safe.
 /// </remarks>
 internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : I
     private List<SpoolFile> Idle => _files.FindAll(file => file.Users == 0);
 
     /// <summary>Creates an empty file.</summary>
-    /// <param name="subscriber">Whose share is used.</param>
+    /// <param name="subscriber">The subscriber whose share of the disk space is charged.</param>
     /// <param name="expectedLength">In bytes, if it is known. Further space is reserved as the file grows.</param>
     /// <exception cref="HttpRefusal">429 or 503: a limit is reached.</exception>
     /// <exception cref="UnavailableException">The file cannot be created.</exception>
@@ -78,7 +78,7 @@ internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : I
         }
     }
 
-    /// <summary>Reserves the space for a file's length, for which idle files make room.</summary>
+    /// <summary>Reserves disk space for a file's length, and evicts idle files if necessary.</summary>
     /// <exception cref="HttpRefusal">429 or 503: a limit is reached.</exception>
     public void Reserve(SpoolFile file, long length, bool hasArrived)
     {

@@ -109,7 +109,7 @@ internal sealed class ContactImport(
         }
     }
 
-    /// <summary>The first key is that of the UID. Takeout has no UIDs, so a contact that was edited at Google is known only by its name and numbers.</summary>
+    /// <summary>A contact's import log keys, that of its UID first. Takeout has no UIDs, so an edited contact is known only by name and numbers.</summary>
     private static ulong[] KeysOf(string path, CollectionId book, string uid, ContactKey contact) =>
     [
         ImportLog.KeyOf("contact", book.Name, uid),
@@ -152,7 +152,7 @@ internal sealed class ContactImport(
         byte[]? merged;
         try
         {
-            // What an earlier import merged and the contact lacks, the subscriber has removed.
+            // A card that an earlier import has merged is not merged again: if the contact lacks its fields now, the subscriber has removed them.
             merged = batch.Log.StaysDeleted(keys[0]) ? null : ContactMerge.Add(body, own, source, options.MaximumItemLength);
         }
         catch (ItemTooLargeException)

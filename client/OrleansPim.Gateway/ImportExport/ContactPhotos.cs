@@ -56,7 +56,7 @@ internal sealed class ContactPhotos
         return photos;
     }
 
-    /// <summary>What the names of a contact and of its picture have in common.</summary>
+    /// <summary>The normalized name by which a contact is matched to its picture's file.</summary>
     public static string KeyOf(ContactFields contact) => KeyOf(contact.Name.Length > 0 || contact.Mails.Count == 0 ? contact.Name : contact.Mails[0].Text);
 
     /// <inheritdoc cref="KeyOf(ContactFields)"/>
@@ -73,7 +73,7 @@ internal sealed class ContactPhotos
         return picture;
     }
 
-    // Takeout replaces the characters that file systems reserve.
+    // Only letters and digits are compared, because Takeout replaces the characters that file systems reserve.
     private static string KeyOf(string name) =>
         string.Concat(ArchiveFiles.Clean(name).EnumerateRunes().Take(CutLength).Where(Rune.IsLetterOrDigit)).ToUpperInvariant()
             is { Length: > 0 } key ? key : name;

@@ -23,6 +23,7 @@ internal sealed class DamagedArchive(FileStream file, Action<int> reserve, Cance
         var (entries, names, encoding) = (new List<ArchiveEntry>(), 0L, new ArchiveNameEncoding());
         for (var position = 0L; await FindAsync(HeaderSignature, position) is { } start;)
         {
+            // Offsets in a local header: 6 flags, 8 method, 14 CRC, 18 compressed size, 22 size, 26 name length, 28 length of the extra field.
             if ((await PeekAsync(start, HeaderLength)).ToArray() is not { Length: HeaderLength } header)
                 break;
             var (nameLength, extraLength) = (ShortAt(header, 26), ShortAt(header, 28));

@@ -45,7 +45,7 @@ internal sealed class EventImport(
             Component = component,
         };
 
-        // A scheduling message is not an export: whoever imports one wants it applied.
+        // A scheduling message (a file with a METHOD) gets no import log keys, so that it is applied even if its event was imported and deleted before.
         ulong[] keys = read.Method is null ? [ImportLog.KeyOf("event", uid), ImportLog.KeyOf("event", uid, collection.Name)] : [];
         if (batch.Log.IsKept && keys is [var anywhere, var here] && await WasRemovedAsync(path, put, anywhere, here))
             return;
@@ -86,7 +86,7 @@ internal sealed class EventImport(
                 + "To import them, use existing=replace.", new ImportRemark("newer", _newer));
     }
 
-    /// <summary>Skips an event for which a shared calendar is enough. A chosen calendar other than the first still gets a copy.</summary>
+    /// <summary>Skips an event that a received share already shows. If the caller chose a calendar other than the default, that still gets a copy.</summary>
     private async Task<bool> IsLeftInShareAsync(PutItem put, CollectionId? chosen)
     {
         if (await _shared.FindAsync(put.Uid!, put.Body!) is not var (name, isEnough) || await _events.ListCalendarsAsync(put.Uid!) is not [])

@@ -11,12 +11,12 @@ using OrleansPim.Gateway.Requests.Limits;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>How a file is to be imported.</summary>
-/// <param name="Replaces">Whether what is there already is replaced, or kept.</param>
-/// <param name="IsPreview">Whether it is only told what would be stored.</param>
+/// <param name="Replaces">Whether existing items are replaced instead of kept.</param>
+/// <param name="IsPreview">Whether this is a dry run, which only reports what would be stored.</param>
 /// <param name="Charset">In which character set files are saved that are not in UTF-8; <see langword="null"/> to guess.</param>
 internal sealed record ImportChoices(bool Replaces, bool IsPreview, Encoding? Charset)
 {
-    /// <summary>Where contacts go of which the file does not say it.</summary>
+    /// <summary>The address book for contacts whose file names none.</summary>
     public CollectionId Book { get; init; } = CollectionId.Contacts;
 
     /// <summary>The calendar for all events; <see langword="null"/> for the calendars and task lists that the file names.</summary>
@@ -28,7 +28,7 @@ internal sealed record ImportChoices(bool Replaces, bool IsPreview, Encoding? Ch
     /// <summary>The subscriber's time zone, for files that name none; <see langword="null"/> if it is unknown.</summary>
     public DateTimeZone? Zone { get; init; }
 
-    /// <summary>Whether a contact is put together with the same person who is there under another UID.</summary>
+    /// <summary>Whether a contact is merged into an existing contact of the same person with another UID.</summary>
     public bool Merges { get; init; } = true;
 
     /// <summary>The products that are left out.</summary>
@@ -38,14 +38,14 @@ internal sealed record ImportChoices(bool Replaces, bool IsPreview, Encoding? Ch
     public bool RestoresDeleted { get; init; }
 }
 
-/// <summary>Stores what is in one file: an archive, or what another program made. Deletes nothing; what is there already stays, unless the caller asks to replace it.</summary>
+/// <summary>Imports one file: an archive, or another program's export. It deletes nothing, and replaces existing items only if the caller asks.</summary>
 internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, GatewayLimits limits, TimeProvider time, IOptions<GatewayOptions> options)
 {
-    /// <param name="call">Whose file.</param>
+    /// <param name="call">The subscriber and the device that import.</param>
     /// <param name="file">The file.</param>
-    /// <param name="choices">How.</param>
-    /// <param name="report">Is told what a person wants to know; a preview then compares the file with what is there.</param>
-    /// <exception cref="HttpRefusal">The file is none of what is taken; or 429 or 503: there is no memory for it.</exception>
+    /// <param name="choices">The options.</param>
+    /// <param name="report">Collects details for the subscriber. With a report, a preview also compares the file with the existing items.</param>
+    /// <exception cref="HttpRefusal">The file's format is not supported; or 429 or 503: there is no memory for it.</exception>
     public async Task<ImportResultModel> ImportAsync(ImportCall call, FileStream file, ImportChoices choices, ImportReport? report = null)
     {
         var (allowance, rereads, room) = (new ImportAllowance(), new RereadBudget(), new ImportRoom(call));
@@ -69,7 +69,7 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
         else
             await ImportTextAsync(foreign, file, start, call.Cancellation);
 
-        // An import of one commit cannot be left incomplete.
+        // An import that needs only this last commit cannot be left incomplete, so it needs no progress marker.
         call.Progress.Marker = null;
         await batch.FlushAsync();
         await log.SaveAsync();

@@ -6,7 +6,7 @@ using OrleansPim.Gateway.Requests;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Stores what the files of other programs hold: a whole address book or calendar in one file becomes an item for each contact, event and task.</summary>
-/// <remarks>What cannot be stored is told of with its number in the file and its name, and the others are stored without it.</remarks>
+/// <remarks>An item that cannot be stored is reported with its position in the file and its name, and the import continues.</remarks>
 internal sealed class ForeignImport(
     ImportCall call, ForeignReader reader, ContactImport contacts, EventImport events, ImportTally tally, ImportAllowance allowance, ImportMemory memory,
     GatewayOptions options, ImportChoices choices)
@@ -19,17 +19,17 @@ internal sealed class ForeignImport(
 
     private readonly List<(string Path, CollectionId? Target, ForeignObject Read)> _waiting = [];
 
-    /// <summary>What a file of that name may hold; <see langword="null"/> if none of this is for it.</summary>
+    /// <summary>The kind of items that a file's extension indicates; <see langword="null"/> unless it is a vCard or calendar file.</summary>
     public static CollectionKind? KindOf(string path) => Path.GetExtension(path).ToUpperInvariant() switch
     {
-        // Nobody who packs in good faith names a folder above.
+        // No legitimate archive has ".." in a path.
         _ when path.Split('/', '\\').Contains("..") => null,
         ".VCF" => CollectionKind.AddressBook,
         ".ICS" or ".VCS" => CollectionKind.Calendar,
         _ => null,
     };
 
-    /// <summary>What a file holds, by how it begins; <see langword="null"/> if it is none of another program.</summary>
+    /// <summary>The kind of items that a file's first bytes indicate; <see langword="null"/> unless it is a vCard or calendar file.</summary>
     public static async Task<CollectionKind?> KindOfAsync(Stream file, CancellationToken cancellationToken)
     {
         const int StartLength = 128;
@@ -46,7 +46,7 @@ internal sealed class ForeignImport(
     /// <param name="path">What to call the file.</param>
     /// <param name="kind">What it holds.</param>
     /// <param name="target">Where to; <see langword="null"/> for the collections that the choices or the file name.</param>
-    /// <param name="census">What in it is no UTF-8.</param>
+    /// <param name="census">Statistics of its bytes that are not UTF-8, for guessing the character set.</param>
     /// <param name="file">The file.</param>
     /// <exception cref="HttpRefusal">It holds nothing of the kind, or is too long.</exception>
     public async Task ImportAsync(string path, CollectionKind kind, CollectionId? target, CodePageCensus census, Stream file)
@@ -70,7 +70,7 @@ internal sealed class ForeignImport(
 
     /// <summary>Stores the contacts of a table.</summary>
     /// <param name="path">What to call the file.</param>
-    /// <param name="census">What in it is no UTF-8.</param>
+    /// <param name="census">Statistics of its bytes that are not UTF-8, for guessing the character set.</param>
     /// <param name="file">The file.</param>
     /// <returns>Whether it is such a table.</returns>
     /// <exception cref="HttpRefusal">It holds no contacts, or is too long.</exception>
@@ -102,7 +102,7 @@ internal sealed class ForeignImport(
         }
     }
 
-    /// <summary>Stores what speaks of other contacts, now that all of them are there.</summary>
+    /// <summary>Stores the deferred contacts that refer to others, now that those are stored, and completes the report.</summary>
     public async Task FinishAsync()
     {
         foreach (var (path, target, read) in _waiting)
@@ -119,7 +119,7 @@ internal sealed class ForeignImport(
         return new ItemName((ItemName.IsValidForNew(uid + extension) ? uid : ForeignUid.Of(Encoding.UTF8.GetBytes(uid))) + extension);
     }
 
-    /// <summary>The character set of what is no UTF-8. Nobody can be sure, so the answer shows how it was read, and how else it may be meant.</summary>
+    /// <summary>Chooses the character set of text that is not UTF-8. A guess may be wrong, so the report shows a sample and the next best reading.</summary>
     private Encoding FindCharset(string path, CodePageCensus census)
     {
         if (census.Strays == 0)
@@ -155,7 +155,7 @@ internal sealed class ForeignImport(
             if (count == 0)
                 throw refusal as HttpRefusal ?? HttpRefusal.BadRequest(refusal.Message);
 
-            // What came before is stored, and the answer has to say so.
+            // The earlier items are stored, so only the rest of the file is reported as refused.
             var name = (refusal as ContentFormatException)?.Line ?? string.Empty;
             tally.RefuseRest($"{path}, number {count + 1}{(name.Length > 0 ? $", \"{name}\"" : string.Empty)}", new ReportedRefusal(name, ImportFault.CutOff, refusal.Message));
         }

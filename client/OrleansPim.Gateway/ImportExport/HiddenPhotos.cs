@@ -9,7 +9,7 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
     private readonly Dictionary<string, SkipReason> _directories = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SkipReason> _longTitles = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Reads the sidecars, and decides for all photos.</summary>
+    /// <summary>Reads the sidecars (the JSON files beside the photos), and decides for all photos.</summary>
     /// <param name="photos">The photos of the archive.</param>
     /// <param name="isOfGooglePhotos">Whether a path belongs to Google Photos.</param>
     public async Task ReadAsync(IReadOnlyList<ArchiveFile> photos, Func<string, bool> isOfGooglePhotos)
@@ -31,7 +31,7 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
     /// <returns><see langword="null"/> for a photo that may be shown.</returns>
     public SkipReason? Find(ArchiveFile photo) => _photos.TryGetValue(photo, out var reason) ? reason : null;
 
-    /// <summary>Why the archive shows that a stored photo is hidden. The name of its folder alone does not, as the photo may have another source.</summary>
+    /// <summary>Why the archive hides a stored photo. It must have the photo or its sidecar: a folder's name alone may match an unrelated photo.</summary>
     /// <param name="paths">The paths that the photo would have in the archive.</param>
     /// <param name="length">Its length.</param>
     public async Task<SkipReason?> FindStoredAsync(IReadOnlyList<string> paths, long length)
@@ -47,7 +47,7 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
         return null;
     }
 
-    // Long names that begin alike get sidecars whose counters the photos lack. Only the title then tells them apart.
+    // Takeout cuts long sidecar names and numbers those that collide, but not their photos. So the title in such a sidecar identifies its photo.
     private static string? LongKeyOf(string directory, string? name) => name?.Length > TakeoutSidecars.CutLength
         && TakeoutLayout.SplitCounter(Path.GetFileNameWithoutExtension(name)).Name is var stem
         ? directory + stem[..Math.Min(stem.Length, TakeoutSidecars.CutLength + 1)]
@@ -86,7 +86,7 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
                 _longTitles[key] = reason;
         }
 
-        // This recognizes the locked folder and the trash in any language, for the photos whose sidecars are in another part.
+        // A folder whose sidecars are all locked, or all deleted, is the locked folder or the trash in any language. Its other photos are hidden too.
         if (reasons.ToList() is [SkipReason.Locked or SkipReason.Deleted] && !TakeoutLayout.IsInYearFolder($"{directory}any.jpg"))
             _directories[directory] = reasons.Single()!.Value;
     }
@@ -97,7 +97,7 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
             .ToDictionary(photo => PhotoCopies.KeyOf(photo.Key), photo => photo.Value);
         foreach (var photo in photos.Where(photo => !_photos.ContainsKey(photo)))
         {
-            // People delete one of two equal photos. The other is in a year's folder, or has a sidecar of its own.
+            // A copy of a deleted photo stays visible if the user only deleted a duplicate: it is then in a year's folder or in Drive, or has its own sidecar.
             if (hidden.TryGetValue(PhotoCopies.KeyOf(photo), out var reason) && (reason != SkipReason.Deleted || !await IsKeptAsync(photo)))
                 _photos[photo] = reason;
         }

@@ -46,7 +46,7 @@ internal sealed class ImportLog(ImportLogFiles files, ImportTally tally, ImportM
     /// <summary>Whether an earlier import has stored something, or found it stored.</summary>
     public bool WasImported(ulong key) => _earlier.BinarySearch(key) >= 0;
 
-    /// <summary>Whether something that the account lacks was imported earlier, and is to stay away.</summary>
+    /// <summary>Whether something that the account lacks must be skipped, because it was imported earlier and so has been deleted since.</summary>
     public bool StaysDeleted(ulong key) => !choices.RestoresDeleted && WasImported(key);
 
     /// <summary>The same for an item, which is then reported.</summary>

@@ -73,7 +73,7 @@ internal sealed class ImportLogFiles(ImportCall call, ImportTally tally, int? co
     private static List<Item> Sort(ItemPage? page, string prefix) =>
         [.. (page?.Items ?? []).Where(file => file.Info.Name.Value.StartsWith(prefix, StringComparison.Ordinal)).OrderBy(file => file.Info.Sequence)];
 
-    /// <summary>The log's 320 files fit into one page, even with their inline bodies.</summary>
+    /// <summary>The log's files (at most 64 of keys and 256 of archive parts) fit into one page, even with their inline bodies.</summary>
     private Task<ItemPage?> ReadPageAsync() =>
         call.Subscriber.ListAsync(new ListRequest { Collection = CollectionId.ImportLog, WithBodies = true, Limit = MaximumListed }, call.Cancellation);
 

@@ -7,13 +7,13 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <remarks>Not thread-safe. A refusal is an <see cref="HttpRefusal"/> with 429 or 503. It ends the import, because the file is not at fault.</remarks>
 internal sealed class ImportMemory(GatewayLimits limits, SubscriberId subscriber) : IDisposable
 {
-    /// <summary>The memory for a byte of an archive's directory, which becomes entries, paths and tables of them.</summary>
+    /// <summary>The bytes of memory for each byte of a ZIP directory, which is parsed into entries, paths and lookup tables.</summary>
     public const int PerDirectoryByte = 8;
 
-    /// <summary>Each of the two parts may take this many bytes without a reservation, so a large import does not block small ones.</summary>
+    /// <summary>The kept data and the current file may each take this many bytes unreserved, so a large import does not block small ones.</summary>
     private const int UnreservedBytes = 1024 * 1024;
 
-    /// <summary>An item is held as it was read, converted, merged and sent.</summary>
+    /// <summary>The copies of an item in memory: as read, converted, merged and sent.</summary>
     private const int ItemCopies = 4;
 
     private const int PieceLength = 16 * 1024;

@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Checks the properties of an archive by the rules for those that a phone sets: they go into listings as XML.</summary>
+/// <summary>Validates an archive's WebDAV properties like those that a phone sets, because listings include them as XML.</summary>
 internal static class ImportedProperties
 {
     private static readonly PropertyName Update = PropertyName.Dav("propertyupdate");
@@ -31,7 +31,7 @@ internal static class ImportedProperties
         return (update.Values, refused);
     }
 
-    /// <summary>Parts that can be set at once: several requests may have set more than one can.</summary>
+    /// <summary>Splits properties into groups that each fit into one change. Several requests may have set more than one change can hold.</summary>
     public static IEnumerable<IReadOnlyDictionary<string, string?>> Split(IEnumerable<KeyValuePair<string, string?>> properties)
     {
         const int MaximumBytes = ChangeRequest.MaximumStoredBytes / 2;
@@ -51,7 +51,7 @@ internal static class ImportedProperties
             yield return part;
     }
 
-    /// <returns><see langword="null"/> if it is none that we write.</returns>
+    /// <returns><see langword="null"/> if the name or the value is not valid as an XML property.</returns>
     private static DavElement? ElementOf(PropertyName name, string? value)
     {
         if (!name.IsElement || value is null)

@@ -1,13 +1,13 @@
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Finds events and tasks that are there already, by their UIDs: phones give items names of their own.</summary>
+/// <summary>Finds existing events and tasks by UID. Item names would not match, because phones choose their own.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
 internal sealed class KnownEvents(ImportCall call)
 {
     private readonly HashSet<(CollectionId Calendar, ItemName Name)> _added = [];
     private Dictionary<string, List<(CollectionId Calendar, ItemName Name)>>? _names;
 
-    /// <summary>Finds an event, in the calendar that it is meant for if it is there.</summary>
+    /// <summary>Finds an event in the given calendar, or else in any other.</summary>
     /// <returns><see langword="null"/> if there is none.</returns>
     public async ValueTask<Item?> FindAsync(CollectionId calendar, string uid)
     {

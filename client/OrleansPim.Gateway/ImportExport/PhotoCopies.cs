@@ -31,7 +31,7 @@ internal sealed class PhotoCopies(ImportCall call, ImportMemory memory, IEnumera
         return _lengths.Contains(photo.Length);
     }
 
-    /// <summary>Where the account has some content.</summary>
+    /// <summary>The folders and names of the account's photos that have an ETag.</summary>
     public async Task<IReadOnlyList<(CollectionId Folder, ItemName Name)>> FindStoredAsync(string tag)
     {
         await ReadAsync();

@@ -11,7 +11,7 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <param name="Albums">Its albums.</param>
 internal sealed record PhotoFacts(Sidecar? Sidecar, SkipReason? Hiding, IReadOnlyList<SourceAlbum> Albums)
 {
-    /// <summary>A camera's clock time and the service's time in UTC differ by less. A greater difference is the owner's correction.</summary>
+    /// <summary>Time zones explain a difference up to this between the camera's time and the service's. A greater one is the owner's correction.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
 
     /// <summary>The names of the properties that it has values for.</summary>

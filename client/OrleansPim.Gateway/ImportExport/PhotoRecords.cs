@@ -3,9 +3,9 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>Creates the albums of an import, and adds its facts to the records of stored photos.</summary>
+/// <summary>Creates the albums of an import, and adds its facts (dates, captions, flags and album memberships) to stored photos.</summary>
 /// <remarks>
-/// It never sets a fact over a value, and sets it a second time only if deleted items are to be restored. So what the subscriber edits or removes stays.
+/// It never overwrites a value, and repeats a fact of an earlier import only if deleted items are to be restored. So the subscriber's edits stay.
 /// For one import; not thread-safe.
 /// </remarks>
 internal sealed class PhotoRecords(ImportCall call, ImportBatch batch, ImportTally tally, PhotoCopies copies)
@@ -16,7 +16,7 @@ internal sealed class PhotoRecords(ImportCall call, ImportBatch batch, ImportTal
     private Dictionary<AlbumId, string>? _albums;
     private int _bytes;
 
-    /// <summary>The key of a photo's content, and that of its length: a photo of another length need not be hashed.</summary>
+    /// <summary>The import log keys of a photo's content and of its length. A photo whose length is not in the log need not be hashed.</summary>
     public static ulong[] KeysOf(string tag, long length) => [ImportLog.KeyOf("photo", tag), KeyOf(length)];
 
     public static ulong KeyOf(long length) => ImportLog.KeyOf("length", $"{length}");

@@ -20,7 +20,7 @@ internal sealed class SpoolFile : IDisposable
         (Subscriber, _space) = (subscriber, space.Reserve(LimitHolder.Of(subscriber), 0));
         try
         {
-            // The file loses its name at once, so that a killed process leaves no archive behind.
+            // The file is unlinked at once and used through its handle, so that a killed process leaves no archive behind.
             var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
             _handle = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete);
             File.Delete(path);

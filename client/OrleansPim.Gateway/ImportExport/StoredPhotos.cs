@@ -38,7 +38,7 @@ internal sealed class StoredPhotos(ImportCall call, ImportBatch batch, ImportTal
     private Task<bool> CompleteAsync(string path, string tag, PhotoFacts facts) =>
         records.CompleteAsync(path, tag, facts.Hiding == SkipReason.Deleted || !batch.Log.IsKept ? facts with { Hiding = null } : facts);
 
-    /// <summary>Google Photos shows an edited photo instead of its original, and the video or raw file that has the original's name.</summary>
+    /// <summary>Hides the original of each edited photo, with the video or raw file of the same name, because Google Photos shows only the edit.</summary>
     private async Task HideOriginalsAsync(List<PartPhoto> photos)
     {
         if (!batch.Log.IsKept || batch.IsPreview)
@@ -57,7 +57,7 @@ internal sealed class StoredPhotos(ImportCall call, ImportBatch batch, ImportTal
             tally.Note($"Originals of edited photos that are among the hidden photos: {count}.", new ImportRemark("originals", count));
     }
 
-    /// <summary>Goes through the folders of the archive. Photos that the log does not know, as from version 0.5.0, are found by their names.</summary>
+    /// <summary>Matches by name the stored photos that the import log does not know, such as those that version 0.5.0 imported.</summary>
     private async Task CompleteFoldersAsync(IEnumerable<string> paths, HashSet<string> known)
     {
         var directories = paths.Select(TakeoutLayout.DirectoryOf).Distinct(StringComparer.Ordinal)

@@ -22,7 +22,7 @@ internal sealed class TakeoutPhotos(IEnumerable<ArchiveFile> files, TakeoutSidec
 
     public bool IsRelated(string partPath) => _directories.Contains(TakeoutLayout.DirectoryOf(partPath));
 
-    /// <summary>Whether a video only shares its name with an edited picture, as after a camera began to count anew. A live video has no JSON file.</summary>
+    /// <summary>Whether a video has an edited picture's name only by chance. Unlike the video of a live photo, it then has its own JSON file.</summary>
     public bool IsSeparateVideo(string path, string edited) => IsVideo(path) && !IsVideo(edited) && sidecars.IsDescribed(path);
 
     public async Task ReadAsync(IReadOnlyList<ArchiveFile> photos, ArchivePart earlier, ArchivePart later)

@@ -12,7 +12,7 @@ internal sealed partial class TakeoutSidecars(IReadOnlyList<ArchiveFile> files)
 
     private const string Extension = ".json", Suffix = ".supplemental-metadata";
 
-    /// <summary>The latest cut that is tried. A name in an archive may have 65,535 bytes, and trying all its prefixes would take seconds.</summary>
+    /// <summary>The longest cut name that is tried, in characters. A name may have 65,535 bytes, and trying all its prefixes would take seconds.</summary>
     private const int MaximumCutLength = 64;
 
     private readonly Dictionary<string, SidecarFile> _descriptions = Index(files.Where(IsJson).Select(file => new SidecarFile(file.Path, file)), path => path);
@@ -105,10 +105,10 @@ internal sealed class SidecarFile(string path, ArchiveFile? file)
 
     public bool IsOfArchive => file is not null;
 
-    /// <summary>What it says, once it was read.</summary>
+    /// <summary>The parsed contents; <see langword="null"/> until the file is read.</summary>
     public Sidecar? Says { get; set; }
 
-    /// <summary>Reads it, once. A damaged one says nothing.</summary>
+    /// <summary>Parses the file, once. A damaged file yields an empty sidecar.</summary>
     public async Task<Sidecar> ReadAsync(CancellationToken cancellationToken)
     {
         if (Says is not null)

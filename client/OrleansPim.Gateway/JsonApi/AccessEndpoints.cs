@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests.OpenIdConnect;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>The profile and the devices, with the rights of the web portal. Each request carries a password, which the portal would ask for again.</summary>
+/// <summary>Serves the profile and the devices with the portal's rights. Each request carries a password, so none needs a second confirmation.</summary>
 internal sealed class AccessEndpoints(RequestIdSource requestIds)
 {
     private const string DeviceText = "The label of a device.";

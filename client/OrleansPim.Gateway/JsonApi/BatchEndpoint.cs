@@ -37,7 +37,7 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
             result.Sequence, [.. result.Outcomes.Select(outcome => new OutcomeModel(outcome.Created, outcome.FormatETag()))]));
     }
 
-    /// <summary>No commit covers two subscribers' ledgers.</summary>
+    /// <summary>Refuses a batch that mixes a share's items with other changes, because no commit covers two subscribers' ledgers.</summary>
     private static void CheckShares(List<Change> changes)
     {
         if (changes.Count == 1 || !changes.Exists(change => IsShared(change.Collection) || (change is MoveItem move && IsShared(move.Destination))))

@@ -39,7 +39,7 @@ internal sealed class CalendarFeedEndpoints(FeedProbe probe, IOptions<GatewayOpt
     {
         var (call, model) = (JsonCall.Of(http), await JsonBody.ReadAsync<NewLinkModel>(http, JsonApiLimits.SettingBytes, "link"));
 
-        // The secret follows from the attempt, and a client may log its request ids or choose them badly.
+        // The URL's secret is derived from the request id, which a client may log or choose badly. So the id is first hashed with a server key.
         var named = Encoding.UTF8.GetBytes($"calendar link\n{call.Subscriber.Id}\n{JsonParameters.ReadRequestId(model.RequestId)}");
         var attempt = JsonParameters.DeriveRequestId(HMACSHA256.HashData(Convert.FromBase64String(options.Value.SyncTokenKey), named));
         var calendar = CollectionAddress.ReadCalendar(model.Collection);

@@ -14,7 +14,7 @@ internal static class ChangeReader
         ("body", model => model.Body is not null, [ChangeOp.Put]),
         ("bodyBase64", model => model.BodyBase64 is not null, [ChangeOp.Put]),
 
-        // Earlier versions ignore it in a delete.
+        // A delete may have contentType for compatibility: earlier versions ignore it there.
         ("contentType", model => model.ContentType is not null, [ChangeOp.Put, ChangeOp.Delete]),
         ("ifMatch", model => model.IfMatch is not null, [ChangeOp.Put, ChangeOp.Delete, ChangeOp.Move]),
         ("mustNotExist", model => model.MustNotExist, [ChangeOp.Put]),
@@ -55,7 +55,7 @@ internal static class ChangeReader
         };
     }
 
-    /// <summary>The grain refuses such a name too, but only after the upload, and without the index of the change.</summary>
+    /// <summary>Checks a new item's name early. The grain would refuse it only after the upload, and without the index of the change.</summary>
     /// <exception cref="HttpRefusal">No new item can have this name.</exception>
     public static ItemName CheckNew(ItemName name) =>
         ItemName.IsValidForNew(name.Value) ? name : throw HttpRefusal.Forbidden("A new name must consist of valid XML characters.");

@@ -14,7 +14,7 @@ internal sealed class ExportEndpoint(IOptions<BrandOptions> brand, GatewayLimits
     /// <summary>Beside its list of files, an export holds a page of items or a chunk.</summary>
     private const int PageBytes = 4 * 1024 * 1024;
 
-    // About 12 MiB and 3 MiB at most. Of the downloads that a program has begun, the tags of the first and the last are kept.
+    // These caches take at most about 12 MiB and 3 MiB. The second has the ETags of the first and the last download that each User-Agent has begun.
     private readonly RecentValues<UInt128, PartialChecksum> _checksums = new(60_000);
     private readonly RecentValues<(SubscriberId Subscriber, int Program), string[]> _started = new(4_000);
 
@@ -27,7 +27,7 @@ internal sealed class ExportEndpoint(IOptions<BrandOptions> brand, GatewayLimits
         var (response, listed) = (http.Response, 0L);
         RequestBudget.Of(http).ReserveResponse(PageBytes);
 
-        // The list stays for hours, so like an import it must not take the memory of phones' listings.
+        // The file list may stay for hours, so it is charged to the memory for imports, not to that for phones' listings.
         using var memory = new ImportMemory(limits, subscriber.Id);
         var now = await ArchiveExport.PlanAsync(subscriber, bytes => memory.ReserveFile(listed = bytes), http.RequestAborted);
         var (layout, tag, ranges) = await ChooseAsync(http.Request, subscriber.Id, now, FindAsync);
@@ -77,7 +77,7 @@ internal sealed class ExportEndpoint(IOptions<BrandOptions> brand, GatewayLimits
         if (isRequired)
             throw Changed();
 
-        // curl resumes without a validator, also onto last week's file. It gets a part only if this gateway knows that the bytes before it are the same.
+        // curl resumes without a validator, even onto last week's file. It gets a range only if this gateway knows that the bytes before it are the same.
         var (ranges, begun) = (named.Length == 0 ? ByteRange.Parse(request, now.Length) : null, _started.Find(download) ?? []);
         if (ranges is [] or [{ Start: > 0 }])
         {

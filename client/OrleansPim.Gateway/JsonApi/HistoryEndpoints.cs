@@ -75,7 +75,7 @@ internal sealed class HistoryEndpoints(LockGuard locks, ItemAnswer answers)
             throw HttpRefusal.BadRequest("The only member must list at least one change. Omit it to undo all changes in the spans.");
         var request = new UndoRequest
         {
-            // The grain does not compare a retry with the first request. With the plain id, a different undo would be reported as done.
+            // The id is derived from the whole body. The grain compares only ids, so it would report a different undo with a reused id as done.
             Order = JsonParameters.DeriveRequestId(JsonSerializer.SerializeToUtf8Bytes(model)),
             By = call.Device,
             Spans = [.. model.Spans.Select(ReadSpan)],
@@ -94,7 +94,7 @@ internal sealed class HistoryEndpoints(LockGuard locks, ItemAnswer answers)
             [.. (result.Paused ?? []).Select(paused => new PausedModel(CollectionAddress.KindText(paused.Kind), paused.Name))]));
     }
 
-    /// <summary>Opens the history that has some spans: the subscriber's own, or that of the share which their device names.</summary>
+    /// <summary>Opens the history that contains the spans: the subscriber's own, or a share's if the spans name that share as their device.</summary>
     private static async Task<IUndoableHistory> OpenAsync(JsonCall call, IReadOnlyList<ChangeSpan> spans)
     {
         var shares = spans.Select(span => SharedHistory.ShareOf(span.Author)).Distinct().ToList();

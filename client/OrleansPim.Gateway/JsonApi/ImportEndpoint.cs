@@ -48,14 +48,14 @@ internal sealed class ImportEndpoint(FileImport import, ArchiveSpools spools)
         using var spool = spools.Open(call.Subscriber.Id, http.Request.ContentLength);
         await spool.CopyFromAsync(BodyReader.OpenUpload(http), call.Cancellation);
 
-        // Callers look for the events of a single calendar file in the default calendar.
+        // A single calendar file goes to the default calendar, whatever name it states, because callers look for its events there.
         var isCalendar = await ForeignImport.KindOfAsync(spool.File, call.Cancellation) == CollectionKind.Calendar;
         var choices = new ImportChoices(replaces, isPreview, old)
         {
             Calendar = isCalendar ? CollectionId.Calendar : null,
             Without = leftOut,
 
-            // Scripts mirror a file by deleting the items and importing it again.
+            // A single file restores deleted items by default, because scripts mirror a file by deleting the items and importing it again.
             RestoresDeleted = restores ?? (replaces || !await FileImport.IsArchiveAsync(spool.File, call.Cancellation)),
         };
         return TypedResults.Ok(await import.ImportAsync(target, spool.File, choices));

@@ -96,7 +96,7 @@ internal static class JsonApiDocument
     private static OpenApiHeader NewRetryAfter() =>
         new() { Description = "The number of seconds to wait before retrying.", Schema = new OpenApiSchema { Type = JsonSchemaType.Integer } };
 
-    /// <summary>Numbers are written as numbers; that the reader would take them as text too, is no business of a client.</summary>
+    /// <summary>Completes a schema. Integers are documented only as numbers, although the JSON reader also accepts them as strings.</summary>
     private static void Describe(OpenApiSchema schema, OpenApiSchemaTransformerContext context)
     {
         if (schema.Type is { } type && type.HasFlag(JsonSchemaType.Integer))

@@ -4,7 +4,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>What the service tells the subscriber, as the web portal lists it. Each change returns the list.</summary>
+/// <summary>Serves the subscriber's notices (notifications), as the web portal lists them. Each change returns the list.</summary>
 internal static class NoticeEndpoints
 {
     public static void Map(JsonRoutes routes)

@@ -6,7 +6,7 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>The records of photos, and albums.</summary>
+/// <summary>Serves albums and the records of photos: their dates, captions, flags and album memberships.</summary>
 internal static class PhotoRecordEndpoints
 {
     private const string AlbumText = "The id of an album.";

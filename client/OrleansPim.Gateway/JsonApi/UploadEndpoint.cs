@@ -54,7 +54,7 @@ internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, Coll
     {
         try
         {
-            // Without the condition, which no longer holds when a committed upload is retried. That leaves the check for a missing collection.
+            // Checks only that the collection exists. The condition is left to the grain, because it no longer holds when a committed upload is retried.
             await EarlyRefusal.CheckAsync(call, condition: default);
             return await uploads.ReadAsync(call);
         }
@@ -64,7 +64,7 @@ internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, Coll
         }
         catch (HttpRefusal refusal) when (refusal.Precondition == Preconditions.MaximumSize(call.Path.Collection.Kind))
         {
-            // CardDAV and CalDAV require 403 for this.
+            // UploadReader refuses an oversized item with the 403 that CardDAV and CalDAV require. The JSON API uses 413.
             throw new HttpRefusal(StatusCodes.Status413PayloadTooLarge, refusal.Message);
         }
         catch (BadHttpRequestException bad)

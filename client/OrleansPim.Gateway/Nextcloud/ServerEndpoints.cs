@@ -128,7 +128,7 @@ internal sealed class ServerEndpoints(
         };
     }
 
-    // An app calls this when its account is removed. A password for all data may also be the one with which the phone syncs its contacts.
+    // An app calls this when its account is removed. A password for all data is not revoked, because the phone may also sync its contacts with it.
     private async Task<JsonObject> SignOutAsync(SubscriberClient subscriber, AuthenticatedDevice device, CancellationToken cancellationToken) =>
         device.Scope != DeviceScope.Everything
         && await subscriber.Access.SignOutAsync(requestIds.Next(), device.Device, device.Device, cancellationToken) is null

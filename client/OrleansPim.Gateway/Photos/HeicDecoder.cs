@@ -112,7 +112,7 @@ internal sealed partial class HeicDecoder(IReadOnlyList<string>? command, TimePr
             RedirectStandardError = true,
         };
 
-        // The gateway's environment holds its secrets.
+        // The child inherits only these variables, because the gateway's environment holds secrets.
         foreach (var name in start.Environment.Keys.Where(name => name is not ("LD_LIBRARY_PATH" or "LIBHEIF_PLUGIN_PATH" or "DOTNET_ROOT")).ToList())
             start.Environment.Remove(name);
         foreach (var feature in (string[])["gcServer", "gcConcurrent", "EnableDiagnostics", "TieredPGO"])

@@ -69,7 +69,7 @@ public static partial class HeicProgram
         return ThumbnailMaker.Render(picture, SKEncodedOrigin.TopLeft, size);
     }
 
-    /// <summary>A blurred preview is better than no picture, if the photo itself cannot be decoded.</summary>
+    /// <summary>Decodes a large photo tile by tile. If that is impossible, it falls back to the embedded preview, which may look blurred.</summary>
     private static SKBitmap DecodeLarge(nint context, HeifLayout layout, nint? preview, SKColorSpace colors, int size)
     {
         var isWithin = layout.Size.X * layout.Size.Y <= ThumbnailLimits.TiledPixels;

@@ -13,7 +13,7 @@ internal static class HeicTiles
 {
     private static readonly SKColor[] Channels = [SKColors.Red, SKColors.Lime, SKColors.Blue];
 
-    /// <param name="context">The file, in which <see cref="HeifItems.ShowHiddenItems"/> has shown the tiles.</param>
+    /// <param name="context">The libheif context of the file, whose tiles <see cref="HeifItems.ShowHiddenItems"/> has made visible.</param>
     /// <param name="layout">Its layout.</param>
     /// <param name="colors">Its colour space.</param>
     /// <param name="size">The longer edge of the thumbnail, in pixels. The result is not smaller.</param>
@@ -54,7 +54,7 @@ internal static class HeicTiles
             if (plane is null)
                 return false;
 
-            // A colour matrix, because a colour would be converted into the photo's colour space.
+            // Tints the grey plane red, green or blue. It uses a matrix, because a plain colour would be converted into the photo's colour space.
             using var filter = SKColorFilter.CreateColorMatrix(
                 [color.Red / 255f, 0, 0, 0, 0, 0, color.Green / 255f, 0, 0, 0, 0, 0, color.Blue / 255f, 0, 0, 0, 0, 0, 1, 0]);
             using var paint = new SKPaint { ColorFilter = filter, BlendMode = SKBlendMode.Plus };

@@ -7,8 +7,8 @@ using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>Turns a failure into the answer that keeps the phone's copy safe: 503 for our trouble, 4xx for theirs, and a cut connection for
-/// a listing that cannot be completed.</summary>
+/// <summary>Turns a failure into a response that keeps the phone's data safe: 503 for the service's faults, 4xx for the client's, and an aborted
+/// connection for a listing that cannot be completed.</summary>
 internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, GatewayLimits limits, TimeProvider time, ILogger<FailureAnswer> logger)
 {
     /// <summary>The response header that names the limit which refused a request.</summary>
@@ -22,7 +22,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
 
     private readonly KeyedCounter<int> _logged = new(TimeSpan.FromMinutes(1), capacity: 1_024, time);
 
-    /// <summary>Whether this failure is one that has an answer; anything else is a mistake of ours and goes to the host.</summary>
+    /// <summary>Whether this class can answer a failure. Any other exception is a bug, and propagates to the host.</summary>
     public static bool CanAnswer(Exception exception, HttpContext http) =>
         exception is HttpRefusal or PimException or BadHttpRequestException or OutOfMemoryException
         || IsBadFraming(exception) || IsDisconnected(exception, http);
@@ -102,7 +102,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
         {
             HttpRefusal refusal => ErrorBody.WriteAsync(http, refusal),
 
-            // What the gateway has just uploaded was collected before it was named: trouble of ours, and gone with the next attempt.
+            // The uploaded content was garbage-collected before a commit referenced it. That is the service's fault, and a retry uploads it again.
             InvalidException { Reason: InvalidReason.ContentMissing, IsContentGone: false } => WriteUnavailableAsync(http, exception),
             InvalidException invalid => ErrorBody.WriteAsync(http, Translate(invalid)),
             _ when IsBadFraming(exception) => ErrorBody.WriteAsync(http, HttpRefusal.BadRequest("The request is malformed.")),
@@ -116,10 +116,10 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     private static bool IsOurs(Exception exception) => exception is OutOfMemoryException or (PimException and not InvalidException)
         or InvalidException { Reason: InvalidReason.ContentMissing, IsContentGone: false } or HttpRefusal { Status: StatusCodes.Status503ServiceUnavailable };
 
-    /// <summary>The server reports a chunk whose length is beyond all numbers as trouble of its own.</summary>
+    /// <summary>Whether an HTTP chunk's length overflows. The server reports that as an I/O error, although the request is malformed.</summary>
     private static bool IsBadFraming(Exception exception) => exception is IOException { InnerException: OverflowException };
 
-    /// <summary>Says when to come back, and takes back what was already said of a body that could not be read then.</summary>
+    /// <summary>Sets <c>Retry-After</c>, and removes the headers that describe a body which will not be sent.</summary>
     public void Postpone(HttpResponse response, Exception exception)
     {
         response.ContentLength = null;
@@ -141,14 +141,14 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
         return TimeSpan.FromSeconds(Math.Max(RandomNumberGenerator.GetInt32(longest / 2, longest + 1), shortest.TotalSeconds));
     }
 
-    /// <summary>The text of a 503. During a hold, the device may have the last copy.</summary>
+    /// <summary>The text of a 503. For a subscriber on hold it does not call the data safe, because the device may have the last copy.</summary>
     public static string DescribeUnavailable(Exception exception) => "The service is temporarily unavailable. "
         + $"{(exception is UnavailableException { IsOnHold: true } ? "Keep the data on this device" : "Your data is safe")}. Please try again later.";
 
     private static TimeSpan? RemainingRestoreTimeOf(Exception? exception) =>
         exception is null ? null : (exception as UnavailableException)?.RemainingRestoreTime ?? RemainingRestoreTimeOf(exception.InnerException);
 
-    /// <summary>Never 404, never empty, never an invalid token: whatever cannot be read now is still there.</summary>
+    /// <summary>Answers 503, and never 404, an empty result or an invalid sync token: data that cannot be read now still exists.</summary>
     private Task WriteUnavailableAsync(HttpContext http, Exception exception)
     {
         http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;

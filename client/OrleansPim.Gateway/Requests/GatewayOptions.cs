@@ -31,8 +31,8 @@ public sealed class GatewayOptions
     public int MaximumItemLength { get; set; } = 10 * 1024 * 1024;
 
     /// <summary>
-    /// Gets or sets a lower limit than 4 GiB for a photo or video, in bytes, at least 1 MiB. A plan replaces it. The default, <see cref="int.MaxValue"/>,
-    /// sets none.
+    /// Gets or sets the maximum size of a photo or video, in bytes, at least 1 MiB. An account's plan overrides it. The default, <see cref="int.MaxValue"/>,
+    /// stands for the built-in limit of 4 GiB.
     /// </summary>
     /// <remarks>Silos refuse more than 1 GiB until the upgrade to version 0.6.0 is finalized.</remarks>
     [Range(1024 * 1024, int.MaxValue)]
@@ -62,7 +62,7 @@ public sealed class GatewayOptions
     public int MaximumDeviceRequestsPerHour { get; set; } = 500_000;
 
     /// <summary>
-    /// Gets or sets how long a verified password is cached, from 0 to 60 s. A revoked one reads for that long only on a silo before 0.6.0.
+    /// Gets or sets how long a verified password is cached, from 0 to 60 s. Only on a silo before 0.6.0 can a revoked password still read for that long.
     /// The default is 0: the grain checks the password of every request.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]

@@ -15,15 +15,16 @@ internal sealed class OverloadThrottle(TimeProvider time, Func<long>? backlog = 
     /// <summary>The most work items that may wait for a processor once the process is overloaded.</summary>
     public const int TargetBacklog = 64;
 
-    /// <summary>So many polls in a row must find a longer backlog before any is refused: a burst is absorbed.</summary>
+    /// <summary>The number of consecutive polls that must find the backlog above its target before any is refused, so that a burst is absorbed.</summary>
     public const int BurstPolls = 500;
 
-    /// <summary>The throttle closes when the silos have refused so many more calls than they accepted.</summary>
+    /// <summary>The throttle closes when the excess (the polls that the silos refused minus those that they accepted) is above this.</summary>
     public const int Threshold = 16;
 
     /// <summary>The excess shrinks by <see cref="Threshold"/> in this time, so a closed throttle reopens within it.</summary>
     public static readonly TimeSpan Recovery = TimeSpan.FromSeconds(1);
 
+    // The range of the random Retry-After, in seconds.
     private const int ShortestRetry = 2, LongestRetry = 30;
 
     private readonly Lock _gate = new();

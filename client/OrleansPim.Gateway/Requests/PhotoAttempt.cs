@@ -2,15 +2,15 @@ namespace OrleansPim.Gateway.Requests;
 
 /// <summary>A request that is to store a photo or video of a device's backup. If it fails, the file is listed among the device's refused files.</summary>
 /// <remarks>
-/// The response's status decides, so a route only announces the file, and a refusal counts whichever code makes it. The file is listed before the response
+/// A route only announces the file. The response's status decides whether it is listed, so no refusal is missed. The file is listed before the response
 /// begins, or else when the connection has broken. A 503 is not listed, because that would need the service which has just failed.
 /// </remarks>
 internal sealed partial class PhotoAttempt(HttpContext http, SubscriberClient subscriber)
 {
-    /// <summary>How long the refusal waits for the list. A silo before 0.6.0 does not know the call, which is then retried.</summary>
+    /// <summary>The timeout for recording a refused file. It ends the retries against a silo before 0.6.0, which does not know the call.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    // The request's services may be disposed when it has completed.
+    // Resolved now, because the request's services may be disposed by the time that OnCompleted runs.
     private readonly TimeProvider _time = http.RequestServices.GetRequiredService<TimeProvider>();
     private readonly ILogger _logger = http.RequestServices.GetRequiredService<ILogger<PhotoAttempt>>();
     private RefusedUpload? _file;
@@ -39,7 +39,7 @@ internal sealed partial class PhotoAttempt(HttpContext http, SubscriberClient su
     public static void AnnounceUnnamed(HttpContext http, SubscriberClient subscriber, DeviceId device, long? length) =>
         Of(http, subscriber)._file ??= new RefusedUpload(device, CollectionId.Photos, new ItemName(RefusedFile.Unnamed), length, RefusedFileReason.Invalid);
 
-    /// <summary>Names a photo whose folder or name is not checked yet, and may be impossible. It counts as one of the root folder.</summary>
+    /// <summary>Names a photo whose folder or name is not validated yet. It is listed under the root folder.</summary>
     public static void AnnounceUnchecked(HttpContext http, SubscriberClient subscriber, DeviceId device, string? name, long? length) =>
         Announce(http, subscriber, device, CollectionId.Photos, new ItemName(name ?? string.Empty), length);
 
@@ -88,8 +88,8 @@ internal sealed partial class PhotoAttempt(HttpContext http, SubscriberClient su
         return new ItemName(ItemName.IsValid(clean) ? clean : "?");
     }
 
-    // A failed precondition means that a file of this name is there, and the app decides what follows. A 404 means that the upload has expired.
-    // Only the grain knows whether a 403 was for a photo that is there. It lists any other as invalid.
+    // Null means that the file is not listed, as after a 412: a file of this name exists, and the app decides what follows. A 404 is an expired upload.
+    // Only the grain knows whether a 403 was for an existing photo. It lists any other 403 as invalid.
     private RefusedFileReason? FindReason() => http.Response.StatusCode switch
     {
         StatusCodes.Status413PayloadTooLarge => RefusedFileReason.TooLarge,

@@ -3,7 +3,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace OrleansPim.Gateway.Requests;
 
-/// <summary>Judges the conditions of a GET in the order of RFC 9110 section 13.2.2.</summary>
+/// <summary>Evaluates the conditional headers of a GET in the order of RFC 9110 section 13.2.2.</summary>
 internal static class ReadCondition
 {
     /// <returns>304 or 412; <see langword="null"/> when the body is to be sent.</returns>
@@ -16,14 +16,14 @@ internal static class ReadCondition
         if (EntityTags.Parse(request.Headers.IfNoneMatch) is { } noneMatch)
             return noneMatch.ContainsCurrent(info) ? StatusCodes.Status304NotModified : null;
 
-        // A date cannot tell a copy from before a resync from a later one.
+        // A resync must make devices fetch the item again, but keeps its date. So If-Modified-Since is ignored after one.
         return info.ResyncStamp == 0 && TryParseDate(request.Headers.IfModifiedSince, out var since)
             && info.ModifiedAt.ToUnixTimeSeconds() <= since.ToUnixTimeSeconds()
             ? StatusCodes.Status304NotModified
             : null;
     }
 
-    /// <summary>Whether <c>If-Unmodified-Since</c> names a time before the item's last change; a malformed one says nothing.</summary>
+    /// <summary>Whether <c>If-Unmodified-Since</c> names a time before the item's last change. A malformed date is ignored.</summary>
     public static bool IsModifiedSince(HttpRequest request, ItemInfo info) =>
         TryParseDate(request.Headers.IfUnmodifiedSince, out var since) && info.ModifiedAt.ToUnixTimeSeconds() > since.ToUnixTimeSeconds();
 
@@ -32,7 +32,7 @@ internal static class ReadCondition
 }
 
 /// <summary>The tags of an <c>If-Match</c> or <c>If-None-Match</c> header (RFC 9110 section 13.1).</summary>
-/// <remarks>A condition that protects an item ignores the stamp of a resync, which does not change the body. One that validates a copy includes it.</remarks>
+/// <remarks>A resync adds a suffix (the stamp) to ETags without changing bodies. Write conditions ignore it; cache validation includes it.</remarks>
 /// <param name="IsAny">Whether it is <c>*</c>.</param>
 /// <param name="Tags">The tags, quotes and all.</param>
 internal sealed record EntityTags(bool IsAny, IReadOnlyList<EntityTagHeaderValue> Tags)

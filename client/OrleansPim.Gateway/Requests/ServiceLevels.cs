@@ -44,7 +44,7 @@ internal enum ServiceOutcome
 /// <remarks>The latency ends when the response starts, and leaves out the wait for the request body. So it does not depend on the client's network.</remarks>
 internal sealed class ServiceSample
 {
-    /// <summary>A request with a longer body is not timed.</summary>
+    /// <summary>The longest body of a request whose latency is measured, in bytes.</summary>
     public const int LongestTimedBody = 1024 * 1024;
 
     public static readonly TimeSpan ReadThreshold = TimeSpan.FromSeconds(1);
@@ -99,7 +99,7 @@ internal sealed class ServiceSample
     {
         _latency = _time.GetElapsedTime(_start);
 
-        // An event stream is counted when it opens. At its end, which an outage causes too, it would pass for a request that has just been served.
+        // An event stream is counted when it opens. An outage ends streams, so counting them at their end would record successes during the outage.
         if (!_isCounted && _http.Response.ContentType == ContentTypes.EventStream)
             Count();
         return Task.CompletedTask;

@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Checks;
 
-/// <summary>Chooses the check of a DAV request, and reads its URL without the handlers' code.</summary>
+/// <summary>Chooses the check that compares a DAV response with the grain's results. It parses the URL independently of the handlers.</summary>
 internal static class DavChecks
 {
     /// <summary>Returns the check of a method. That of PROPFIND and REPORT is replaced once the request's XML is read.</summary>
@@ -47,7 +47,7 @@ internal static class DavChecks
         {
             ["dav", var home, var user, .. var names] when SubscriberId.TryParse(user, out var owner) => ReadTarget(path, home, owner, names),
 
-            // The owner of these is known after the sign-in.
+            // The owner of a Nextcloud address is known only after authentication, so it stays default here.
             ["remote.php", "webdav", .. var names] when ReadTarget(path, "photos", default, names) is { } file => file with { Root = "/remote.php/webdav/" },
             ["remote.php", "dav", "files", var user, .. var names] when ReadTarget(path, "photos", default, names) is { } file =>
                 file with { Root = $"/remote.php/dav/files/{ExpectedMembers.Encode(user)}/" },

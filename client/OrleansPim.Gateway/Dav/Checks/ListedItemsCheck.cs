@@ -63,7 +63,7 @@ internal sealed class PropfindCheck(CheckedRequest request, DavElement? body) : 
 
     private bool IsListing => Request.Item is null && Request.Http.Request.Headers["Depth"].ToString().Trim() != "0";
 
-    // The first is the one that the handler lists. Feeds and long listings read it again.
+    // The handler lists the first SubscriberInfo that it reads. Later reads, for feeds and long listings, are ignored.
     public override void Described(SubscriberInfo info) => _info ??= info;
 
     public override bool Begin(HttpResponse response)
@@ -92,7 +92,7 @@ internal sealed class PropfindCheck(CheckedRequest request, DavElement? body) : 
     // A home also holds the scheduling boxes, and shares that ended a moment ago.
     protected override bool AllowsOther(ReadOnlySpan<byte> segment, int status) => Request.Target.IsHome && status == 0;
 
-    // A phone that finds the tag which it already has does not sync.
+    // A stale ctag or sync token would hide changes, because a phone that finds the value which it already has does not sync.
     protected override void VerifyCollection(ScannedResponse response, ReadOnlySpan<byte> segment)
     {
         var collection = segment.IsEmpty

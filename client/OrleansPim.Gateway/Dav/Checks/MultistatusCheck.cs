@@ -15,7 +15,7 @@ internal abstract class MultistatusCheck : ResponseCheck
     /// <summary>The finding for a page that was not read.</summary>
     protected const string SkippedPage = "a page was skipped";
 
-    // Stands for a long body that was not downloaded, so that no text matches it.
+    // The placeholder hash of a long body that was not downloaded, so that no text matches it.
     private const ulong NoBody = 1;
 
     private readonly bool _needsTags;
@@ -126,7 +126,7 @@ internal abstract class MultistatusCheck : ResponseCheck
         _ => KnownClients.IsAppleContacts(Request.Http.Request) ? BodyForm.OlderCard : BodyForm.Stored,
     };
 
-    // A body that was folded within a character is unfolded for XML.
+    // Null means that the body is not compared: it is not requested, may be converted, or has a line fold within a character, which XML output removes.
     private ulong? HashOf(byte[] body) => _form is { } form && !form.MayAlter(body) && Utf8.IsValid(body) ? XxHash3.HashToUInt64(body) : null;
 
     private void Verify(ScannedResponse response)
@@ -156,7 +156,7 @@ internal abstract class MultistatusCheck : ResponseCheck
 
     private void VerifyItem(ScannedResponse response, ExpectedMember member)
     {
-        // Only the digits are compared, not a suffix.
+        // Only the ETag's hash digits are compared, not the suffix that a resync adds.
         Require(
             response.TryFind("<d:getetag>\""u8, out var tag)
                 ? tag.Length > ETag.Length && ExpectedMembers.Hash(tag[..ETag.Length]) == member.Tag && response.HasProperties

@@ -14,7 +14,8 @@ internal sealed class SyncReportCheck : MultistatusCheck
     private readonly SyncToken? _since;
     private readonly SyncChain _pages;
 
-    // A device with an unproven token may hold items that lost entries recreated, so it must not get the removals up to this sequence number.
+    // An unproven token may come from history that was lost since. Its device may hold items that the lost entries recreated, so it must not get the
+    // removals up to this sequence number. With 0, it gets all removals.
     private long _claimed;
 
     public SyncReportCheck(CheckedRequest request, DavElement body)

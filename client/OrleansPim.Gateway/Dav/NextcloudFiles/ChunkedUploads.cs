@@ -138,7 +138,7 @@ internal sealed class ChunkedUploads(ResumableUploads uploads, LockGuard locks)
         }
         catch (HttpRefusal refusal) when (refusal.Reached == LimitKind.Bytes && (upload.Length ?? total) is null)
         {
-            // Without a length, the file was not refused before it had taken all the room. It would keep that from every other photo until it expires.
+            // A file of unknown length is refused only once it has filled the quota. Cancelling frees that space now, not when the upload expires.
             await call.Subscriber.Uploads.CancelAsync(id, CancellationToken.None);
             throw;
         }

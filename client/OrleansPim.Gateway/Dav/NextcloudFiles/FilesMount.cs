@@ -5,7 +5,7 @@ using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 namespace OrleansPim.Gateway.Dav.NextcloudFiles;
 
 /// <summary>The photos under the addresses at which Nextcloud's apps look for files. It translates addresses, so that the usual methods serve them.</summary>
-/// <param name="Device">Who asks.</param>
+/// <param name="Device">The device that sent the request.</param>
 /// <param name="Root">The address of the root folder as the request spells it, with a slash at its end.</param>
 internal sealed record FilesMount(AuthenticatedDevice Device, string Root)
 {
@@ -73,7 +73,7 @@ internal sealed record FilesMount(AuthenticatedDevice Device, string Root)
             ? path.ToString().Split('/', StringSplitOptions.RemoveEmptyEntries)
             : [];
 
-    // The same words whether that subscriber exists or not.
+    // Checks that the URL names the device's own user. The refusal does not reveal whether another subscriber exists.
     private static string Spell(string segment, AuthenticatedDevice device) =>
         HrefCodec.TryDecode(segment, out var user) && (user == UserOf(device.Subscriber) || device.IsNamed(user))
             ? HrefCodec.Encode(user)

@@ -36,7 +36,7 @@ internal static class NextcloudProperties
         new(new PropertyName(Nextcloud, "has-preview"), IsMounted, static (_, _, output) => output.Raw("false"u8), "nc"),
     ];
 
-    /// <summary>The ETag of a folder, without quotes. It changes with everything below the folder, and never returns, even after a loss.</summary>
+    /// <summary>The ETag of a folder, without quotes. It changes with everything below the folder, and no value is reused, even after a data loss.</summary>
     public static string TagOf(SubscriberInfo info, CollectionInfo folder) =>
         string.Create(CultureInfo.InvariantCulture, $"{info.Epoch:N}-{folder.Sequence}");
 

@@ -17,7 +17,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
 
     private static readonly FileExtensionContentTypeProvider Extensions = NewExtensions();
 
-    // What libraries send whose callers name no type. The body tells what it is.
+    // The default media types of HTTP libraries. They say nothing about the body, so its content decides.
     private static readonly HashSet<string> Unspecific = new(StringComparer.OrdinalIgnoreCase)
     {
         "application/xml", "text/xml", "text/plain", DefaultPhotoType, "application/x-www-form-urlencoded",
@@ -47,7 +47,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         if (ItemUpload.IsSentWhole(call.Subscriber, body.Length))
             return new Upload(contentType, BodyReader.ToArray(body), null, uid, component) { MayHaveOrganizer = hasOrganizer, MayRepeat = repeats };
 
-        // A length that was told was judged above.
+        // With a Content-Length, the quota was checked above.
         if (length is null)
             await CheckRoomAsync(call, body.Length);
         using var stream = BodyReader.Open(body);
@@ -55,7 +55,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         return new Upload(contentType, null, content, uid, component) { MayHaveOrganizer = hasOrganizer, MayRepeat = repeats };
     }
 
-    /// <summary>The change that stores a body, inline; checked.</summary>
+    /// <summary>Validates a body, and creates the change that stores it inline.</summary>
     /// <exception cref="HttpRefusal">The body is not what its collection takes.</exception>
     public static PutItem NewPut(CollectionId collection, ItemName name, byte[] body, string? contentType)
     {
@@ -88,7 +88,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         }
     }
 
-    /// <summary>The same for whoever tells its owner what is malformed, with the text itself.</summary>
+    /// <summary>Like <c>Identify</c>, but throws the parser's exception, for callers that show the malformed text to its owner.</summary>
     /// <exception cref="ContentFormatException">It is malformed.</exception>
     public static (string Uid, string Component, string ContentType) IdentifyOwn(ReadOnlyMemory<byte> body, CollectionKind kind) =>
         ItemFormat.Identify(kind, body);
@@ -117,7 +117,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
 
     private static FileExtensionContentTypeProvider NewExtensions()
     {
-        // What phones and cameras make, and web servers seldom serve.
+        // Adds the formats of phones and cameras, which web servers seldom know.
         var extensions = new FileExtensionContentTypeProvider();
         foreach (var (extension, type) in ItemUpload.CameraTypes)
             extensions.Mappings[extension] = type;
@@ -191,7 +191,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
 /// <param name="Content">Where they were uploaded to; otherwise <see langword="null"/>.</param>
 /// <param name="Uid">The UID found in it.</param>
 /// <param name="Component">The component found in it.</param>
-/// <param name="TakenAt">When it says it was taken.</param>
+/// <param name="TakenAt">When a photo was taken, according to its metadata.</param>
 internal sealed record Upload(
     string ContentType, byte[]? Body, ContentReference? Content, string? Uid = null, string? Component = null, string? TakenAt = null)
 {

@@ -40,7 +40,7 @@ internal static class CalDavProperties
 
     private static void WriteAddresses(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {
-        // Thunderbird takes the first address as the organizer, and only a proved one sends.
+        // The confirmed address comes first: Thunderbird takes the first one as the organizer, and invitations are sent only from a confirmed one.
         var address = context.Info?.Scheduling is { IsActive: true } scheduling ? scheduling.Address! : context.Subscriber.Value;
         var further = context.Info?.Scheduling is { IsActive: true, OtherAddresses: { } others } ? others.Where(other => other.IsConfirmed) : [];
         foreach (var one in further.Select(other => other.Address).Prepend(address).Where(one => one.Contains('@', StringComparison.Ordinal)))

@@ -45,7 +45,7 @@ internal static class WebDavProperties
             IsInAllProperties = true,
         };
 
-    // Nextcloud's apps need it of a folder too.
+    // A property of items, which folders have too under Nextcloud's addresses, because its apps need it.
     private static LiveProperty OfFile(string local, Action<DavResource, PropertyContext, Utf8XmlWriter> write) =>
         new(PropertyName.Dav(local), static (resource, context) => resource.Item is not null || (context.Mount, resource.Collection) is ({ }, { }), write)
         {
@@ -55,7 +55,7 @@ internal static class WebDavProperties
     private static bool HasQuota(DavResource resource, PropertyContext context) =>
         context.Info is not null && resource.Collection?.Origin is null && resource.Kind is DavPathKind.Home or DavPathKind.Collection;
 
-    // Contacts and calendars have more room than the photos leave. Once the difference matters, no number is better than one that stops a client.
+    // Contacts and calendars can still grow when photos fill the quota. Their available bytes are then omitted, because a low number would stop a client.
     private static bool KnowsRoom(DavResource resource, PropertyContext context) => HasQuota(resource, context) && context.Info is { } info
         && ((info.Plan?.Quota ?? context.Options.SubscriberQuota) - info.Bytes >= context.Options.MaximumItemLength
             || StorageRoom.LeastUseOf(info, resource.Holds ?? CollectionKind.Photos) == info.Bytes);

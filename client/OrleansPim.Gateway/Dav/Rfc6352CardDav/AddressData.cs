@@ -39,7 +39,7 @@ internal static class AddressData
 
 /// <summary>Some properties of a vCard, their lines as they were stored (RFC 6352 section 10.4.2).</summary>
 /// <param name="names">The properties.</param>
-/// <param name="form">Makes the form from which they are taken.</param>
+/// <param name="form">Converts the card to the requested vCard version first.</param>
 internal sealed class PartialVCard(PartialProperties names, IBodySelection form) : IBodySelection
 {
     public ReadOnlyMemory<byte>? Apply(ReadOnlyMemory<byte> body)

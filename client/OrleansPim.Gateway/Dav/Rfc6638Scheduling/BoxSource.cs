@@ -14,7 +14,7 @@ internal sealed class BoxSource(SubscriberClient own, SubscriberScheduling sched
     /// <summary>Returns the client for a collection that has the name of a box. If the subscriber has no boxes, it is an ordinary calendar.</summary>
     public static async Task<SubscriberClient> OpenAsync(PimClient client, SubscriberClient own, CollectionId id, HttpContext http)
     {
-        // The view keeps this information, so the later check for a fresh read would not reach the grain.
+        // The returned client caches this SubscriberInfo, so a request for a fresh read must be honoured now; later it would not reach the grain.
         await FreshRead.EnsureAsync(http.Request, own, http.RequestAborted);
         var info = await own.GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
         return SchedulingBoxes.AreOffered(info) ? own.With(info, new BoxSource(own, client.SchedulingOf(own), SchedulingBoxes.Describe(info, id))) : own;

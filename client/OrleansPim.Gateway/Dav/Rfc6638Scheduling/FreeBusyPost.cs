@@ -56,7 +56,7 @@ internal sealed class FreeBusyPost(GatewayLimits limits, TimeProvider time) : ID
         }
         catch (HttpRefusal)
         {
-            // There is no memory for this person's calendars, and the response has begun.
+            // The memory budget has refused this person's calendars. The response has begun, so it is too late for an HTTP error.
             return (Unavailable, null);
         }
     }

@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Requests;
 namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 
 /// <summary>The scheduling inbox and outbox in the calendar home (RFC 6638 sections 2.1 and 2.2). Neither is a collection of the ledger.</summary>
-/// <remarks>The names avoid "inbox" and "outbox", which existing calendars may have. A subscriber's own calendar keeps even one of these names.</remarks>
+/// <remarks>The names avoid "inbox" and "outbox", which calendars may have. A subscriber whose own calendar has the name of a box gets no boxes.</remarks>
 internal static class SchedulingBoxes
 {
     private static readonly CollectionOrigin Origin = new() { IsReadOnly = true };

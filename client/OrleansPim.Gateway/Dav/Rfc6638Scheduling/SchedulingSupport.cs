@@ -10,7 +10,7 @@ namespace OrleansPim.Gateway.Dav.Rfc6638Scheduling;
 /// call at all for an anonymous client. Thread-safe; one for a process.
 /// </remarks>
 /// <param name="client">The client library.</param>
-/// <param name="outlet">That of the silo in this process, if there is one.</param>
+/// <param name="outlet">Tells whether the silo in this process sends mail; <see langword="null"/> if the process has no silo.</param>
 internal sealed class SchedulingSupport(PimClient client, ISchedulingOutlet? outlet = null)
 {
     private volatile Setting _setting;
@@ -52,7 +52,7 @@ internal sealed class SchedulingSupport(PimClient client, ISchedulingOutlet? out
         {
             var sender = await FindSenderAsync(call);
 
-            // In a share, the client's user sends, unless the owner has stopped the calendar's outbox.
+            // In a shared calendar, invitations leave in the requesting user's name, so that user's settings decide, unless the owner has stopped all sending.
             if (sender is { Scheduling: { HasIdentities: true, SendsNothing: false } } && sender.Id != call.Subscriber.Id)
                 sender = await client.Create(call.Subscriber.Id, call.Subscriber.Policy).GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
             return sender is { Scheduling.IsComplete: true } && SchedulingBoxes.AreOffered(sender);

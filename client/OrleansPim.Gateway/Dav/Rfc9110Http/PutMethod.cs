@@ -34,7 +34,7 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
         var condition = await WriteCondition.ReadAsync(call);
         var modified = FileTimeHeader.Read(call.Http.Request, path.Collection);
 
-        // Every change of a calendar is marked, because only the grain knows whether the stored event has guests.
+        // Every change of a calendar gets a scheduling intent, because only the grain knows whether the stored event has guests.
         var intent = path.Collection.Kind == CollectionKind.Calendar ? ScheduleHeaders.ReadIntent(call) : null;
         await EarlyRefusal.CheckAsync(call, condition);
         var upload = await uploads.ReadAsync(call);
@@ -49,7 +49,7 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
         if (upload.MayRepeat)
             await splits.NoteAsync(call, outcome.Created);
 
-        // A share keeps each person's alarms, and scheduling edits answers. Without an ETag, the client fetches the stored bytes (RFC 4791 section 5.3.4).
+        // Shares and scheduling may alter the uploaded bytes. The ETag is then omitted, so that the client fetches them (RFC 4791 section 5.3.4).
         if (path.Collection.Kind != CollectionKind.Calendar || upload.HasTag(tag))
             call.Http.Response.Headers.ETag = $"\"{outcome.FormatETag()}\"";
         if (upload.MayHaveOrganizer && await scheduling.HasScheduleTagAsync(call, upload))

@@ -4,14 +4,14 @@ using OrleansPim.Gateway.Dav.Dispatch;
 
 namespace OrleansPim.Gateway.Dav.Sharing;
 
-/// <summary>Gives the second part of a series that an app has split the reminders which other people have on the first. The app cannot see them.</summary>
+/// <summary>When an app splits a series in a shared calendar, copies the other users' reminders to the new series. The app cannot see them.</summary>
 /// <remarks>
 /// An app ends one series and creates another, in either order, and nothing links the two. So the gateway remembers each device's last series for a
 /// minute, and reads nothing for a single upload. Thread-safe.
 /// </remarks>
 internal sealed partial class SplitSeries(TimeProvider time, ILogger<SplitSeries> logger)
 {
-    /// <summary>Beyond it, all are forgotten.</summary>
+    /// <summary>The most remembered uploads. At this count the table is cleared.</summary>
     private const int MaximumRemembered = 16_384;
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
@@ -34,7 +34,7 @@ internal sealed partial class SplitSeries(TimeProvider time, ILogger<SplitSeries
         }
         catch (PimException exception)
         {
-            // The PUT is committed, and its repetition would only be a conflict.
+            // The failure is only logged: the PUT is committed, and a retry by the client would only get a conflict.
             LogNotPassedOn(logger, exception.Message);
         }
     }
@@ -42,7 +42,7 @@ internal sealed partial class SplitSeries(TimeProvider time, ILogger<SplitSeries
     /// <returns>Whether the two are the parts of one shared series, and the second has the reminders now.</returns>
     private async Task<bool> TryPassOnAsync(DavCall call, ItemName earlierName, ItemName laterName)
     {
-        // This is a change of its own, which the check of the PUT must not take for the upload.
+        // The observer is detached, so that the PUT's response check does not mistake this separate change for the upload.
         var (own, calendar, stop) = (call.Subscriber.Own.ObservedBy(null), call.Path.Collection, call.Cancellation);
         var (info, isMount) = (await own.GetInfoAsync(ReadConsistency.Bounded, stop), call.Subscriber.Source is not null);
         if (!isMount && info.Shares?.Grants.Any(grant => grant.Collection == calendar) != true)

@@ -7,7 +7,7 @@ using System.Text.Json;
 namespace OrleansPim.Gateway.JsonApi.Checks;
 
 /// <summary>A hash of the values in a JSON response that decide what a client keeps: names, ETags, bodies, removals and cursors.</summary>
-/// <remarks>One is computed from the grain's result and one from the response. The order of members counts, and the order of their fields does not.</remarks>
+/// <remarks>One digest is of the grain's result and one of the response. The order of members (array elements) counts; that of their fields does not.</remarks>
 internal sealed class JsonDigest
 {
     private const ulong Prime = 1_099_511_628_211;
@@ -24,7 +24,7 @@ internal sealed class JsonDigest
     /// <summary>Adds a value of the current member, or of the root object.</summary>
     public void Add(JsonField field, ReadOnlySpan<byte> value, bool isRoot = false)
     {
-        // Only the digits of an ETag are compared, not a suffix.
+        // Only the hash digits of an ETag are compared, not the suffix that a resync adds.
         var hash = XxHash3.HashToUInt64(field == JsonField.ETag ? value[..Math.Min(value.Length, ETag.Length)] : value, (long)field);
         (_root, _member) = isRoot ? (_root + hash, _member) : (_root, _member + hash);
     }
@@ -88,7 +88,7 @@ internal sealed class JsonScanner(bool isList)
         return _isMalformed ? bytes.Length : (int)reader.BytesConsumed;
     }
 
-    /// <summary>Reads the rest, and returns whether the whole response has a digest.</summary>
+    /// <summary>Reads the rest, and returns whether the whole response has the expected digest.</summary>
     public bool EndsAs(JsonDigest expected, ReadOnlySpan<byte> rest) => Finish(rest) && Digest.Matches(expected);
 
     /// <summary>Reads the rest, and returns whether the whole response was JSON.</summary>

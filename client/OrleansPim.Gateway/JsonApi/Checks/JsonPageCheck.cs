@@ -66,7 +66,7 @@ internal sealed class ItemPageCheck(CheckedRequest request) : JsonPageCheck(Chec
 /// <summary>Checks a page whose items are read by name. A body must be the one that the grain has under the ETag beside it.</summary>
 /// <param name="kind">What it protects.</param>
 /// <param name="request">The request.</param>
-/// <param name="usuallyHasBodies">Whether the response has bodies without the parameter.</param>
+/// <param name="usuallyHasBodies">The default of the query parameter <c>bodies</c>.</param>
 internal abstract class BodyPageCheck(CheckKind kind, CheckedRequest request, bool usuallyHasBodies) : JsonPageCheck(kind, request)
 {
     private readonly bool _hasBodies = bool.TryParse(request.Http.Request.Query["bodies"], out var flag) ? flag : usuallyHasBodies;

@@ -2,7 +2,7 @@ using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Gateway.Requests.Checks;
 
-/// <summary>Checks the status of a change: a success was committed, and a 412, after which a phone drops its edit, is the grain's or evident.</summary>
+/// <summary>Checks a change's status: a success needs a commit, and a 412, which makes a phone drop its edit, needs a condition that failed.</summary>
 internal abstract class ChangeCheck() : ResponseCheck(CheckKind.Change)
 {
     /// <summary>The finding for a change that is stopped before its commit.</summary>
@@ -41,7 +41,7 @@ internal class ItemChangeCheck : ChangeCheck
     private readonly CheckedRequest _request;
     private readonly HashedUpload? _upload;
 
-    // The condition, if it is none, one tag, or that the item is new. Lists, dates and the If header are not checked.
+    // The request's condition: (null, false) for none, one ETag, or that the item is new. Null for lists, dates and the If header, which are not checked.
     private readonly (ETag? Tag, bool IsNew)? _condition;
 
     public ItemChangeCheck(CheckedRequest request)
@@ -75,7 +75,7 @@ internal class ItemChangeCheck : ChangeCheck
         Require(
             request.Changes switch
             {
-                // A share keeps the owner's alarms in an event.
+                // isAtOwner marks the change that a share passes on to its owner. An event's bytes may differ there, because the owner's alarms are kept.
                 [PutItem put] when isAtOwner => put.Name == target.Item && (put.Collection.Kind == CollectionKind.Calendar || _upload?.IsStoredBy(put) == true),
                 [DeleteItem delete] when isAtOwner => _upload is null && delete.Name == target.Item,
                 [PutItem put] => IsTarget(put, put.Name) && _upload?.IsStoredBy(put) == true

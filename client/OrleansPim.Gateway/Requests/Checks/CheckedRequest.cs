@@ -2,7 +2,7 @@ using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Gateway.Requests.Checks;
 
-/// <summary>Observes the calls of one request. It keeps what they said about the request's target, and passes the rest on to its check.</summary>
+/// <summary>Observes the grain calls of one request. It records their results for the request's target, and passes them on to the response check.</summary>
 /// <remarks>
 /// Calls on other collections are dropped without touching any state, because they may run in parallel or outlive the request: a home asks all owners of its
 /// shares at once, and the birthday calendar reads the address books. Everything else is not thread-safe.
@@ -45,7 +45,7 @@ internal sealed class CheckedRequest(HttpContext http, CheckedTarget? target, Fa
         { Item: null } => IsCollectionMissing,
         { Folder: null } => IsItemMissing || IsCollectionMissing,
 
-        // A report is only about the folder.
+        // A photo URL may name an item or a folder, so both must be missing. A REPORT addresses only the folder.
         _ => IsCollectionMissing && (IsItemMissing || _route.Method == "REPORT"),
     };
 

@@ -7,7 +7,7 @@ namespace OrleansPim.Gateway.Requests.Checks;
 /// <summary>Stands between a handler and the connection, and sends only what the request's check has passed.</summary>
 /// <remarks>
 /// A short response is held back whole, so that it can still become a 503. Of a longer one, at least the last byte is held back until the check has ended,
-/// so a client never sees a complete response that failed. After a finding, the handler's further output is dropped. For one request; not thread-safe.
+/// so a client never sees a complete response that failed. After a finding (a mismatch), further output is dropped. For one request; not thread-safe.
 /// </remarks>
 internal sealed class CheckedResponse : PipeWriter, IHttpResponseBodyFeature, IHttpRequestLifetimeFeature
 {
@@ -81,7 +81,7 @@ internal sealed class CheckedResponse : PipeWriter, IHttpResponseBodyFeature, IH
         }
     }
 
-    /// <summary>The server cancels the request's token only later, and a response that its handler gave up is incomplete without being a finding.</summary>
+    /// <summary>Records the abort, so that the incomplete response does not fail its check. The server cancels the request's token only later.</summary>
     public void Abort()
     {
         _isAborted = true;
@@ -179,7 +179,7 @@ internal sealed class CheckedResponse : PipeWriter, IHttpResponseBodyFeature, IH
         {
             var slice = _buffer.AsMemory(start, Math.Min(SliceLength, length - start));
 
-            // The compression of a response without a length decides by the bytes that wait for its first flush.
+            // Without a length, the bytes are written and then flushed, because compression is chosen by the bytes that wait for the first flush.
             var hasLength = _request.Http.Response.ContentLength is not null;
             if (!hasLength)
                 _body.Writer.Write(slice.Span);

@@ -3,7 +3,7 @@ using OrleansPim.Client.Checks;
 namespace OrleansPim.Gateway.Requests.Checks;
 
 /// <summary>Checks GET and HEAD: a whole body is the stored one under its ETag, a 404 is the grain's, and a 304 names the stored ETag.</summary>
-/// <remarks>The library has hashed an inline body. Byte ranges, thumbnails and converted contacts are not compared.</remarks>
+/// <remarks>The client library has verified an inline body's hash. Byte ranges, thumbnails and converted contacts are not compared.</remarks>
 /// <param name="request">The request.</param>
 /// <param name="form">The form that the client asks for.</param>
 internal sealed class ContentCheck(CheckedRequest request, BodyForm form) : ResponseCheck(CheckKind.Body)

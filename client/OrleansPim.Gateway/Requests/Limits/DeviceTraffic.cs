@@ -9,7 +9,7 @@ namespace OrleansPim.Gateway.Requests.Limits;
 /// </remarks>
 internal sealed class DeviceTraffic(IOptions<GatewayOptions> options, GatewayLimits limits, TimeProvider time)
 {
-    /// <summary>The most devices that are counted at once. A full table drops the least busy ones, which neither limit nor report concerns.</summary>
+    /// <summary>The most devices that are counted at once. A full table drops the least busy ones, which matter to neither the limit nor the report.</summary>
     public const int MaximumDevices = 8_192;
 
     /// <summary>The longest <c>Retry-After</c>, so that phones return soon after a suspension has ended.</summary>
@@ -20,6 +20,8 @@ internal sealed class DeviceTraffic(IOptions<GatewayOptions> options, GatewayLim
     private readonly int _maximum = options.Value.MaximumDeviceRequestsPerHour;
     private readonly KeyedCounter<(SubscriberId, DeviceId, bool IsForPhotos)> _hourly = new(Window, MaximumDevices, time);
     private readonly KeyedCounter<(SubscriberId Subscriber, DeviceId Device, bool IsRefused)> _unreported = new(Window, MaximumDevices, time);
+
+    // A null device stands for all devices of the subscriber.
     private volatile HashSet<(SubscriberId, DeviceId?)> _suspended = [];
 
     /// <summary>Counts a request of an authenticated device. Its requests for photos have a rate limit of their own.</summary>

@@ -20,7 +20,7 @@ internal sealed class GatewayLimits
     /// <summary>The name of the limit that refuses a suspended device or subscriber.</summary>
     public const string SuspensionName = "suspension";
 
-    /// <summary>The name of the silos' limit on uploads that no commit has named.</summary>
+    /// <summary>The name of the silos' limit on uploaded content that no commit references yet.</summary>
     public const string UploadsName = "uncommitted_uploads";
 
     /// <summary>The name of the silos' limit on one subscriber's waiting history pages and previews.</summary>
@@ -29,7 +29,7 @@ internal sealed class GatewayLimits
     /// <summary>The name of <see cref="ImportMemory"/>.</summary>
     public const string ImportMemoryName = "import_memory";
 
-    /// <summary>Bounds the search for a connection to close.</summary>
+    /// <summary>The limit on anonymous connections with the largest heaps. It bounds the search for a connection to close.</summary>
     private const int MostAnonymousConnections = 16_384;
 
     private const long GiB = 1024 * 1024 * 1024;
@@ -43,6 +43,8 @@ internal sealed class GatewayLimits
     public GatewayLimits(IOptions<GatewayOptions> options, IMeterFactory meters, long? heapLimit = null)
     {
         var heap = Math.Max(heapLimit ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, SmallestHeap);
+
+        // Each limit has a total for the gateway, and then a share for one subscriber or IP address.
         SmallBodies = new("small_bodies", heap / 16, heap / 256);
         LargeBodies = new("large_bodies", heap / 4, heap / 16);
         AnonymousSmallBodies = new("anonymous_small_bodies", heap / 32, heap / 128);

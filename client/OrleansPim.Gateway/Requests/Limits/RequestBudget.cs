@@ -102,7 +102,7 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
     }
 
     /// <summary>Reserves memory for the objects that a body is parsed into. Only the largest counts, as in <see cref="ReserveItem"/>.</summary>
-    /// <remarks>A small request stays among the small ones, so that uploads cannot block a multiget.</remarks>
+    /// <remarks>These bytes do not move a small request to the limit for large bodies, where uploads could block a multiget.</remarks>
     /// <inheritdoc cref="Reserve"/>
     public void ReserveParsed(long bytes)
     {
@@ -112,11 +112,11 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
         Reserve(0);
     }
 
-    /// <summary>Reserves memory for parsing a contact or calendar object. An ordinary one is dropped too soon to count.</summary>
+    /// <summary>Reserves memory for parsing a contact or calendar object. One of ordinary size is freed so soon that it needs no reservation.</summary>
     /// <inheritdoc cref="Reserve"/>
     public void ReserveParsedItem(ReadOnlySpan<byte> body)
     {
-        // The second of the body's copies is the unfolded one.
+        // The parse cost includes an unfolded copy of the body. It is subtracted, because BodyCopies has counted it.
         if (ParseCost.Of(body) - body.Length is > GatewayLimits.SmallBytes and var bytes)
             ReserveParsed(bytes);
     }

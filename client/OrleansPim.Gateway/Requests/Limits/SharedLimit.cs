@@ -3,11 +3,11 @@ using OrleansPim.Gateway.Outbound;
 
 namespace OrleansPim.Gateway.Requests.Limits;
 
-/// <summary>A resource of the gateway with a total, and a fair share for each holder. Callers reserve an amount before they allocate it.</summary>
+/// <summary>Limits a gateway resource by a total, and by a share for each holder (subscriber or IP address). Callers reserve before they allocate.</summary>
 /// <remarks>
 /// Thread-safe. A share shrinks in proportion to what other holders use, so a few greedy holders cannot take the total. A holder's only reservation may
-/// exceed the share, and the only reservation of all may exceed the total: no valid request is refused forever. A subscriber's photos are a holder of their
-/// own, and the photos of all subscribers leave a quarter of the total to contacts and calendars.
+/// exceed the share, and one that is alone in the gateway may exceed the total, so no valid request is refused forever. A subscriber's photo requests are a
+/// separate holder, and all photo requests together leave a quarter of the total to contacts and calendars.
 /// </remarks>
 /// <param name="name">The name in refusals and metrics.</param>
 /// <param name="total">The amount for all holders together.</param>

@@ -59,7 +59,7 @@ internal sealed class BearerTokens
     /// <exception cref="SignInUnavailableException">It is not cached, and the provider does not answer.</exception>
     public async Task<OpenIdConnectConfiguration> GetMetadataAsync(CancellationToken cancellationToken)
     {
-        // Requests fetch one after the other, so a provider that hangs would queue them without a bound.
+        // The library fetches for one request at a time, so without this timeout a provider that hangs would queue requests without a bound.
         using var timeout = new CancellationTokenSource(2 * RequestTimeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try

@@ -22,7 +22,7 @@ internal static class ProviderClaims
         if (subject.Length > ProviderSignIn.MaximumSubjectLength)
             throw HttpRefusal.Forbidden($"The claim {Subject} of the token has more than {ProviderSignIn.MaximumSubjectLength} characters.");
 
-        // A program may be able to choose its client id (RFC 9068, section 5).
+        // A program's own token has its client id as the subject, and it may be able to choose that id to match a person (RFC 9068, section 5).
         if (person.HasClaim("client_id", subject) || person.HasClaim("azp", subject))
             throw HttpRefusal.Forbidden("The token was issued to a program, not to a person.");
         var issuedAt = FindTime(person, "iat") ?? throw HttpRefusal.Forbidden("The token has no valid claim iat.");
@@ -38,7 +38,7 @@ internal static class ProviderClaims
         if (verifications.Contains(false) || (verifications.Count == 0 && claim is Email or PhoneNumber))
             throw HttpRefusal.Forbidden($"The identity provider has not verified the claim {claim}: {VerificationOf(claim)} must be true.");
 
-        // Some other letters have an ASCII letter as their lower case, and would name another person's account.
+        // Some non-ASCII letters have an ASCII letter as their lower case, and would name another person's account.
         if (!Ascii.IsValid(value))
             throw HttpRefusal.Forbidden($"The claim {claim} of the token is not a user name.");
         return claim switch

@@ -27,7 +27,7 @@ internal sealed partial class SubscriberProvider(
         ? new BearerTokens(issuer, set.Audience, "The token", time) { ExpiryTolerance = TimeSpan.FromSeconds(10) }
         : null;
 
-    /// <summary>Call it before a password changes the devices or deletes the account, which would bypass the provider's second factor.</summary>
+    /// <summary>Refuses a password's change of devices or deletion of the account if SSO is required: it would bypass the provider's second factor.</summary>
     /// <exception cref="HttpRefusal">403: the provider is required.</exception>
     public static void RequireOwnerPasswords(HttpContext http)
     {
@@ -84,7 +84,8 @@ internal sealed partial class SubscriberProvider(
 
     private async Task<ProviderSignInResult> SignInAsync(SubscriberInfo account, string name, ProviderSignIn request, CancellationToken cancellationToken)
     {
-        // The provider may still list a recycled number for its former owner. A subject that is the number itself passes on with it.
+        // The provider may still list a recycled phone number for its former owner, who is refused. A subject that is the number itself is exempt,
+        // because the new owner has the same subject.
         if (account.SignIn?.ProviderIdentity is null && request.Subject != name
             && await client.IsFormerOwnerAsync(account, request.GetIdentity(), cancellationToken))
         {

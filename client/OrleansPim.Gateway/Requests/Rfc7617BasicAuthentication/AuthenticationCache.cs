@@ -6,17 +6,17 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
-/// <summary>Remembers which credentials were right: so that guessing locks out nobody, and for a while without asking the grain, if that is wanted.</summary>
+/// <summary>Remembers verified credentials, so that throttled password guessing locks no known device out. Optionally, it also saves grain calls.</summary>
 /// <remarks>
-/// Thread-safe. Only correct passwords are remembered. The grain still checks the credential of each call, so a revoked password reads for
-/// <see cref="GatewayOptions.AuthenticationCacheDuration"/> only on a silo before 0.6.0.
+/// Thread-safe. Only correct passwords are remembered. The grain still checks the credential of each call. Only on a silo before 0.6.0 can a revoked
+/// password still read, for <see cref="GatewayOptions.AuthenticationCacheDuration"/>.
 /// </remarks>
 internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time)
 {
     /// <summary>The most credentials remembered at once, however large the budget is.</summary>
     public const int MaximumEntries = 65_536;
 
-    /// <summary>How often in a minute a password of a suspended account is sent to the grain. A device that waits as it is told stays below it.</summary>
+    /// <summary>How often in a minute a password of a suspended account is sent to the grain. A device that obeys Retry-After stays below it.</summary>
     private const int SuspendedChecks = 5;
 
     private static readonly TimeSpan ActiveTime = TimeSpan.FromSeconds(3);
@@ -58,7 +58,7 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
 
     private bool IsFresh(Entry entry) => time.GetElapsedTime(entry.ConfirmedAt) < _duration;
 
-    // Forgets who was not seen for longest, and many of them, so that it is seldom done.
+    // Evicts the least recently confirmed quarter at once, so that the sort is seldom needed.
     private void MakeRoom()
     {
         lock (_makingRoom)
@@ -73,7 +73,7 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
     private readonly record struct Entry(AuthenticatedDevice Device, long ConfirmedAt);
 }
 
-/// <summary>Stands for an authorization header in memory, which so never holds the password.</summary>
+/// <summary>A keyed hash of an <c>Authorization</c> header, so that the cache never holds a password.</summary>
 /// <param name="High">The first half of a keyed hash.</param>
 /// <param name="Low">The second half.</param>
 internal readonly record struct CredentialFingerprint(ulong High, ulong Low)

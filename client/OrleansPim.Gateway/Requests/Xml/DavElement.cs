@@ -2,7 +2,7 @@ using System.Text;
 
 namespace OrleansPim.Gateway.Requests.Xml;
 
-/// <summary>An element of a request, immutable once read.</summary>
+/// <summary>An element of a request's XML, immutable once read.</summary>
 /// <param name="Name">Its expanded name; prefixes do not matter.</param>
 /// <param name="Attributes">Its attributes.</param>
 /// <param name="Content">Text and elements in order.</param>
@@ -63,7 +63,7 @@ internal abstract record DavNode;
 /// <param name="Value">The text, entities resolved.</param>
 internal sealed record DavText(string Value) : DavNode;
 
-/// <summary>One attribute of an element; namespace declarations are none.</summary>
+/// <summary>One attribute of an element. Namespace declarations do not count as attributes.</summary>
 /// <param name="Name">Its expanded name.</param>
 /// <param name="Value">Its value, entities resolved.</param>
 internal readonly record struct DavAttribute(PropertyName Name, string Value);
