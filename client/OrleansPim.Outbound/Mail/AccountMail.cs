@@ -15,7 +15,7 @@ internal sealed partial class AccountMail(MailQueue queue, TimeProvider time, IL
     public bool IsConfigured => queue.IsConfigured;
 
     /// <summary>The most mails of a kind for one subscriber in a day, and for all subscribers in an hour.</summary>
-    /// <remarks>A stranger can cause 144 sign-in links a day (three open ones, for 30 minutes each), and must not use up the subscriber's share.</remarks>
+    /// <remarks>The share of sign-in links exceeds the 144 that a stranger can request in a day (three open ones, for 30 minutes each).</remarks>
     public static (int Share, int Total) LimitsOf(MailKind kind) => kind switch
     {
         MailKind.SignInLink => (200, 2_000),

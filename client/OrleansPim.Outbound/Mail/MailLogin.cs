@@ -93,6 +93,8 @@ internal sealed class MailLogin(string settings, string? user, string? password,
         if (!string.IsNullOrEmpty(_refreshToken) && fields.GetValueOrDefault("refresh_token") is { Length: > 0 } renewed)
             _refreshToken = renewed;
         var seconds = int.TryParse(fields.GetValueOrDefault("expires_in"), CultureInfo.InvariantCulture, out var stated) ? stated : DefaultLifetime;
+
+        // The token is renewed after 80% of its lifetime.
         return new Token(value, askedAt, TimeSpan.FromSeconds(Math.Min(seconds, LongestLifetime)) * 0.8);
 
         static bool IsCodeLetter(char letter) => char.IsAsciiLetter(letter) || letter == '_';

@@ -91,7 +91,7 @@ public sealed partial class MailQueue : BackgroundService
         }
     }
 
-    // Some providers throttle with a 5xx.
+    // Whether a retry may succeed. A 5xx is normally permanent, but some providers use it for throttling.
     private static bool MayPass(MailException failure) => failure.IsTemporary || RelayResponses.Of(failure) == RelayResponse.Throttled;
 
     private async Task<bool> BeginAsync(string to, string subject, string text, bool mayRetry, CancellationToken cancellationToken)
@@ -137,7 +137,7 @@ public sealed partial class MailQueue : BackgroundService
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The boundary of the host: no mail may stop the process.
+            // Every exception is caught, because one that escapes a background service stops the process.
             GiveUp(retry, exception.Message);
         }
     }

@@ -71,7 +71,7 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
             MessageId = MimeUtils.GenerateMessageId(from.Domain),
         };
 
-        // RFC 3834: nobody's notice of absence answers it.
+        // This header suppresses out-of-office replies (RFC 3834).
         message.Headers.Add("Auto-Submitted", "auto-generated");
         return message;
     }
@@ -126,7 +126,7 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested
             && Explain(exception, timeout, mayBeAccepted || progress.HasBegun, progress.HasBegun) is { } failure)
         {
-            // One wrong address is no reason for another login.
+            // A rejected recipient leaves the connection usable, and keeping it saves a login.
             if (IsAboutRecipient(exception) && !failure.IsTemporary && client!.IsConnected)
                 Keep();
             throw failure;
@@ -147,11 +147,11 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
     private static bool IsAboutRecipient(Exception exception) =>
         exception is SmtpCommandException { ErrorCode: SmtpErrorCode.RecipientNotAccepted, StatusCode: not SmtpStatusCode.ServiceNotAvailable };
 
-    /// <returns><see langword="false"/> if the connection is used up, and none of the message has been sent.</returns>
+    /// <returns><see langword="false"/> if the connection cannot be reused. None of the message has been sent then.</returns>
     private static async Task<bool> TryReuseAsync(
         SmtpClient client, MimeMessage message, MailboxAddress? envelopeSender, TransferProgress progress, CancellationToken cancellationToken)
     {
-        // An earlier message has turned SMTPUTF8 off for this connection.
+        // A non-ASCII address needs a new connection, because an earlier message may have turned SMTPUTF8 off for this one.
         if (message.To.Mailboxes.Any(NeedsUtf8))
             return false;
         try
