@@ -19,18 +19,18 @@ namespace OrleansPim.Replication.Recovery;
 /// <param name="context">The clock, the ids and the logger.</param>
 /// <remarks>
 /// <para>
-/// The highest accepted record is what a leader would continue from: nothing that a quorum had acknowledged is above it, as far as any of the stores
-/// knows. Under whose label it lies does not matter. Each write replaces what was read with the same or something later, so a recovery that broke off
-/// has lost nothing, and two at once write the same.
+/// The highest accepted record is the one from which a leader would continue: these stores know of no acknowledged value above it. The record's
+/// incarnation does not matter. Each write replaces the record that was read with the same value or a later one, so an interrupted recovery loses
+/// nothing, and two concurrent recoveries write the same value.
 /// </para>
 /// <para>
-/// A process that slept may still hold the token of any record, and count what it writes by the former incarnations. So all records are written anew, each
-/// under the token that was read, and if one has changed meanwhile all are read again: what a quorum of the former incarnations took lies in at least one of
-/// these stores, and comes before our writing there, or too late. Where nothing lay, a sleeper looks at the marker before it counts (rule V2c).
+/// A paused process may still hold the version token of any record, and count its writes under the former incarnations. So every record is rewritten,
+/// conditional on the token that was read, and if one has changed, all are read again. A write to a quorum of the former incarnations reaches one of
+/// these stores, where it either precedes the rewrite or fails. A write where no blob existed counts only after a check of the marker (rule V2c).
 /// </para>
 /// <para>
-/// With the stores that are gone, promises are gone: leaders may have come to higher ballots than any of these stores knows. So each record promises one that nobody had
-/// (rule B6). Otherwise a store that is found again would outrank, in the next recovery, what was acknowledged after this one.
+/// The lost stores' promises are lost too, so leaders may have used higher ballots than these stores know. Each record therefore promises a ballot above them
+/// all (rule B6). Otherwise a lost store that reappears would outrank, in the next recovery, the changes that were acknowledged after this one.
 /// </para>
 /// </remarks>
 internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configurationId, long version, RepairContext context)
