@@ -118,7 +118,7 @@ internal sealed class EventEndpoints(ItemWriter writer, DigestCache digests) : I
     {
         if (visit.Info.Profile is not { TimeZone: null } profile || ReaderZone.Find(form.Typed["zone"]) is not { } zone)
             return visit.Words.Zone;
-        var request = ItemWriter.IntentionOf(visit, "zone");
+        var request = ItemWriter.RequestIdOf(visit, "zone");
         await visit.EditProfileAsync(request, profile, profile with { TimeZone = zone.Id });
         return zone;
     }

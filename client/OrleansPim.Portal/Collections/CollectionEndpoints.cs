@@ -43,7 +43,7 @@ internal sealed class CollectionEndpoints(ItemWriter writer) : IPortalArea
         if (CollectionForm.FindError(visit, type, CollectionForm.NewId(visit, type)) is { } error)
             return visit.Show<CollectionsPage>(new CollectionsView(new Dictionary<string, string> { ["title"] = error }), Invalid);
         var creation = CollectionForm.Creation(visit, type, CollectionForm.Normalize(visit.Field("colour")));
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [creation]);
+        var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit), [creation]);
         var undo = result.IsCommitted ? Undo.Of(visit, result.Sequence) : null;
         return visit.Done(List, visit.Words["collection.created", CollectionForm.NameIn(visit)], undo, visit.Words["collection.created.text"]);
     }
@@ -59,7 +59,7 @@ internal sealed class CollectionEndpoints(ItemWriter writer) : IPortalArea
         if (values.Count == 0)
             return visit.Saved(List, name, null);
         var change = new PutCollectionProperties { Collection = collection.Id, Properties = values };
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [change]);
+        var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit), [change]);
         if (!result.IsCommitted)
             return visit.NotFound();
         if (collection.Origin is null)
@@ -95,7 +95,7 @@ internal sealed class CollectionEndpoints(ItemWriter writer) : IPortalArea
 
         // The deletion is sent even if the collection is gone: a second click has the same request id, and gets the first one's result.
         var delete = new DeleteCollection { Collection = id, MustBeEmpty = now is not { ItemCount: > 0 } };
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [delete]);
+        var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit), [delete]);
         return result.Refusal?.Reason switch
         {
             null => visit.Done(List, words["item.deleted", visit.Field("title")], Undo.Of(visit, result.Sequence), words["collection.delete.undo"]),

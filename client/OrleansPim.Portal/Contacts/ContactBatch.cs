@@ -92,7 +92,7 @@ internal sealed class ContactBatch(Visit visit, ItemWriter writer)
             return;
 
         // A second click that plans the same commit gets the same id, and the first one's result.
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, string.Join('\0', changes.Select(TextOf))), changes);
+        var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit, string.Join('\0', changes.Select(TextOf))), changes);
         IsStopped = !result.IsCommitted;
         if (IsStopped)
             return;

@@ -108,7 +108,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
             var put = await writer.NewPutAsync(visit, kept.Info.Collection, kept.Info.Name, merged);
             var groups = await FollowInGroupsAsync(visit, kept.Info, dropped.Info);
             var result = await writer.CommitAsync(
-                visit, ItemWriter.IntentionOf(visit), [put with { IfMatch = ItemWriter.VersionOf(visit, $"version{keep}") }, delete, .. groups]);
+                visit, ItemWriter.RequestIdOf(visit), [put with { IfMatch = ItemWriter.VersionOf(visit, $"version{keep}") }, delete, .. groups]);
             sequence = result.IsCommitted ? result.Sequence : null;
         }
 
@@ -158,7 +158,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
             Name = one.Name,
             Properties = new Dictionary<string, string?> { [DifferentPeople.Property] = others.Length == 0 ? null : others },
         };
-        if (!(await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [change])).IsCommitted)
+        if (!(await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit), [change])).IsCommitted)
             return ChangedMeanwhile(visit);
         var back = $"{Address}{QueryString.Create("skip", visit.Query("skip"))}";
         var fields = visit.Form.Where(field => field.Key is "book0" or "name0" or "book1" or "name1").ToDictionary(field => field.Key, field => field.Value.ToString());

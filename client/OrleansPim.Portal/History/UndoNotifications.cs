@@ -99,7 +99,7 @@ internal sealed class UndoNotifications : IPortalArea
         foreach (var one in undone.Events.Where(one => !isChosen || visit.Form["change"].Contains(SpanText.Of(one.Id))))
         {
             // The id does not depend on the form, so a reloaded notice cannot send the same messages again.
-            var request = ItemWriter.IntentionOf(new RequestId(visit.Info.Epoch), $"notify {SpanText.Of(one.Id)}");
+            var request = ItemWriter.RequestIdOf(new RequestId(visit.Info.Epoch), $"notify {SpanText.Of(one.Id)}");
             if (await visit.SchedulingOf().ChangeAsync(request, visit.Author, one.Change, visit.Cancellation) is null)
                 sent.AddRange(one.Messages);
         }

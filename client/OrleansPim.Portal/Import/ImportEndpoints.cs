@@ -69,7 +69,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         var (file, form, length) = (new KeptFile(ItemTitle.Shorten(sent.Name), null, spool.Id), ImportForm.Read(parts.Field), spool.File.Length);
         if (parts.Field("do") == "import" && !await MayNotFitAsync(visit, spool.File))
         {
-            var intention = ItemWriter.IntentionOf(parts.Request, spool.Id);
+            var intention = ItemWriter.RequestIdOf(parts.Request, spool.Id);
             return await RunAsync(visit, intention, file, call => new ImportRun(visit, call, file, form, time).RunAsync(import, spool));
         }
 
@@ -103,7 +103,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
             return new SeeOther(SeeOther.Local(visit.Field("back"), Start));
         }
 
-        return visit.Field("do") != "import" ? ToPreview(visit, file, form) : await RunAsync(visit, ItemWriter.IntentionOf(visit), file, async call =>
+        return visit.Field("do") != "import" ? ToPreview(visit, file, form) : await RunAsync(visit, ItemWriter.RequestIdOf(visit), file, async call =>
         {
             call.Progress.ExpectedItems = int.TryParse(visit.Field("total"), CultureInfo.InvariantCulture, out var total) ? total : 0;
             using var spool = await file.TryReadAsync(visit.Subscriber, spools, call.Cancellation);

@@ -24,7 +24,7 @@ internal sealed partial class AddressEndpoints(LinkMail mail, ILogger<AddressEnd
     }
 
     private static Task<RefusalReason?> ChangeAsync(Visit visit, SchedulingChange change) =>
-        visit.SchedulingOf().ChangeAsync(ItemWriter.IntentionOf(visit), visit.Author, change, visit.Cancellation);
+        visit.SchedulingOf().ChangeAsync(ItemWriter.RequestIdOf(visit), visit.Author, change, visit.Cancellation);
 
     private static IResult Refuse(Visit visit, string title, string text) => visit.Tell(Back, new Notice(visit.Words[title], text, null) { Kind = "wrong" });
 

@@ -13,7 +13,7 @@ internal sealed class ForwardingEndpoints : IPortalArea
 
     private static async Task<IResult> ChangeAsync(Visit visit)
     {
-        var id = ItemWriter.IntentionOf(visit);
+        var id = ItemWriter.RequestIdOf(visit);
         if (visit.Scheduling is null || !Enum.TryParse<ForwardingAction>(visit.Field("change"), out var action) || !Enum.IsDefined(action)
             || await visit.SchedulingOf().ChangeAsync(id, visit.Author, new ChangeForwarding(action), visit.Cancellation) is not null)
         {

@@ -104,7 +104,7 @@ internal sealed class InboxEndpoints(DigestCache digests, LockGuard locks) : IPo
         if (CalendarOwner.Of(visit) is not { User: not null } owner)
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.refused");
         var (message, calendar) = (Guid.TryParse(visit.Field("message"), out var id) ? id : Guid.Empty, EventDefaults.FindOwnCalendar(visit.Info));
-        var reply = new InvitationReply(ItemWriter.IntentionOf(visit), visit.Author, calendar, InvitationAnswers.Of(answer));
+        var reply = new InvitationReply(ItemWriter.RequestIdOf(visit), visit.Author, calendar, InvitationAnswers.Of(answer));
         var scheduling = visit.Subscriber.Scheduling.Within(RequestBudget.Of(visit.Http), changes => locks.Check(visit.Subscriber.Id, changes));
         var (result, _, body) = await scheduling.StoreAnswerAsync(message, reply, visit.Cancellation);
         if (result.Refusal is { Reason: not (RefusalReason.ItemMissing or RefusalReason.UidConflict or RefusalReason.PreconditionFailed) } refusal)

@@ -17,7 +17,7 @@ internal sealed class InvitationSettingsEndpoints : IPortalArea
     }
 
     private static Task<RefusalReason?> ChangeAsync(Visit visit, SchedulingChange change) =>
-        visit.SchedulingOf().ChangeAsync(ItemWriter.IntentionOf(visit), visit.Author, change, visit.Cancellation);
+        visit.SchedulingOf().ChangeAsync(ItemWriter.RequestIdOf(visit), visit.Author, change, visit.Cancellation);
 
     private static async Task<IResult> SaveAsync(Visit visit)
     {

@@ -22,13 +22,13 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <remarks>A double click has one intention. The same form with other values, after the back button, has another.</remarks>
     /// <param name="visit">The form.</param>
     /// <param name="part">Tells several changes of one form apart.</param>
-    public static RequestId IntentionOf(Visit visit, string part = "") =>
-        IntentionOf(visit.Request, string.Join('\0', visit.Form.OrderBy(field => field.Key, StringComparer.Ordinal).Select(field => $"{field.Key}={field.Value}").Append(part)));
+    public static RequestId RequestIdOf(Visit visit, string part = "") =>
+        RequestIdOf(visit.Request, string.Join('\0', visit.Form.OrderBy(field => field.Key, StringComparer.Ordinal).Select(field => $"{field.Key}={field.Value}").Append(part)));
 
-    public static RequestId IntentionOf(RequestId form, string what) => new(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{form.Value}{what}")).AsSpan(0, 16)));
+    public static RequestId RequestIdOf(RequestId form, string what) => new(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{form.Value}{what}")).AsSpan(0, 16)));
 
     /// <summary>The UID of the item that a form creates; the same however often the form is sent.</summary>
-    public static string UidOf(Visit visit) => $"{IntentionOf(visit).Value}";
+    public static string UidOf(Visit visit) => $"{RequestIdOf(visit).Value}";
 
     /// <summary>The ETag in a field of the form; if it is missing or malformed, one that matches no item.</summary>
     public static ETag VersionOf(Visit visit, string field = "version") => visit.Field(field) is { Length: ETag.Length } tag && tag.All(char.IsAsciiHexDigitLower) ? new ETag(tag) : NoVersion;
@@ -59,7 +59,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         visit.ChangedShares.Add(subscriber.Source?.Id);
 
         // All commits of one form are one row of the history.
-        var batch = new ChangeBatch(form ?? IntentionOf(visit), FileName: null) { IsMerge = visit.IsMerging };
+        var batch = new ChangeBatch(form ?? RequestIdOf(visit), FileName: null) { IsMerge = visit.IsMerging };
         var change = new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota, Batch = batch };
         var result = await subscriber.ChangeAsync(change, visit.Cancellation);
         return result.Refusal is { } refusal && refusal.Reason is RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed
@@ -74,7 +74,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     {
         try
         {
-            return await CommitAsync(visit, IntentionOf(visit), changes);
+            return await CommitAsync(visit, RequestIdOf(visit), changes);
         }
         catch (InvalidException sent) when (sent.Reason == InvalidReason.RequestId)
         {
@@ -185,7 +185,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         var delete = new DeleteItem { Collection = new CollectionId(kind, visit.Route("collection")), Name = new ItemName(visit.Route("item")), IfMatch = VersionOf(visit) };
         if (scheduled is { Intent: var intent })
             delete = delete with { Scheduling = intent, IfMatch = intent.IfScheduleTagMatch is null ? delete.IfMatch : null };
-        var result = await CommitAsync(visit, IntentionOf(visit), [delete]);
+        var result = await CommitAsync(visit, RequestIdOf(visit), [delete]);
         var words = visit.Words;
         if (result.IsCommitted)
             return visit.Done(list, words["item.deleted", visit.Field("title")], Undo.Of(visit, result.Sequence), scheduled?.Text);
@@ -225,7 +225,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         var put = PutOf(item) with { Collection = collection, IfMatch = NoVersion };
         try
         {
-            return await CommitAsync(visit, IntentionOf(visit), [put, .. others]) is { IsCommitted: true } first ? (first.Sequence, true) : (null, false);
+            return await CommitAsync(visit, RequestIdOf(visit), [put, .. others]) is { IsCommitted: true } first ? (first.Sequence, true) : (null, false);
         }
         catch (InvalidException other) when (other.Reason == InvalidReason.RequestId)
         {
@@ -240,7 +240,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         List<(long First, long Last)> entries = [(sequence, sequence)];
         foreach (var names in edit.Followers.Chunk(FollowersPerCommit).Skip(1))
         {
-            var result = await CommitAsync(visit, IntentionOf(visit, $"followers from {names[0]}"), [.. MovesOf(source, names, edit)]);
+            var result = await CommitAsync(visit, RequestIdOf(visit, $"followers from {names[0]}"), [.. MovesOf(source, names, edit)]);
             if (!result.IsCommitted)
                 return visit.Trouble(StatusCodes.Status409Conflict, "task.partly-moved");
             entries.Add((result.Sequence, result.Sequence));

@@ -23,7 +23,7 @@ internal static class AlbumForms
 
     public static async Task<(Album Album, long Sequence)> CreateAsync(Visit visit, string title)
     {
-        var request = ItemWriter.IntentionOf(visit, "album");
+        var request = ItemWriter.RequestIdOf(visit, "album");
         var result = await visit.Subscriber.Photos.CreateAlbumAsync(request, visit.Author, title, visit.Cancellation);
         return (new Album(SubscriberPhotos.AlbumIdOf(request), title), SequenceOf(visit, result));
     }
@@ -47,7 +47,7 @@ internal static class AlbumForms
             return visit.Done(PhotoScope.Of(created).Address, visit.Words["photo.album.created", title], Undo.Of(visit, sequence));
         }
 
-        var result = await visit.Subscriber.Photos.RenameAlbumAsync(ItemWriter.IntentionOf(visit), visit.Author, album.Id, title, visit.Cancellation);
+        var result = await visit.Subscriber.Photos.RenameAlbumAsync(ItemWriter.RequestIdOf(visit), visit.Author, album.Id, title, visit.Cancellation);
         return visit.Done(scope.Address, visit.Words["photo.album.renamed", title], Undo.Of(visit, SequenceOf(visit, result)));
     }
 
@@ -55,7 +55,7 @@ internal static class AlbumForms
     private static async Task<IResult> DeleteAsync(Visit visit)
     {
         var album = AlbumId.Parse(visit.Field("album"));
-        var result = await visit.Subscriber.Photos.DeleteAlbumAsync(ItemWriter.IntentionOf(visit), visit.Author, album, visit.Cancellation);
+        var result = await visit.Subscriber.Photos.DeleteAlbumAsync(ItemWriter.RequestIdOf(visit), visit.Author, album, visit.Cancellation);
         return visit.Done(PhotoScope.Albums.Address, visit.Words["photo.album.deleted", visit.Field("title")], Undo.Of(visit, SequenceOf(visit, result)));
     }
 }

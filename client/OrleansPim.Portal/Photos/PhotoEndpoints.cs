@@ -98,7 +98,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         if (NewFolder(scope.Folder, visit.Field("name")) is not { } folder)
             return ChosenView.Refuse(visit, scope, "photo.no-name");
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [new CreateCollection { Collection = folder }]);
+        var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit), [new CreateCollection { Collection = folder }]);
         return result.IsCommitted
             ? visit.Done(scope.Address, visit.Words["photo.folder-made", visit.NameOf(folder)], Undo.Of(visit, result.Sequence))
             : ChosenView.Refuse(visit, scope, "photo.name-taken");
@@ -108,7 +108,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         var folder = scope.Folder;
         var all = Read(visit, folder, "photo", ChosenView.MotionField);
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [.. all.Select(DeletionOf)]);
+        var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit), [.. all.Select(DeletionOf)]);
         if (!result.IsCommitted)
             return ChosenView.Refuse(visit, scope, "photo.changed");
 
@@ -116,7 +116,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         var entries = new List<long> { result.Sequence };
         foreach (var part in Read(visit, folder, ChosenView.CopyField).Chunk(TimelineView.PageSize))
         {
-            var request = ItemWriter.IntentionOf(visit, string.Join('\0', part.Select(copy => copy.ValueIn(folder))));
+            var request = ItemWriter.RequestIdOf(visit, string.Join('\0', part.Select(copy => copy.ValueIn(folder))));
             if (await writer.CommitAsync(visit, request, [.. part.Select(DeletionOf)]) is { IsCommitted: true } more)
                 entries.Add(more.Sequence);
         }
@@ -139,13 +139,13 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         }
 
         var made = !isNew ? null
-            : await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "folder"), [new CreateCollection { Collection = destination }]);
+            : await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit, "folder"), [new CreateCollection { Collection = destination }]);
         var moves = Read(visit, scope.Folder, "photo", ChosenView.MotionField).Select(photo => photo.Path).Where(path => path.Folder != destination)
             .Select(path => new MoveItem { Collection = path.Folder, Name = path.Name, Destination = destination, DestinationName = path.Name }).ToList();
         var numbers = new Dictionary<(CollectionId, string), int>();
         for (var attempt = 0; attempt < MaximumNames; attempt++)
         {
-            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [.. moves]);
+            var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit), [.. moves]);
             if (result.IsCommitted)
             {
                 var first = made is { IsCommitted: true } ? made.Sequence : result.Sequence;

@@ -126,7 +126,7 @@ internal sealed class PhotoUpload(ItemWriter writer, ResumableUploads uploads, I
         var tag = ItemImport.TagOf(put);
         for (var number = 2; number < MaximumNames && ItemName.IsValid(put.Name.Value); number++)
         {
-            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(form, $"{put.Name}/{tag}"), [put], form);
+            var result = await writer.CommitAsync(visit, ItemWriter.RequestIdOf(form, $"{put.Name}/{tag}"), [put], form);
             if (result.Refusal is not { } refusal)
                 return new FileOutcome(FileOutcome.Added, result.Sequence);
             if (refusal.Reason == RefusalReason.CollectionMissing)

@@ -70,7 +70,7 @@ internal sealed class RecordForms(Visit visit, PhotoScope scope, PhotoList list,
     {
         if (list.Find(chosen) is not [{ IsPicture: true } photo])
             return ChosenView.Refuse(visit, scope, "photo.cover.one");
-        var result = await visit.Subscriber.Photos.SetCoverAsync(ItemWriter.IntentionOf(visit), visit.Author, album.Id, photo.Version, visit.Cancellation);
+        var result = await visit.Subscriber.Photos.SetCoverAsync(ItemWriter.RequestIdOf(visit), visit.Author, album.Id, photo.Version, visit.Cancellation);
         return visit.Done(ChosenView.NextOf(visit, scope, leaves: false), visit.Words["photo.did.cover"], Undo.Of(visit, AlbumForms.SequenceOf(visit, result)));
     }
 
@@ -89,7 +89,7 @@ internal sealed class RecordForms(Visit visit, PhotoScope scope, PhotoList list,
         PhotoEditResult result;
         try
         {
-            result = await visit.Subscriber.Photos.EditAsync(ItemWriter.IntentionOf(visit), visit.Author, files, edit, visit.Cancellation);
+            result = await visit.Subscriber.Photos.EditAsync(ItemWriter.RequestIdOf(visit), visit.Author, files, edit, visit.Cancellation);
         }
         catch (InvalidException early) when (early.Reason == InvalidReason.UpgradeNotFinalized)
         {

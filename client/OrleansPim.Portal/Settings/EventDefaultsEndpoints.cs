@@ -18,7 +18,7 @@ internal sealed class EventDefaultsEndpoints : IPortalArea
         try
         {
             var (read, edited) = (Read(visit, "was-"), Read(visit, string.Empty));
-            result = await visit.Subscriber.SetEventDefaultsAsync(ItemWriter.IntentionOf(visit), visit.Author, read, edited, visit.Cancellation);
+            result = await visit.Subscriber.SetEventDefaultsAsync(ItemWriter.RequestIdOf(visit), visit.Author, read, edited, visit.Cancellation);
         }
         catch (InvalidException refused) when (refused.Reason == InvalidReason.Profile)
         {

@@ -51,7 +51,7 @@ internal sealed class SettingsEndpoints(
         // Changing the address needs the owner's password, because links that yield a new account password are mailed to it.
         if (profile.Email != before.Email && SignInGate.Demand(visit, Need.OwnerPassword) is { } prompt)
             return prompt;
-        await visit.EditProfileAsync(ItemWriter.IntentionOf(visit), before, profile);
+        await visit.EditProfileAsync(ItemWriter.RequestIdOf(visit), before, profile);
 
         // A new address ends a browser that was remembered by a sign-in link. The password that was just entered is still valid.
         var after = profile.Email == before.Email ? visit : sessions.WithoutBrowser(visit);

@@ -80,7 +80,7 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
         if (Enum.GetValues<CollectionType>().Where(type => TextOf(type) == visit.Field("what")).ToArray() is [var wanted])
             return await GiveNewAsync(visit, wanted, new GiveShare(CollectionForm.NewId(visit, wanted), person, access));
         var share = new GiveShare(CollectionOf(visit), person, access);
-        if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
+        if (await SharesOf(visit).GiveAsync(ItemWriter.RequestIdOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
             return await RefuseAsync(visit, refusal);
         var name = visit.NameOf(share.Collection);
         if (Find(visit, share.Collection, person) is not { State: ShareState.Accepted, Standing: not ShareStanding.Gone } before)
@@ -99,8 +99,8 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
 
         // A second click skips the creation: it would find the first click's colour in use, and send another under the same request id.
         if (visit.Info.Collections.All(collection => collection.Id != share.Collection))
-            await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "create"), [CollectionForm.Creation(visit, type, CollectionForm.NextColour(visit))]);
-        if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
+            await writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit, "create"), [CollectionForm.Creation(visit, type, CollectionForm.NextColour(visit))]);
+        if (await SharesOf(visit).GiveAsync(ItemWriter.RequestIdOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
         {
             await RemoveIfEmptyAsync(visit, share.Collection);
             return await RefuseAsync(visit, refusal);
@@ -112,12 +112,12 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
     }
 
     private Task<ChangeResult> RemoveIfEmptyAsync(Visit visit, CollectionId collection) =>
-        writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "remove"), [new DeleteCollection { Collection = collection, MustBeEmpty = true }]);
+        writer.CommitAsync(visit, ItemWriter.RequestIdOf(visit, "remove"), [new DeleteCollection { Collection = collection, MustBeEmpty = true }]);
 
     private async Task<IResult> EndAsync(Visit visit)
     {
         var share = new EndShare(CollectionOf(visit), ShareRefusals.ReadPerson(visit.Field("who")));
-        await SharesOf(visit).EndAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation);
+        await SharesOf(visit).EndAsync(ItemWriter.RequestIdOf(visit), visit.Author, share, visit.Cancellation);
         var isSharedWithOthers = CollectionForm.GrantsOf(visit.Info, share.Collection).Exists(grant => grant.With != share.With);
         if (visit.Field(CreatedField).Length > 0 && !isSharedWithOthers && (await RemoveIfEmptyAsync(visit, share.Collection)).IsCommitted)
             return visit.Done(Page, visit.Words["shares.new.undone"], null);
@@ -131,7 +131,7 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
         var state = Enum.TryParse<ShareState>(visit.Field("state"), out var read) ? read : throw new BadHttpRequestException(
             "The form does not specify a reply to the share.");
         if (LinkOf(visit) is not { } link
-            || !await SharesOf(visit).AnswerAsync(ItemWriter.IntentionOf(visit), visit.Author, link.Id, state, visit.Cancellation))
+            || !await SharesOf(visit).AnswerAsync(ItemWriter.RequestIdOf(visit), visit.Author, link.Id, state, visit.Cancellation))
             return Withdrawn(visit);
         var undo = new Undo(Answer, new Dictionary<string, string> { ["share"] = $"{link.Id}", ["state"] = $"{(state == ShareState.Accepted ? ShareState.Left : ShareState.Accepted)}" });
         var back = SeeOther.Local(visit.Field("back"), Page);

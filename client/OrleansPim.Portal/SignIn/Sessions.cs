@@ -158,7 +158,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         if (guest.Field(RememberField).Length > 0 && info.SignIn is { IsRememberingOff: false })
         {
             // Two clicks remember one browser, and another device's password cannot bring a revoked id back.
-            var browser = ItemWriter.IntentionOf(guest.Request, FormattableString.Invariant($"browser {device.Stamp}"));
+            var browser = ItemWriter.RequestIdOf(guest.Request, FormattableString.Invariant($"browser {device.Stamp}"));
             if (session.Browser is { } former && former != browser.Value)
                 await subscriber.Access.ForgetBrowserAsync(new RequestId(former), device.Id, guest.Cancellation);
             var name = BrowserName.Of(guest.Http.Request.Headers.UserAgent.ToString());
