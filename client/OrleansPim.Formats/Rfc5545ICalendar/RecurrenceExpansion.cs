@@ -3,8 +3,8 @@ namespace OrleansPim.Formats.Rfc5545ICalendar;
 /// <summary>Enumerates the instances of a rule in local time, under a step budget.</summary>
 /// <remarks>
 /// Source: RFC 5545 section 3.3.10. Periods before the requested range are skipped arithmetically. With <c>COUNT</c>, that is possible only if each period has
-/// exactly one instance. <c>FREQ=SECONDLY;COUNT=1000000000</c> is therefore cheap, and the budget stops other expensive rules. A library cannot be limited in
-/// this way: one takes half a minute within a single call to reach the tenth year of a secondly rule.
+/// exactly one instance. <c>FREQ=SECONDLY;COUNT=1000000000</c> is therefore cheap, and the budget stops other expensive rules. Ical.Net cannot be limited in
+/// this way: it takes half a minute within a single call to reach the tenth year of a secondly rule.
 /// </remarks>
 /// <param name="rule">The rule.</param>
 /// <param name="start">The first instance, which is included even if it does not match the rule.</param>

@@ -86,7 +86,8 @@ internal sealed class HiddenPhotos(TakeoutSidecars sidecars, CancellationToken c
                 _longTitles[key] = reason;
         }
 
-        // A folder whose sidecars are all locked, or all deleted, is the locked folder or the trash in any language. Its other photos are hidden too.
+        // Except for a year's folder, one whose sidecars are all locked, or all deleted, is the locked folder or the trash in any language.
+        // This also hides the photos whose sidecars are in another part of the export.
         if (reasons.ToList() is [SkipReason.Locked or SkipReason.Deleted] && !TakeoutLayout.IsInYearFolder($"{directory}any.jpg"))
             _directories[directory] = reasons.Single()!.Value;
     }

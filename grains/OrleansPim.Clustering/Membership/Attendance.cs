@@ -5,7 +5,7 @@ namespace OrleansPim.Clustering.Membership;
 /// <summary>The numbers of active and expected silos in a cluster, and the silos that are missing.</summary>
 /// <remarks>
 /// The expected number is the peak number of active silos, less those that shut down gracefully: the operator then wants fewer, or starts another.
-/// A crashed silo stays expected until another silo replaces it, at the same address or a new one.
+/// A crashed silo stays expected until another silo replaces it, at the same address or a new one. Does no I/O.
 /// </remarks>
 /// <param name="Serving">The number of active silos.</param>
 /// <param name="Expected">The number of silos that should be active.</param>

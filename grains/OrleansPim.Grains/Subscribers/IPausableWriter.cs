@@ -1,6 +1,6 @@
 namespace OrleansPim.Grains.Subscribers;
 
-/// <summary>Lets the garbage collector commit beside a subscriber that is written without a gap. A silo before 0.5.0 rejects the call.</summary>
+/// <summary>Pauses a busy subscriber's writes, so that the garbage collector can commit. A silo before 0.5.0 rejects the call.</summary>
 [Alias("pim.PausableWriter")]
 internal interface IPausableWriter : IGrainWithStringKey
 {

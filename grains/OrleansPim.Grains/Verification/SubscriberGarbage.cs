@@ -91,7 +91,8 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
             var (history, collector) = (NewHistory(check), NewCollector(id, check));
             var hasWork = await HasWorkAsync(id, seen, history, check, cancellationToken);
 
-            // The grace period protects running uploads, and an account that is being erased has none. It would limit each run to one list of 100 blobs.
+            // The grace period protects running uploads, and an account that is being erased has had no upload for a month.
+            // The period would limit each run to one list of 100 blobs.
             if (history is { IsGone: true })
                 grace = TimeSpan.Zero;
             var isTruncated = await TruncateAsync(id, history, check, cancellationToken);

@@ -16,7 +16,7 @@ public sealed class RecordKey
     /// <summary>The minimum length of a secret, in characters. A node generates secrets of 64 hexadecimal digits.</summary>
     public const int MinimumLength = 32;
 
-    // Ready with the secret, each for one thread at a time: the function for a single use takes twice as long for so few bytes.
+    // A pool of keyed HMAC instances, each for one thread at a time. The one-shot function takes twice as long for such short inputs.
     private readonly ConcurrentBag<IncrementalHash> _idle = [];
     private readonly byte[] _secret;
     private readonly byte[] _encryptionSecret;

@@ -18,7 +18,7 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// </remarks>
 internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext context, KeyRange range = default)
 {
-    /// <summary>The number of concurrent reads. More would delay other requests to the store.</summary>
+    /// <summary>The number of concurrent reads. Each mostly waits for the store, but more would delay other requests.</summary>
     public const int Lanes = 8;
 
     /// <summary>How many blobs in a row may time out, or stay unreadable although they were overwritten, before the store counts as failing.</summary>

@@ -14,7 +14,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.AdminApi.Keys;
 
-/// <summary>Starts a rotation of the integrity key, but only after all processes have the new key and the vault has been backed up.</summary>
+/// <summary>Starts a rotation of the integrity key once all live processes that need the new key have it, and any known vault has a backup.</summary>
 /// <remarks>
 /// A single node without keys in its settings generates the key, and stores it in its data folder and its vault. Any other process rotates to the first key
 /// of its settings. Thread-safe.

@@ -81,7 +81,7 @@ internal readonly struct IndexEntry
         (address.GetHashCode(StringComparison.OrdinalIgnoreCase) & ~RankBits) is not NoEmail and var hash ? hash : RankBits + 1;
 
     /// <summary>Returns a copy with version stamps, which show when the profile must be read again.</summary>
-    /// <param name="stamps">Per region, a hash of the existence record's version as listed before the read. No stamps force another read.</param>
+    /// <param name="stamps">Per region, a hash of the existence record's version as listed before the read. An empty list forces another read.</param>
     public IndexEntry Stamped(ReadOnlySpan<int> stamps) => new(stamps, EmailKey, Text, IsSuspended);
 
     /// <summary>Whether every responding region still lists the version that was read.</summary>
