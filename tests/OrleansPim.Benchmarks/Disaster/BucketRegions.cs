@@ -5,6 +5,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault.Stores;
 using OrleansPim.Stores.S3;
@@ -13,7 +14,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Benchmarks.Disaster;
 
-/// <summary>Three regions and the vault in a <see cref="BucketServer"/>, through the S3 clients and the pacing of a full restore.</summary>
+/// <summary>Three encrypted regions and the vault in a <see cref="BucketServer"/>, through the S3 clients and the pacing of a full restore.</summary>
 internal sealed class BucketRegions : IDisposable
 {
     public const int Count = 3;
@@ -40,7 +41,8 @@ internal sealed class BucketRegions : IDisposable
         }))];
         var (ids, time, names) = (new RandomIdSource(), TimeProvider.System, _stores.Select((_, index) => new RegionName($"r{index}")));
         var pacing = new RegionPacing(time, ids, Timeout);
-        pacing.Regions = new RegionSet([.. names.Zip(_stores, (region, store) => new Region(region, pacing.Add(region, store)))]);
+        var seals = new RecordSeals([new RecordKey("the integrity key of the disaster benchmark")]);
+        pacing.Regions = new RegionSet([.. names.Zip(_stores, (region, store) => new Region(region, pacing.Add(region, store), seals))]);
         var (registers, ledgers) = (RegionPacing.Paced(new RegisterOptions()), RegionPacing.Paced(new LedgerOptions()));
         Settings = new LedgerSettings(pacing.Regions, ids, time, registers, ledgers, Key, NullLogger.Instance);
         var vault = new S3VaultOptions { Bucket = BucketServer.VaultBucket, Endpoint = endpoint, AccessKey = Key, SecretKey = Key };

@@ -51,7 +51,8 @@ internal sealed class VaultedRegions : IAsyncDisposable
     public static async Task<RestoreAttempt> FormAsync(LedgerSettings settings, Guid deployment, CancellationToken cancellationToken)
     {
         var (ids, time) = (settings.Ids, settings.Time);
-        var supervisor = new RegionSupervisor(settings.Regions, ids, time, settings.RegisterOptions, new SupervisorOptions(), NullLogger.Instance);
+        var options = new SupervisorOptions { FormsEncrypted = settings.Regions.Seals.KeyIds.Count > 0 };
+        var supervisor = new RegionSupervisor(settings.Regions, ids, time, settings.RegisterOptions, options, NullLogger.Instance);
         await supervisor.FormAsync(deployment, new ClusterRecovery(ids.NextId(), time.GetUtcNow(), RecoveryCause.Restored), cancellationToken);
         return new RestoreAttempt(supervisor.Configuration!.Recovery!.Id, supervisor.Configuration.Recovery.Since);
     }
