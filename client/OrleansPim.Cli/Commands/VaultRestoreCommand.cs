@@ -169,7 +169,7 @@ internal sealed class VaultRestoreCommand
                     CultureInfo.InvariantCulture,
                     $"Restore point: entry {report.To}. Items that would be restored: {report.Restored:N0}; removed: {report.Removed:N0}."));
             else
-                SubscriberTables.PrintRestored(printer, report);
+                SubscriberTables.PrintRestored(printer, report, howToRepeat: "wait five minutes");
             if (report.LeftOut is { } leftOut && !_context.IsJson(parsed))
                 printer.Line(leftOut);
             return (int)ExitCode.Ok;

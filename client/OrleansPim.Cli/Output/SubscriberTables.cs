@@ -68,11 +68,13 @@ internal static class SubscriberTables
         printer.Show(table);
     }
 
-    public static void PrintRestored(Printer printer, RestoreReport report)
+    public static void PrintRestored(Printer printer, RestoreReport report) => PrintRestored(printer, report, howToRepeat: "add --again");
+
+    public static void PrintRestored(Printer printer, RestoreReport report, string howToRepeat)
     {
         var isNothing = report.Sequence == report.Before || report is { Repeated: true, Restored: 0, Removed: 0 };
         if (report.Repeated && !isNothing)
-            printer.Line("An identical restore has just completed, so nothing was changed. To repeat it, add --again. The earlier result:");
+            printer.Line($"An identical restore has just completed, so nothing was changed. To repeat it, {howToRepeat}. The earlier result:");
         printer.Line(isNothing
             ? "Restored 0 items and removed 0: no change was needed."
             : string.Create(

@@ -72,7 +72,7 @@ internal static class VaultEndpoints
 
     private static ProblemHttpResult NameDirect(string id) => TypedResults.Problem(
         $"In a cluster, silos cannot read the vault and the vault process cannot write to the regions. Set both Pim__Vault__... and Pim__Regions__... "
-        + $"in the environment, then run: pim vault restore {id} --direct",
+        + $"in the environment, then run this with the same --to, --only-missing and --dry-run as before: pim vault restore {id} --direct",
         statusCode: StatusCodes.Status412PreconditionFailed);
 
     // The proposed key is not stored until the operator confirms having written it down.

@@ -43,6 +43,12 @@ internal sealed class DirectRestoreRun(
         {
             var began = settings.Time.GetUtcNow();
             var (to, result, leftOut) = await scheduler.StartNew(() => RestoreAsync(console, cancellationToken), cancellationToken).Unwrap();
+            if (result.IsRepeated)
+            {
+                await console.WriteLineAsync(
+                    "An identical restore has just completed, so nothing was changed. To repeat it, wait five minutes. The earlier result:");
+            }
+
             await console.WriteLineAsync(Describe(to, result));
             if (!options.DryRun)
                 await WebhookJournal.RequestCatchUpAsync(documents, began, cancellationToken);

@@ -32,7 +32,7 @@ internal static class RecoveryMutants
         new("register begins anew without a version of its own", new MutantEdit("Recovery/VersionAfterLoss.cs",
             "        if (known == 0)",
             "        if (known == 0 || MUTANT)")) { Scenario = "a register begins anew while a region is silent that knows higher ballots" },
-        new("recovery that one record of another key stops", new MutantEdit(Union,
+        new("recovery that one record of another key stops", new MutantEdit("Recovery/UnprovenRegisters.cs",
             "        if (_unproven.Count <= proven)",
             "        if (_unproven.Count <= (MUTANT ? 0 : proven))")) { Scenario = "the region that is left holds a record of somebody else" },
     ];

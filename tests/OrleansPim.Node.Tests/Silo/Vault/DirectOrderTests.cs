@@ -32,4 +32,31 @@ public sealed class DirectOrderTests
         Assert.Equal(!isDryRun, orders.Output.Contains("(direct)", StringComparison.Ordinal));
         Assert.Equal(!isDryRun, told.Text.Contains("bring back what is missing of what the vault had last", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task Repeated_restore_says_that_it_changed_nothing()
+    {
+        await using var node = new RunningNode();
+        await node.InitializeAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        await phone.PutCardAsync("bob.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:bob\r\nFN:Bob\r\nEND:VCARD\r\n");
+        Assert.Equal(0, (await CommandLine.RunAsync(node, "vault", "run")).ExitCode);
+        var first = await CommandLine.RunAsync(node, "vault", "restore", "ann", "--to", "1");
+        var second = await CommandLine.RunAsync(node, "vault", "restore", "ann", "--to", "1");
+        await node.StopAsync();
+
+        using var direct = new StringWriter();
+        await NodeProgram.RunAsync(
+            [
+                "--Pim:Role=restore", $"--Pim:DataPath={node.DataPath}", $"--Pim:Vault:Path={node.Folder}/vault", "--Logging:LogLevel:Default=None",
+                "--Pim:Restore:Subscriber=ann", "--Pim:Restore:To=1",
+            ],
+            direct,
+            direct);
+
+        Assert.StartsWith("Restored 0 items and removed 1", first.Output, StringComparison.Ordinal);
+        Assert.All(
+            [second.Output, direct.ToString()],
+            output => Assert.Contains("nothing was changed. To repeat it, wait five minutes.", output, StringComparison.Ordinal));
+    }
 }

@@ -183,6 +183,7 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         Assert.Equal((1, 1), (status.ExitCode, restored.ExitCode));
         Assert.Contains("Pim:Vault:Enabled", status.Error, StringComparison.Ordinal);
         Assert.Contains("pim vault restore ann --direct", restored.Error, StringComparison.Ordinal);
+        Assert.Contains("the same --to, --only-missing and --dry-run", restored.Error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Path.Combine(node.Folder, "vault")));
     }
 
