@@ -46,13 +46,17 @@ internal sealed class Stage
     /// <summary>The same with settings that name these regions only.</summary>
     public Actor Start(IReadOnlyList<int> regions) => new(_world, _world.StartProcess(regions));
 
-    /// <summary>An operator takes a region's vote away, through one process.</summary>
+    /// <summary>An operator suspends a region's vote, through one process.</summary>
+    /// <exception cref="Violation">The process acknowledged the order without storing it.</exception>
     public async Task QuarantineAsync(Actor actor, int region)
     {
         try
         {
-            var refusal = await actor.Process.Supervisor.QuarantineAsync(new RegionName($"r{region}"), CancellationToken.None);
+            var name = new RegionName($"r{region}");
+            var refusal = await actor.Process.Supervisor.QuarantineAsync(name, CancellationToken.None);
             _world.Network.Say($"r{region} is quarantined through {actor.Name}: {refusal ?? "done"}");
+            if (refusal is null && actor.Process.Supervisor.Configuration?.Withholds(name) != true)
+                throw new Violation("orders", $"{actor.Name} acknowledged the quarantine of {name}, but its configuration lacks the order.");
         }
         catch (ReplicationException exception)
         {
