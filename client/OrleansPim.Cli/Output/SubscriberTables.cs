@@ -107,7 +107,8 @@ internal static class SubscriberTables
     public static string Describe(RestoreReport report, bool isDryRun) => string.Create(
         CultureInfo.InvariantCulture,
         $"{report.Id}: to entry {report.To}, {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} restored, "
-        + $"{report.Removed:N0} removed.{(isDryRun ? "" : $" To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores")}");
+        + $"{report.Removed:N0} removed.{(report.Repeated ? " An identical restore has just done that, so nothing was changed now." : "")}"
+        + $"{(isDryRun ? "" : $" To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores")}");
 
     public static void PrintList(Printer printer, SubscriberList list)
     {

@@ -43,6 +43,9 @@ public sealed class DirectOrderTests
         Assert.Equal(0, (await CommandLine.RunAsync(node, "vault", "run")).ExitCode);
         var first = await CommandLine.RunAsync(node, "vault", "restore", "ann", "--to", "1");
         var second = await CommandLine.RunAsync(node, "vault", "restore", "ann", "--to", "1");
+        var list = Path.Combine(node.Folder, "subscribers.txt");
+        await File.WriteAllTextAsync(list, "ann\n", TestContext.Current.CancellationToken);
+        var fromList = await CommandLine.RunAsync(node, "vault", "restore", "--from", list, "--to", "1");
         await node.StopAsync();
 
         using var direct = new StringWriter();
@@ -55,6 +58,7 @@ public sealed class DirectOrderTests
             direct);
 
         Assert.StartsWith("Restored 0 items and removed 1", first.Output, StringComparison.Ordinal);
+        Assert.Contains("nothing was changed", fromList.Output, StringComparison.Ordinal);
         Assert.All(
             [second.Output, direct.ToString()],
             output => Assert.Contains("nothing was changed. To repeat it, wait five minutes.", output, StringComparison.Ordinal));
