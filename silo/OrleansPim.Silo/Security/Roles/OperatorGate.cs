@@ -116,7 +116,7 @@ internal sealed partial class OperatorGate(
         {
             try
             {
-                if ((await operators.GetAsync(context.RequestAborted)).FindBar(name) is { } since)
+                if (await operators.FindRevocationAsync(name, context.RequestAborted) is { } since)
                     return new SignInFinding(name, null,
                         $"An owner revoked the access of {name} at {since.UtcDateTime:u}. An owner can reinstate it with: "
                         + $"pim operator add {name} --role owner.");

@@ -50,6 +50,21 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     public async Task<OperatorEntry?> FindFormerAsync(string token, CancellationToken cancellationToken) =>
         await FindEntryAsync(token, cancellationToken) is { } entry && !entry.IsValid(time.GetUtcNow()) ? entry : null;
 
+    /// <summary>Finds when an SSO owner was revoked. A revocation that this process has cached outlasts <see cref="Emergency"/>.</summary>
+    /// <returns><see langword="null"/> if the owner is not revoked.</returns>
+    /// <exception cref="ReplicationException">The list cannot be read now, and no revocation is cached.</exception>
+    public async Task<DateTimeOffset?> FindRevocationAsync(string owner, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await GetAsync(cancellationToken)).FindBar(owner);
+        }
+        catch (ReplicationException) when (_last?.List.FindBar(owner) is { } revokedAt)
+        {
+            return revokedAt;
+        }
+    }
+
     /// <summary>Returns the list, which is at most <see cref="Freshness"/> old unless no quorum is available.</summary>
     /// <exception cref="ReplicationException">The list cannot be read now.</exception>
     public async Task<OperatorList> GetAsync(CancellationToken cancellationToken)
@@ -138,10 +153,32 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     private async Task<OperatorList?> ChangeAsync(Func<OperatorList, OperatorList?> change, CancellationToken cancellationToken)
     {
         var list = await _document.ChangeAsync(change, cancellationToken);
-
-        // The cache is cleared rather than updated, because concurrent changes may finish out of order.
-        _last = null;
+        await ReloadAsync();
         return list;
+    }
+
+    // An outage needs a cached list. A change's own result will not do, because concurrent changes may finish out of order.
+    private async Task ReloadAsync()
+    {
+        using var timeout = new CancellationTokenSource(Patience, time);
+        try
+        {
+            await _turn.TakeAsync(timeout.Token);
+            try
+            {
+                _last = null;
+                await ReadAsync(timeout.Token);
+            }
+            finally
+            {
+                _turn.Release();
+            }
+        }
+        catch (Exception exception) when (exception is ReplicationException or OperationCanceledException)
+        {
+            // The change is stored, so its caller must get the result. The next request reads again, and reports the failure.
+            _last = null;
+        }
     }
 
     private async Task<OperatorList> ReadAsync(CancellationToken cancellationToken)

@@ -88,6 +88,33 @@ public sealed class OperatorStoreTests
     }
 
     [Fact]
+    public async Task Process_that_changed_the_list_last_still_knows_it_without_a_quorum()
+    {
+        var (ann, bob) = (await AddAsync("ann", OperatorRole.Operator), await AddAsync("bob", OperatorRole.Operator));
+        await _cluster.DriveAsync(_here.RevokeAsync("bob", CancellationToken.None));
+        _cluster.Lose(0);
+        _cluster.Lose(1);
+        _cluster.Time.Advance(OperatorStore.Emergency / 2);
+
+        Assert.NotNull(await FindAsync(_here, ann!));
+        Assert.Null(await FindAsync(_here, bob!));
+    }
+
+    [Fact]
+    public async Task Revoked_SSO_owner_stays_revoked_during_a_long_outage()
+    {
+        await _cluster.DriveAsync(_here.RememberAsync("ann@example.org", CancellationToken.None));
+        await _cluster.DriveAsync(_here.RevokeAsync("ann@example.org", CancellationToken.None));
+        await _cluster.DriveAsync(_there.GetAsync(CancellationToken.None));
+        _cluster.Lose(0);
+        _cluster.Lose(1);
+        _cluster.Time.Advance(2 * OperatorStore.Emergency);
+
+        Assert.NotNull(await _cluster.DriveAsync(_there.FindRevocationAsync("ann@example.org", CancellationToken.None)));
+        await Assert.ThrowsAnyAsync<ReplicationException>(() => _cluster.DriveAsync(_there.FindRevocationAsync("bob@example.org", CancellationToken.None)));
+    }
+
+    [Fact]
     public async Task Two_who_name_people_at_once_lose_nobody()
     {
         var tokens = await _cluster.DriveAsync(Task.WhenAll(Enumerable.Range(0, 10).Select(number => (number % 2 == 0 ? _here : _there)
