@@ -20,7 +20,7 @@ internal static partial class CollectorRestart
         if (OperatingSystem.IsWindows() || Debugger.IsAttached || Environment.ProcessPath is not { } program)
             return;
         var isVault = Enum.TryParse<NodeRole>(configuration[$"{NodeOptions.Section}:Role"], ignoreCase: true, out var role) && role.WorksOnVault();
-        var corrections = isVault ? CollectorSettings.Current.Corrections : CollectorSettings.Current.ServingCorrections;
+        var corrections = isVault ? CollectorSettings.Current.VaultCorrections : CollectorSettings.Current.ServingCorrections;
 
         // Variables that are already set are kept. That respects the operator's choice, and keeps the restarted program from restarting again.
         var missing = corrections.Where(variable => !IsSet(variable.Name)).ToList();

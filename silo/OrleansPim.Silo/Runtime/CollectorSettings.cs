@@ -57,6 +57,10 @@ internal sealed record CollectorSettings(bool IsServer, long LargeObjectThreshol
     public IEnumerable<(string Name, string Value)> ServingCorrections =>
         HeapLimit > 0 && YoungBudget > HeapLimit / 4 ? [("GCGen0MaxBudget", $"{HeapLimit / 4 / Heaps:X}")] : [];
 
+    /// <summary>All variables for the roles that work on the vault. Their garbage needs the same limit, and their collector has one heap.</summary>
+    public IEnumerable<(string Name, string Value)> VaultCorrections =>
+        Corrections.Concat((this with { Heaps = 1, YoungBudget = YoungBudget / Heaps }).ServingCorrections);
+
     /// <summary>The corrections as an operator sets them; empty if there are none.</summary>
     public string DescribeCorrections() => string.Join(" and ", Corrections.Select(variable => $"DOTNET_{variable.Name}={variable.Value}"));
 

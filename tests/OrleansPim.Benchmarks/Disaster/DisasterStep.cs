@@ -59,7 +59,7 @@ internal sealed class DisasterStep(string place, string work, int subscribers, S
         await using var process = MeasuredProcess.Start(
             work,
             ["exec", "--runtimeconfig", settings, program, Name, $"{kind}", place, work, $"{subscribers}"],
-            ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"), DefaultThreshold);
+            ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"), ("DOTNET_GCGen0MaxBudget", $"{HeapLimit / 4:x}"), DefaultThreshold);
         await process.WaitForExitAsync(cancellationToken);
         return File.Exists(result)
             ? JsonSerializer.Deserialize<StepFigures>(await File.ReadAllBytesAsync(result, cancellationToken))!

@@ -53,6 +53,25 @@ public sealed class CollectorRestartTests : IDisposable
         Assert.Equal(budget is null ? [] : [("GCGen0MaxBudget", budget)], settings.ServingCorrections);
     }
 
+    [Fact]
+    public async Task Garbage_of_a_vault_role_takes_at_most_a_quarter_of_its_heap_limit()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test reads /proc.");
+        Assert.Equal(0, await NodeProgram.RunAsync([.. Settings, "--Pim:Role=init"], TextWriter.Null, TextWriter.Null));
+        using var process = Process.Start(NewStart("--Pim:Role=vault"))!;
+        try
+        {
+            await ReadAddressAsync(process);
+
+            var variables = (await File.ReadAllTextAsync($"/proc/{process.Id}/environ", Stop)).Split('\0');
+            Assert.Contains("DOTNET_GCGen0MaxBudget=8000000", variables.Where(variable => variable.StartsWith("DOTNET_GC", StringComparison.Ordinal)));
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
     [Theory, InlineData("", "pass", "the default large object threshold")]
     [InlineData("85000", "fail", "workstation garbage collector, and a large object threshold of 544,768")]
     public async Task Vault_process_passes_the_check_unless_a_variable_overrides_it_and_stops_on_a_signal(string threshold, string result, string detail)
