@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Simulation.Checks;
@@ -27,6 +28,29 @@ internal sealed class ConversionScenario(ulong seed, bool isTraced, RunLimits li
             Random.Pick(events)();
         else if (Random.Chance(0.5))
             RestoreFromBeforeRotation();
+        else if (Seed % 3 == 0)
+            RebuildBesideSilentMarker();
+    }
+
+    // Rule K2. The admission must wrap the keys for the rebuilt region and the silent one, because these two may be all that remains.
+    private void RebuildBesideSilentMarker()
+    {
+        Announce("a region is rebuilt while another one's marker is unreadable", generations: 0);
+        HealStores();
+        var wiped = Random.Next(World.Stores.Length);
+        var silent = (wiped + 1) % World.Stores.Length;
+        World.Remove(wiped);
+        Complete(() => World.Stores[wiped].CreateAsync(CancellationToken.None).AsTask(), "the wipe");
+        Await(() => World.Record(wiped, ConfigurationRegister.Name) is { IsBlank: false }, "the copy of the configuration");
+        var silence = World.Network.Add(new NetworkRule(request => request.Region == silent && request.Key == StoreBlobs.Marker));
+
+        // The first attempt to admit the region has seen all markers, so it must fail.
+        var outage = World.Network.Add(new NetworkRule(request => request.Key == StoreBlobs.Configuration));
+        World.Scheduler.Schedule(TimeSpan.FromSeconds(2), outage.Release);
+        Pass(TimeSpan.FromSeconds(30));
+        Checker.CheckOpening(2);
+        silence.Release();
+        Finish(retiresKey: false);
     }
 
     private void Convert()
