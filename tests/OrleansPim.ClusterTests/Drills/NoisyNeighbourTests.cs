@@ -6,7 +6,8 @@ using OrleansPim.Drills.Reports;
 namespace OrleansPim.ClusterTests.Drills;
 
 /// <summary>Goal: the limits protect ordinary phones when all are exceeded at once. Method: the drill, without its latency criterion.</summary>
-[Trait("Category", "Slow")]
+/// <remarks>The neighbour keeps both cores busy, so this test runs alone.</remarks>
+[Trait("Category", "Slow"), Collection(nameof(ProcessDrillTests))]
 public sealed class NoisyNeighbourTests
 {
     [Fact]

@@ -34,8 +34,15 @@ public sealed class S3RegionStoreTests(S3Fixture s3) : RegionStoreContract
     {
         var options = S3Fixture.OptionsOf(_server.Endpoint, s3.NewName());
         (options.AccessKey, options.MayCreateBucket) = (S3Process.AdminKey, true);
-        var store = new S3RegionStore(options, transport: null, TimeProvider.System, racers: 1);
+        var store = new S3RegionStore(options, transport: null, new PatientClock(), racers: 1);
         _stores.Add(store);
         return store;
+    }
+
+    // A writer may lose SeaweedFS's lock to all others in turn. That can exceed a minute, which is the longest timeout that the options allow.
+    private sealed class PatientClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime >= TimeSpan.FromMinutes(1) ? 5 * dueTime : dueTime, period);
     }
 }
