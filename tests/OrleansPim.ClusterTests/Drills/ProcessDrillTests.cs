@@ -11,7 +11,7 @@ namespace OrleansPim.ClusterTests.Drills;
 public sealed class ProcessDrillTests
 {
     [Theory]
-    [InlineData("two-clusters", 10), InlineData("good-upgrade", 360), InlineData("bad-upgrade", 180, DrillCommand.WithAlerts)]
+    [InlineData("two-clusters", 30), InlineData("good-upgrade", 360), InlineData("bad-upgrade", 180, DrillCommand.WithAlerts)]
     public async Task Drill_passes(string drill, int seconds, params string[] options)
     {
         using var folder = new TemporaryFolder();
