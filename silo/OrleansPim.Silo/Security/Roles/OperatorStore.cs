@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Clustering.Documents;
@@ -26,6 +27,9 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     private readonly SharedDocument<OperatorList> _document = ListIn(documents);
     private readonly AsyncLock _turn = new();
     private volatile Reading? _last;
+
+    // Kept apart from the cached list, which expires, and which a change discards.
+    private ImmutableHashSet<SignedInOwner> _revoked = [];
 
     /// <summary>The underlying document, for backup and restore.</summary>
     public static SharedDocument<OperatorList> ListIn(DocumentPool documents) => new(documents, "trust/operators", OperatorList.Empty);
@@ -59,7 +63,7 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
         {
             return (await GetAsync(cancellationToken)).FindBar(owner);
         }
-        catch (ReplicationException) when (_last?.List.FindBar(owner) is { } revokedAt)
+        catch (ReplicationException) when (_revoked.FirstOrDefault(one => one.Name == owner)?.RevokedAt is { } revokedAt)
         {
             return revokedAt;
         }
@@ -153,9 +157,15 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     private async Task<OperatorList?> ChangeAsync(Func<OperatorList, OperatorList?> change, CancellationToken cancellationToken)
     {
         var list = await _document.ChangeAsync(change, cancellationToken);
+        if (list is not null)
+            KeepRevocations(list, superseded: []);
         await ReloadAsync();
         return list;
     }
+
+    // A read supersedes only the revocations that were known when it began, because a change may have added one since.
+    private void KeepRevocations(OperatorList list, ImmutableHashSet<SignedInOwner> superseded) =>
+        ImmutableInterlocked.Update(ref _revoked, known => known.Except(superseded).Union(list.SignedIn.Where(one => one.RevokedAt is not null)));
 
     // An outage needs a cached list. A change's own result will not do, because concurrent changes may finish out of order.
     private async Task ReloadAsync()
@@ -183,12 +193,13 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
 
     private async Task<OperatorList> ReadAsync(CancellationToken cancellationToken)
     {
-        var (former, began) = (_last, time.GetTimestamp());
+        var (former, revoked, began) = (_last, _revoked, time.GetTimestamp());
         using var limit = new CancellationTokenSource(Patience, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             var list = await _document.ReadAsync(stop.Token);
+            KeepRevocations(list, superseded: revoked);
             _last = new Reading(list, began);
             return list;
         }

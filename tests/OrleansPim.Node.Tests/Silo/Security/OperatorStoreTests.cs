@@ -115,6 +115,40 @@ public sealed class OperatorStoreTests
     }
 
     [Fact]
+    public async Task Revocations_outlast_an_outage_that_begins_right_after_a_change()
+    {
+        await _cluster.DriveAsync(_here.RememberAsync("ann@example.org", CancellationToken.None));
+        await _cluster.DriveAsync(_here.RememberAsync("bob@example.org", CancellationToken.None));
+        await _cluster.DriveAsync(_here.RevokeAsync("ann@example.org", CancellationToken.None));
+
+        // The change reads each region once. The reload after it fails.
+        foreach (var region in _cluster.Faults)
+        {
+            var reads = 0;
+            region.FailsRead = _ => Interlocked.Increment(ref reads) > 1;
+        }
+
+        Assert.True(await _cluster.DriveAsync(_here.RevokeAsync("bob@example.org", CancellationToken.None)));
+
+        await Assert.ThrowsAnyAsync<ReplicationException>(() => _cluster.DriveAsync(_here.GetAsync(CancellationToken.None)));
+        Assert.NotNull(await _cluster.DriveAsync(_here.FindRevocationAsync("ann@example.org", CancellationToken.None)));
+        Assert.NotNull(await _cluster.DriveAsync(_here.FindRevocationAsync("bob@example.org", CancellationToken.None)));
+    }
+
+    [Fact]
+    public async Task Owner_who_was_added_again_is_not_reported_as_revoked_during_a_long_outage()
+    {
+        await _cluster.DriveAsync(_here.RememberAsync("ann@example.org", CancellationToken.None));
+        await _cluster.DriveAsync(_here.RevokeAsync("ann@example.org", CancellationToken.None));
+        await AddAsync("ann@example.org", OperatorRole.Owner);
+        _cluster.Lose(0);
+        _cluster.Lose(1);
+        _cluster.Time.Advance(2 * OperatorStore.Emergency);
+
+        await Assert.ThrowsAnyAsync<ReplicationException>(() => _cluster.DriveAsync(_here.FindRevocationAsync("ann@example.org", CancellationToken.None)));
+    }
+
+    [Fact]
     public async Task Two_who_name_people_at_once_lose_nobody()
     {
         var tokens = await _cluster.DriveAsync(Task.WhenAll(Enumerable.Range(0, 10).Select(number => (number % 2 == 0 ? _here : _there)
