@@ -6,8 +6,8 @@ using OrleansPim.Drills.Reports;
 namespace OrleansPim.ClusterTests.Drills;
 
 /// <summary>Goal: the limits protect ordinary phones when all are exceeded at once. Method: the drill, without its latency criterion.</summary>
-/// <remarks>The neighbour keeps both cores busy, so this test runs alone.</remarks>
-[Trait("Category", "Slow"), Collection(nameof(ProcessDrillTests))]
+/// <remarks>The neighbour keeps both cores busy, so this test runs alone. Filling its 50 subscribers can take five minutes.</remarks>
+[Trait("Category", "Long"), Collection(nameof(ProcessDrillTests))]
 public sealed class NoisyNeighbourTests
 {
     [Fact]
@@ -19,8 +19,9 @@ public sealed class NoisyNeighbourTests
         drill["criteria"]!.AsObject().Remove("phoneP99Factor");
         var file = Path.Combine(folder.Path, "untimed.drill");
         await File.WriteAllTextAsync(file, drill.ToJsonString(), TestContext.Current.CancellationToken);
+        var dotnet = new ExternalProgram("dotnet") { TimeLimit = TimeSpan.FromMinutes(20) };
 
-        var result = await ExternalProgram.Dotnet.RunAsync(
+        var result = await dotnet.RunAsync(
             folder.Path, new Dictionary<string, string>(), Checkout.Pim, "drill", "run", "--file", file, "--json", "--folder", folder.Path);
 
         Assert.True(result.ExitCode == 0, result.Output);
