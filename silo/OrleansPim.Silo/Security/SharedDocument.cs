@@ -25,7 +25,11 @@ internal sealed class SharedDocument<T>(DocumentPool documents, string key, T em
 
     /// <summary>Reads the document linearizably.</summary>
     /// <exception cref="ReplicationException">The document cannot be read now.</exception>
-    public async Task<T> ReadAsync(CancellationToken cancellationToken) => Read(await documents.ReadAsync(_name, cancellationToken));
+    public async Task<T> ReadAsync(CancellationToken cancellationToken) => (await ReadWithVersionAsync(cancellationToken)).Value;
+
+    /// <summary>Like <see cref="ReadAsync"/>, with the register's version, which is 0 before the first write.</summary>
+    public async Task<(T Value, long Version)> ReadWithVersionAsync(CancellationToken cancellationToken) =>
+        Read(await documents.ReadAsync(_name, cancellationToken));
 
     /// <summary>Reads the stored bytes, for a backup.</summary>
     /// <returns><see langword="null"/> if the document was never written.</returns>
@@ -51,11 +55,20 @@ internal sealed class SharedDocument<T>(DocumentPool documents, string key, T em
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>The current value; <see langword="null"/> if the change was refused.</returns>
     /// <exception cref="ReplicationException">The change may or may not be stored.</exception>
-    public Task<T?> ChangeAsync(Func<T, T?> change, CancellationToken cancellationToken)
-    {
-        return documents.ChangeAsync(_name, new(MaximumAttempts), value => Apply(Read(value)), cancellationToken);
+    public async Task<T?> ChangeAsync(Func<T, T?> change, CancellationToken cancellationToken) =>
+        await ChangeWithVersionAsync(change, cancellationToken) is { IsRefused: false } result ? result.Value : null;
 
-        (byte[]?, T?) Apply(T before) => change(before) is { } after ? (ReferenceEquals(before, after) ? null : Serialize(after), after) : (null, null);
+    /// <summary>Like <see cref="ChangeAsync"/>, but returns the current value and its version even if the change was refused.</summary>
+    public Task<(T Value, long Version, bool IsRefused)> ChangeWithVersionAsync(Func<T, T?> change, CancellationToken cancellationToken)
+    {
+        return documents.ChangeAsync(_name, new(MaximumAttempts), Apply, cancellationToken);
+
+        (byte[]?, (T, long, bool)) Apply(RegisterValue? value)
+        {
+            var (before, version) = Read(value);
+            var after = change(before);
+            return after is null || ReferenceEquals(before, after) ? (null, (before, version, after is null)) : (Serialize(after), (after, version + 1, false));
+        }
     }
 
     /// <summary>Overwrites the document, even if it cannot be parsed.</summary>
@@ -69,7 +82,7 @@ internal sealed class SharedDocument<T>(DocumentPool documents, string key, T em
 
     private static byte[] Serialize(T value) => JsonSerializer.SerializeToUtf8Bytes(new Envelope(Format, value), Json);
 
-    private T Read(RegisterValue? value) => value is null ? empty : Parse(value.Payload);
+    private (T, long) Read(RegisterValue? value) => value is null ? (empty, 0) : (Parse(value.Payload), value.Version);
 
     private T Parse(ReadOnlyMemory<byte> payload)
     {

@@ -57,11 +57,7 @@ internal sealed partial class OperatorGate(
 
         if (finding.Role is not { } has || !needed.Admits(has))
         {
-            var his = finding.Role is { } one ? $"the role {NeededRole.NameOf(one)}" : "no role";
-            LogRefused(name, his, context.Request.Method, (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText, role);
-            await attempts.AddAsync(name, finding.Role, $"it needs the role {role}", context);
-            await RefuseAsync(context, StatusCodes.Status403Forbidden,
-                $"This request needs the role {role}, but {name} has {his}. {finding.Trouble}".TrimEnd());
+            await RefuseRoleAsync(name, finding, role, context);
             return;
         }
 
@@ -99,6 +95,16 @@ internal sealed partial class OperatorGate(
             : SignInFinding.Unknown("");
     }
 
+    private async Task RefuseRoleAsync(string name, SignInFinding finding, string role, HttpContext context)
+    {
+        var held = finding.Role is { } one ? $"the role {NeededRole.NameOf(one)}" : "no role";
+        LogRefused(name, held, context.Request.Method, (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText, role);
+        var reason = finding.RevokedRole is null ? $"it needs the role {role}" : "the access was revoked";
+        await attempts.AddAsync(name, finding.Role ?? finding.RevokedRole, reason, context);
+        await RefuseAsync(context, StatusCodes.Status403Forbidden,
+            $"This request needs the role {role}, but {name} has {held}. {finding.Trouble}".TrimEnd());
+    }
+
     private async Task NoteStrangerAsync(SignInFinding finding, HttpContext context)
     {
         if (BearerToken.Read(context.Request) is null)
@@ -117,9 +123,12 @@ internal sealed partial class OperatorGate(
             try
             {
                 if (await operators.FindRevocationAsync(name, context.RequestAborted) is { } since)
-                    return new SignInFinding(name, null,
-                        $"An owner revoked the access of {name} at {since.UtcDateTime:u}. An owner can reinstate it with: "
-                        + $"pim operator add {name} --role owner.");
+                {
+                    var trouble = $"An owner revoked the access of {name} at {since.UtcDateTime:u}. An owner can reinstate it with: "
+                        + $"pim operator add {name} --role owner.";
+                    return new SignInFinding(name, null, trouble) { RevokedRole = role };
+                }
+
                 if (role == OperatorRole.Owner)
                     await operators.RememberAsync(name, context.RequestAborted);
             }

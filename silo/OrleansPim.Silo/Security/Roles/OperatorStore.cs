@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Clustering.Documents;
@@ -26,10 +25,9 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
 
     private readonly SharedDocument<OperatorList> _document = ListIn(documents);
     private readonly AsyncLock _turn = new();
+    private readonly Lock _gate = new();
     private volatile Reading? _last;
-
-    // Kept apart from the cached list, which expires, and which a change discards.
-    private ImmutableHashSet<SignedInOwner> _revoked = [];
+    private volatile ReplicationException? _failure;
 
     /// <summary>The underlying document, for backup and restore.</summary>
     public static SharedDocument<OperatorList> ListIn(DocumentPool documents) => new(documents, "trust/operators", OperatorList.Empty);
@@ -63,7 +61,7 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
         {
             return (await GetAsync(cancellationToken)).FindBar(owner);
         }
-        catch (ReplicationException) when (_revoked.FirstOrDefault(one => one.Name == owner)?.RevokedAt is { } revokedAt)
+        catch (ReplicationException) when (_last?.List.FindBar(owner) is { } revokedAt)
         {
             return revokedAt;
         }
@@ -75,10 +73,15 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
     {
         if (_last is { } last && time.GetElapsedTime(last.At) < Freshness)
             return last.List;
+        var earlier = _failure;
         await _turn.TakeAsync(cancellationToken);
         try
         {
-            return _last is { } read && time.GetElapsedTime(read.At) < Freshness ? read.List : await ReadAsync(cancellationToken);
+            if (_last is { } read && time.GetElapsedTime(read.At) < Freshness)
+                return read.List;
+
+            // All callers that waited for a failed read share its failure, so that their timeouts do not add up.
+            return _failure is { } failure && failure != earlier ? FallBack(failure) : await ReadAsync(cancellationToken);
         }
         finally
         {
@@ -156,61 +159,44 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
 
     private async Task<OperatorList?> ChangeAsync(Func<OperatorList, OperatorList?> change, CancellationToken cancellationToken)
     {
-        var list = await _document.ChangeAsync(change, cancellationToken);
-        if (list is not null)
-            KeepRevocations(list, superseded: []);
-        await ReloadAsync();
-        return list;
-    }
-
-    // A read supersedes only the revocations that were known when it began, because a change may have added one since.
-    private void KeepRevocations(OperatorList list, ImmutableHashSet<SignedInOwner> superseded) =>
-        ImmutableInterlocked.Update(ref _revoked, known => known.Except(superseded).Union(list.SignedIn.Where(one => one.RevokedAt is not null)));
-
-    // An outage needs a cached list. A change's own result will not do, because concurrent changes may finish out of order.
-    private async Task ReloadAsync()
-    {
-        using var timeout = new CancellationTokenSource(Patience, time);
-        try
-        {
-            await _turn.TakeAsync(timeout.Token);
-            try
-            {
-                _last = null;
-                await ReadAsync(timeout.Token);
-            }
-            finally
-            {
-                _turn.Release();
-            }
-        }
-        catch (Exception exception) when (exception is ReplicationException or OperationCanceledException)
-        {
-            // The change is stored, so its caller must get the result. The next request reads again, and reports the failure.
-            _last = null;
-        }
+        var (former, began) = (_last, time.GetTimestamp());
+        var (list, version, isRefused) = await _document.ChangeWithVersionAsync(change, cancellationToken);
+        Cache(new Reading(list, version, began), former);
+        return isRefused ? null : list;
     }
 
     private async Task<OperatorList> ReadAsync(CancellationToken cancellationToken)
     {
-        var (former, revoked, began) = (_last, _revoked, time.GetTimestamp());
+        var (former, began) = (_last, time.GetTimestamp());
         using var limit = new CancellationTokenSource(Patience, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            var list = await _document.ReadAsync(stop.Token);
-            KeepRevocations(list, superseded: revoked);
-            _last = new Reading(list, began);
-            return list;
+            var (list, version) = await _document.ReadWithVersionAsync(stop.Token);
+            return Cache(new Reading(list, version, began), former);
         }
-        catch (Exception exception) when (exception is ReplicationException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (ReplicationException exception)
         {
-            if (former is not null && time.GetElapsedTime(former.At) < Emergency)
-                return former.List;
-            throw exception as ReplicationException ?? new QuorumUnavailableException(
-                $"The regions did not return the operator list within {Patience.TotalSeconds:0} s.");
+            return FallBack(_failure = exception);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return FallBack(_failure = new QuorumUnavailableException($"The regions did not return the operator list within {Patience.TotalSeconds:0} s."));
         }
     }
 
-    private sealed record Reading(OperatorList List, long At);
+    private OperatorList FallBack(ReplicationException failure) => _last is { } last && time.GetElapsedTime(last.At) < Emergency ? last.List : throw failure;
+
+    // Concurrent calls may finish out of order, so the version decides between them. A later call always wins, because a recovery can lower the version.
+    private OperatorList Cache(Reading reading, Reading? cachedAtStart)
+    {
+        lock (_gate)
+        {
+            if (_last is null || ReferenceEquals(_last, cachedAtStart) || reading.Version > _last.Version)
+                _last = reading;
+            return _last.List;
+        }
+    }
+
+    private sealed record Reading(OperatorList List, long Version, long At);
 }

@@ -60,6 +60,9 @@ internal sealed record SignInFinding(string? Name, OperatorRole? Role, string Tr
     /// <summary>The token's entry, if it is expired or revoked.</summary>
     public OperatorEntry? Former { get; init; }
 
+    /// <summary>The role that the provider gives a person whom an owner has revoked. It grants nothing.</summary>
+    public OperatorRole? RevokedRole { get; init; }
+
     /// <summary>Whether it is a break-glass token.</summary>
     public bool IsSpare { get; init; }
 

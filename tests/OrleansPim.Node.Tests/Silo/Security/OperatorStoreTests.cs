@@ -115,13 +115,14 @@ public sealed class OperatorStoreTests
     }
 
     [Fact]
-    public async Task Revocations_outlast_an_outage_that_begins_right_after_a_change()
+    public async Task Tokens_and_revocations_outlast_an_outage_that_begins_right_after_a_change()
     {
+        var token = await AddAsync("cy", OperatorRole.Operator);
         await _cluster.DriveAsync(_here.RememberAsync("ann@example.org", CancellationToken.None));
         await _cluster.DriveAsync(_here.RememberAsync("bob@example.org", CancellationToken.None));
         await _cluster.DriveAsync(_here.RevokeAsync("ann@example.org", CancellationToken.None));
 
-        // The change reads each region once. The reload after it fails.
+        // The change reads each region once. All later reads fail.
         foreach (var region in _cluster.Faults)
         {
             var reads = 0;
@@ -129,10 +130,37 @@ public sealed class OperatorStoreTests
         }
 
         Assert.True(await _cluster.DriveAsync(_here.RevokeAsync("bob@example.org", CancellationToken.None)));
+        _cluster.Time.Advance(OperatorStore.Freshness);
 
-        await Assert.ThrowsAnyAsync<ReplicationException>(() => _cluster.DriveAsync(_here.GetAsync(CancellationToken.None)));
+        Assert.NotNull(await FindAsync(_here, token!));
         Assert.NotNull(await _cluster.DriveAsync(_here.FindRevocationAsync("ann@example.org", CancellationToken.None)));
         Assert.NotNull(await _cluster.DriveAsync(_here.FindRevocationAsync("bob@example.org", CancellationToken.None)));
+    }
+
+    [Fact]
+    public async Task Refused_change_caches_the_revocation_that_it_has_read()
+    {
+        var token = await AddAsync("ann", OperatorRole.Operator);
+        await _cluster.DriveAsync(_there.RevokeAsync("ann", CancellationToken.None));
+        Assert.False(await _cluster.DriveAsync(_here.RevokeAsync("unknown", CancellationToken.None)));
+        _cluster.Lose(0);
+        _cluster.Lose(1);
+
+        Assert.Null(await FindAsync(_here, token!));
+    }
+
+    [Fact]
+    public async Task Callers_share_one_timeout_while_the_regions_hang()
+    {
+        var token = await AddAsync("ann", OperatorRole.Operator);
+        _cluster.Time.Advance(OperatorStore.Freshness);
+        _cluster.Faults[0].Latency = _cluster.Faults[1].Latency = TimeSpan.FromDays(1);
+
+        var callers = Task.WhenAll(Enumerable.Range(0, 20).Select(_ => _here.FindAsync(token!, CancellationToken.None)));
+        _cluster.Time.Advance(OperatorStore.Patience);
+
+        // The fake clock stands still from here, so a second read would never end.
+        Assert.All(await callers.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken), Assert.NotNull);
     }
 
     [Fact]

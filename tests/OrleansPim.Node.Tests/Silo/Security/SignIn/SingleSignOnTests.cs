@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Faults;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Identity;
 using OrleansPim.Tests.Cli;
 
@@ -77,6 +79,36 @@ public sealed class SingleSignOnTests
 
         Assert.Equal((1, 5, 0), (asked.ExitCode, alone.ExitCode, approved.ExitCode));
         Assert.Contains("You cannot approve your own admin action", alone.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Revoked_owner_is_refused_with_an_audit_entry_and_stays_out_without_a_quorum()
+    {
+        Assert.SkipWhen(IdentityProvider.Program is null, IdentityProvider.Missing);
+        await using var provider = await IdentityProvider.StartNewAsync(People, Stop);
+        await using var node = NewNode(provider.Address);
+        await node.InitializeAsync();
+        var ann = await provider.SignInAsync("ann", Service, Stop);
+        Assert.Equal(0, (await CommandLine.RunAsync(node, "operator", "list", "--token", ann)).ExitCode);
+        Assert.Equal(0, (await CommandLine.RunAsync(node, "operator", "revoke", "ann@company.example")).ExitCode);
+
+        await DeniedAsync(node, ann, "An owner revoked the access");
+        using var http = node.NewAdministrationClient();
+        for (var number = 0; number < 3; number++)
+        {
+            using var request = new HttpRequestMessage(new HttpMethod($"X{number}"), "/admin/operators") { Headers = { Authorization = new("Bearer", ann) } };
+            using var response = await http.SendAsync(request, Stop);
+        }
+
+        // The invented methods share one entry.
+        Assert.Equal(2, (await CommandLine.RunAsync(node, "audit", "list", "--json")).Output.AsSpan().Count("the access was revoked"));
+
+        var administration = new AdministrationClient(http, node.Token);
+        await administration.InjectFaultAsync("alpha", new FaultRequest("denied", DurationSeconds: 300), Stop);
+        await administration.InjectFaultAsync("beta", new FaultRequest("denied", DurationSeconds: 300), Stop);
+        await Task.Delay(OperatorStore.Freshness, Stop);
+
+        await DeniedAsync(node, ann, "An owner revoked the access");
     }
 
     [Fact]
