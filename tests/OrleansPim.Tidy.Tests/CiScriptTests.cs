@@ -11,7 +11,7 @@ namespace OrleansPim.Tests.Tidy;
 public sealed partial class CiScriptTests : IDisposable
 {
     private const string Gate = "simulation fuzz format tests drill upgrade";
-    private const string Rest = "vault integration slow drills long packages failover determinism mutants models seeds";
+    private const string Rest = "vault integration slow clusters drills silo-drills long packages failover determinism mutants models seeds";
     private const string Extra = "kubernetes large-models";
     private const string Mutants = "*--mutants*";
 
@@ -19,9 +19,9 @@ public sealed partial class CiScriptTests : IDisposable
     [
         ("docs/concepts/limits.md", "tests"), ("README.md", "tests"), ("tests/models/README.md", "tests"),
         ("docs/start/tools.md", "tests packages"), ("docs/deploy/kubernetes.md", "tests kubernetes"),
-        ("silo/New.cs", "format tests drill upgrade vault integration slow drills long packages failover"),
-        ("grains/New.cs", $"{Gate} vault integration slow drills long packages failover determinism mutants seeds"),
-        ("k8s/monitoring/runbooks/New.md", $"{Gate} vault integration slow drills long packages failover determinism mutants seeds"),
+        ("silo/New.cs", "format tests drill upgrade vault integration slow clusters drills silo-drills long packages failover"),
+        ("grains/New.cs", $"{Gate} vault integration slow clusters drills silo-drills long packages failover determinism mutants seeds"),
+        ("k8s/monitoring/runbooks/New.md", $"{Gate} vault integration slow clusters drills silo-drills long packages failover determinism mutants seeds"),
         ("tests/models/new.pml", $"{Gate} {Rest} large-models"),
     ];
 
@@ -47,10 +47,10 @@ public sealed partial class CiScriptTests : IDisposable
     [Fact]
     public async Task Full_run_is_complete_only_when_every_part_has_passed()
     {
-        (await _checkout.RunAsync("")).Expect(0, Gate, "--check-mutants", "--seeds 2000 --regressions", "13 of 19 parts have no pass");
+        (await _checkout.RunAsync("")).Expect(0, Gate, "--check-mutants", "--seeds 2000 --regressions", "15 of 21 parts have no pass");
         (await _checkout.RunAsync("status")).Expect(3, "", "seeds        never run");
-        (await _checkout.RunAsync("full")).Expect(0, $"{Rest} {Extra}", "--filter Category=Timed", "&Category!=Timed", "All 19 parts have passed");
-        (await _checkout.RunAsync("full --for 60")).Expect(0, "", "All 19 parts have passed");
+        (await _checkout.RunAsync("full")).Expect(0, $"{Rest} {Extra}", "--filter Category=Timed", "&Category!=Timed", "All 21 parts have passed");
+        (await _checkout.RunAsync("full --for 60")).Expect(0, "", "All 21 parts have passed");
         (await _checkout.RunAsync("status")).Expect(0, "");
         (await _checkout.RunAsync("format tests")).Expect(0, "format tests");
 
@@ -84,7 +84,7 @@ public sealed partial class CiScriptTests : IDisposable
         _checkout.Commit();
         _checkout.DeleteRecords();
 
-        (await _checkout.RunAsync("full")).Expect(0, $"{Gate} {Rest}", "All 19 parts have passed");
+        (await _checkout.RunAsync("full")).Expect(0, $"{Gate} {Rest}", "All 21 parts have passed");
 
         _checkout.OnDotnet("test*", "exit 1");
         await _checkout.RunAsync("full kubernetes");
@@ -113,8 +113,8 @@ public sealed partial class CiScriptTests : IDisposable
         _checkout.OnDotnet("build | *Simulation.dll*", "spend 20");
 
         (await _checkout.RunAsync("full --for 60 mutants determinism seeds models"))
-            .Expect(3, "mutants determinism", "Not started within 60 minutes: seeds models.", "17 of 19 parts have no pass");
-        (await _checkout.RunAsync("full mutants determinism seeds --for 21")).Expect(3, "seeds", "16 of 19 parts have no pass");
+            .Expect(3, "mutants determinism", "Not started within 60 minutes: seeds models.", "19 of 21 parts have no pass");
+        (await _checkout.RunAsync("full mutants determinism seeds --for 21")).Expect(3, "seeds", "18 of 21 parts have no pass");
     }
 
     [Theory]
@@ -127,8 +127,8 @@ public sealed partial class CiScriptTests : IDisposable
         _checkout.Write("TestResults/ci/mutants.outcome", damage.Replace("HASH", hash, StringComparison.Ordinal));
         _checkout.OnDotnet(Mutants, "spend 60");
 
-        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      damaged record", "18 of 19");
-        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "17 of 19");
+        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      damaged record", "20 of 21");
+        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "19 of 21");
     }
 
     [Fact]
@@ -141,9 +141,9 @@ public sealed partial class CiScriptTests : IDisposable
 
         var process = $"/proc/{_checkout.Read("bin/process").Trim()}";
         await Eventually.HoldsAsync("the part's program has ended", () => !Directory.Exists(process));
-        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      interrupted", "18 of 19");
+        (await _checkout.RunAsync("status")).Expect(3, "", "mutants      interrupted", "20 of 21");
         _checkout.OnDotnet(Mutants, "spend 60");
-        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "17 of 19");
+        (await _checkout.RunAsync("full --for 60")).Expect(3, "mutants", "19 of 21");
     }
 
     [Theory]
@@ -152,7 +152,7 @@ public sealed partial class CiScriptTests : IDisposable
     {
         _checkout.OnDotnet(pattern, "touch New.cs");
 
-        (await _checkout.RunAsync("full mutants")).Expect(0, "mutants", "mutants      passed while its inputs changed", "19 of 19");
+        (await _checkout.RunAsync("full mutants")).Expect(0, "mutants", "mutants      passed while its inputs changed", "21 of 21");
     }
 
     [Fact]
