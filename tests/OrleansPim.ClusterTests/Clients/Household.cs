@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
@@ -6,15 +7,19 @@ using OrleansPim.ClusterTests.Programs;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>One subscriber with two devices, and what both must hold once everything is in sync.</summary>
-internal sealed class Household
+internal sealed partial class Household
 {
     private const int MaximumSyncs = 20;
 
     private readonly Dictionary<string, Dictionary<string, string>> _expected =
         SyncedDevice.Collections.ToDictionary(collection => collection, _ => new Dictionary<string, string>());
 
-    private Household(SyncedDevice phone, SyncedDevice tablet)
+    // In a share, reminders are personal. The tablet's user sets all of them, and the phone's user must see none.
+    private readonly bool _isShare;
+
+    private Household(SyncedDevice phone, SyncedDevice tablet, bool isShare = false)
     {
+        _isShare = isShare;
         Phone = phone;
         Tablet = tablet;
     }
@@ -51,7 +56,8 @@ internal sealed class Household
             links[collection] = await client.ShareAsync(collection, other);
         var household = new Household(
             new SyncedDevice(vdirsyncer, folder.Make("phone"), node.Gateway, owner.Id, owner.Password),
-            new SyncedDevice(vdirsyncer, folder.Make("tablet"), node.Gateway, other.Id, other.Password, links));
+            new SyncedDevice(vdirsyncer, folder.Make("tablet"), node.Gateway, other.Id, other.Password, links),
+            isShare: true);
         await household.Phone.DiscoverAsync();
         await household.Tablet.DiscoverAsync();
         return household;
@@ -60,7 +66,7 @@ internal sealed class Household
     /// <summary>Somebody makes or edits an item on one device.</summary>
     public void Put(SyncedDevice device, string collection, SampleItem item)
     {
-        device.Put(collection, item);
+        device.Put(collection, item with { Text = ViewOf(device, item.Text) });
         _expected[collection][item.Uid] = item.Text;
     }
 
@@ -100,11 +106,23 @@ internal sealed class Household
         }
     }
 
-    private bool IsConverged() => SyncedDevice.Collections.All(collection =>
-        IsEqual(Phone.Read(collection), _expected[collection]) && IsEqual(Tablet.Read(collection), _expected[collection]));
+    [GeneratedRegex(@"BEGIN:VALARM.*?END:VALARM\r?\n", RegexOptions.Singleline)]
+    private static partial Regex Reminder();
 
-    private static bool IsEqual(IReadOnlyDictionary<string, string> left, Dictionary<string, string> right) =>
-        left.Count == right.Count && left.All(item => right.TryGetValue(item.Key, out var text) && SyncedDevice.Plain(text) == item.Value);
+    private string ViewOf(SyncedDevice device, string text) => _isShare && device == Phone ? Reminder().Replace(text, "") : text;
+
+    // The server stores a recipient's reminders apart from the event, so their position among its properties may change.
+    private string Normalize(string text) =>
+        SyncedDevice.Plain(_isShare ? Reminder().Replace(SyncedDevice.Plain(text), "") + string.Concat(Reminder().Matches(text)) : text);
+
+    private bool IsConverged() => SyncedDevice.Collections.All(collection => Holds(Phone, collection) && Holds(Tablet, collection));
+
+    private bool Holds(SyncedDevice device, string collection)
+    {
+        var (held, expected) = (device.Read(collection), _expected[collection]);
+        return held.Count == expected.Count
+            && held.All(item => expected.TryGetValue(item.Key, out var text) && Normalize(ViewOf(device, text)) == Normalize(item.Value));
+    }
 
     private void AssertHolds(string device, SyncedDevice folder, string collection)
     {
@@ -112,6 +130,6 @@ internal sealed class Household
         var expected = _expected[collection];
         Assert.True(expected.Keys.All(held.ContainsKey), $"The {device} lost {string.Join(", ", expected.Keys.Where(uid => !held.ContainsKey(uid)))}.");
         Assert.True(held.Keys.All(expected.ContainsKey), $"On the {device} came back {string.Join(", ", held.Keys.Where(uid => !expected.ContainsKey(uid)))}.");
-        Assert.All(expected, item => Assert.Equal(SyncedDevice.Plain(item.Value), held[item.Key]));
+        Assert.All(expected, item => Assert.Equal(Normalize(ViewOf(folder, item.Value)), Normalize(held[item.Key])));
     }
 }

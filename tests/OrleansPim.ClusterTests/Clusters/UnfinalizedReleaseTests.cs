@@ -64,7 +64,7 @@ public sealed class UnfinalizedReleaseTests : IAsyncLifetime
         await Eventually.HoldsAsync("the upgrade is finalized", async () => await TryFinalizeAsync(newer) is null, _cluster.ToString);
 
         silo.Launch();
-        await Eventually.HoldsAsync("the older silo says why it does not start", () => Task.FromResult(silo.Log.Contains("needs reader 5")), silo.Log.ToString);
+        await Eventually.HoldsAsync("the older silo says why it does not start", () => Task.FromResult(silo.Log.Contains("needs reader 6")), silo.Log.ToString);
         Assert.False(await silo.IsReadyAsync());
         await newer.AllRegionsVoteAsync();
     }

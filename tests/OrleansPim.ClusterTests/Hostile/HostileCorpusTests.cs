@@ -72,6 +72,9 @@ public sealed class HostileCorpusTests
         var attempt = 0;
         for (; attempt < Tries && (processor > MaximumProcessor || memory > MaximumMemory); attempt++)
         {
+            // The previous attempt may have moved the source away.
+            if (attempt > 0 && request.Head.AsSpan().StartsWith("MOVE "u8) && request.Before is var (source, content))
+                await connection.SendAsync(HostileRequest.Of("before", 201, "PUT", source, content));
             ProcessCost.ResetPeak(node.Id);
             var before = ProcessCost.Read(node.Id);
             var beganAt = Stopwatch.GetTimestamp();

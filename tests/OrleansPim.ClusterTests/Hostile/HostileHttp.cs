@@ -150,8 +150,10 @@ internal static class HostileHttp
         const string Type = "Content-Type: application/json";
         yield return HostileRequest.Of("JSON: 100,000 levels", 400, "POST", Api + "changes", Repeat("[", 100_000), Type);
         yield return HostileRequest.Of("JSON: a member twice", 400, "POST", Api + "changes", """{"requestId":"00000000-0000-0000-0000-000000000001","requestId":"x","changes":[]}""", Type);
-        yield return HostileRequest.Of("JSON: 90,000 changes", 400, "POST", Api + "changes",
-            $$"""{"requestId":"00000000-0000-0000-0000-000000000001","changes":[{{Repeat("{},", 90_000)}}{}]}""", Type);
+
+        // An empty object counts as two values, so this batch is just below the limit and is parsed.
+        yield return HostileRequest.Of("JSON: 49,000 changes", 400, "POST", Api + "changes",
+            $$"""{"requestId":"00000000-0000-0000-0000-000000000001","changes":[{{Repeat("{},", 49_000)}}{}]}""", Type);
         yield return HostileRequest.Of("JSON: 100,000 changes", 413, "POST", Api + "changes",
             $$"""{"requestId":"00000000-0000-0000-0000-000000000001","changes":[{{Repeat("{},", 100_000)}}{}]}""", Type);
         yield return HostileRequest.Of("JSON: NaN", 400, "POST", Api + "changes", "NaN", Type);
