@@ -95,7 +95,7 @@ public abstract class ReleaseUpgradeTests(string version)
     private protected abstract Task CheckRollbackAsync(NodeProcess oldSilo, HttpClient http);
 
     /// <summary>Reads what a phone compares to find out whether anything has changed.</summary>
-    private protected static async Task<(string Token, string Etags)> ReadSyncStateAsync(Phone phone, string collection)
+    internal static async Task<(string Token, string Etags)> ReadSyncStateAsync(Phone phone, string collection)
     {
         var sync = (await phone.SyncAsync(collection, string.Empty)).Text;
         var etags = string.Join(' ', Regex.Matches(sync, "getetag>([^<]+)<").Select(match => match.Groups[1].Value));
