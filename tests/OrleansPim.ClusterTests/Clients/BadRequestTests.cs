@@ -7,7 +7,7 @@ using OrleansPim.ClusterTests.Nodes;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: a bad request is refused with the reason, stores nothing and tells nothing. Method: one after the other at one node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class BadRequestTests
 {
     private const string Card = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:u1\r\nFN:Ann\r\nN:;Ann;;;\r\nEND:VCARD\r\n";

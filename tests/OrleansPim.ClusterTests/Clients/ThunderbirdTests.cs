@@ -5,7 +5,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: people who use Thunderbird find their contacts and events, and everybody sees the changes of the other. Method: the program itself, beside another device.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class ThunderbirdTests
 {
     private const string Series = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:x\r\nBEGIN:VEVENT\r\nUID:w\r\nDTSTAMP:20260101T000000Z\r\nDTSTART:20260105T090000Z\r\nDTEND:20260105T100000Z\r\n"

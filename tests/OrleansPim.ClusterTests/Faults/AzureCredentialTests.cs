@@ -74,7 +74,7 @@ public sealed class AzureCredentialTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task Whatever_is_wrong_with_tokens_the_region_says_so_and_comes_back_by_itself()
     {
         var (phone, contacts) = await StartAsync();

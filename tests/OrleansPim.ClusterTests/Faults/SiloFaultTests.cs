@@ -90,7 +90,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IAsyncDisposable
 
     /// <summary>Goal: no clock orders anything, and none stops a silo. Method: one that is an hour ahead takes over from all others, is set right, and another dies.</summary>
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task A_silo_whose_clock_is_an_hour_ahead_loses_and_reorders_nothing()
     {
         using var clock = FakeClock.Require("+1h");
@@ -123,7 +123,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IAsyncDisposable
 
     /// <summary>Goal: a new release costs no request. Method: each silo in turn drains, ends and starts again, under load.</summary>
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task Silos_that_are_replaced_one_after_the_other_fail_no_request()
     {
         await cluster.IsWholeAsync();

@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using System.Text;
 using OrleansPim.Client.Administration;
+using OrleansPim.ClusterTests.Clusters;
+using OrleansPim.ClusterTests.Faults;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.ClusterTests.Operators;
 
 namespace OrleansPim.ClusterTests.Hostile;
 
@@ -12,8 +15,14 @@ namespace OrleansPim.ClusterTests.Hostile;
 [Trait("Category", "Slow")]
 public sealed class HostileCorpusTests
 {
-    /// <summary>What one request may cost the node in processor time, whatever else the machine does.</summary>
-    private static readonly TimeSpan MaximumProcessor = TimeSpan.FromMilliseconds(100);
+    /// <summary>The processor time up to which a request is cheap on any machine.</summary>
+    private static readonly TimeSpan Cheap = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A request that is not cheap may cost so many times as much as in the previous release, on the same machine.</summary>
+    private const double MaximumRatio = 1.5;
+
+    /// <summary>The processor time that no request may exceed, so that the ratio cannot add up over the releases.</summary>
+    private static readonly TimeSpan MaximumProcessor = TimeSpan.FromMilliseconds(500);
 
     /// <summary>What one request may add to the node's memory, in bytes.</summary>
     private const long MaximumMemory = 50_000_000;
@@ -33,10 +42,29 @@ public sealed class HostileCorpusTests
     private static readonly IReadOnlyList<HostileRequest> Corpus = [.. HostileXml.All(), .. HostileBodies.All(), .. HostileFiles.All(), .. HostileHttp.All()];
 
     [Fact]
+    [Trait("Category", "Timed")]
     public async Task Hostile_requests_are_answered_rightly_and_cheaply_and_nobody_else_notices()
     {
         Assert.True(Corpus.Count >= 60);
-        await using var node = await NodeProcess.StartNewAsync(Optimised);
+        var costs = new Dictionary<string, TimeSpan>();
+        var findings = await SendCorpusAsync(command: null, costs);
+        Assert.True(findings.Count == 0, string.Join('\n', findings));
+
+        var costly = costs.Where(cost => cost.Value > Cheap).ToList();
+        if (!FaultTestSettings.IsFull || costly.Count == 0)
+            return;
+
+        // What the previous release answers wrongly has no cost there, and so must be cheap here.
+        var previous = new Dictionary<string, TimeSpan>();
+        await SendCorpusAsync(["dotnet", Checkout.RequireRelease(PreviousReleaseTests.Version)], previous);
+        Assert.All(costly, cost => Assert.InRange(cost.Value, TimeSpan.Zero, Min(MaximumRatio * previous.GetValueOrDefault(cost.Key), MaximumProcessor)));
+    }
+
+    /// <summary>Sends every request to a new node, adds the processor time of each to <paramref name="costs"/>, and returns what was wrong.</summary>
+    private static async Task<IReadOnlyList<string>> SendCorpusAsync(string[]? command, Dictionary<string, TimeSpan> costs)
+    {
+        await using var node = new NodeProcess(Optimised) { Command = command };
+        await node.StartAsync();
         var mallory = await AddAsync(node, "mallory");
         var victim = await AddAsync(node, "victim");
         var bystander = PhoneSteps.NewPhone(node.Gateway, victim);
@@ -48,17 +76,18 @@ public sealed class HostileCorpusTests
 
         foreach (var request in Corpus)
         {
-            findings.AddRange(await TryAsync(node, connection, request));
+            findings.AddRange(await TryAsync(node, connection, request, costs));
             Assert.True(await bystander.ReadAsync("contacts", "a.vcf") is { Length: > 0 }, $"After '{request}' others are not served any more.");
         }
-        findings.AddRange(await TryForestAsync(node));
+        findings.AddRange(await TryForestAsync(node, costs));
 
-        Assert.True(findings.Count == 0, string.Join('\n', findings));
         Assert.Equal(sequence, await node.SequenceAsync("victim"));
         Assert.True(!node.Log.Contains("unhandled exception"), node.Log.ToString());
+        return findings;
     }
 
-    private static async Task<IReadOnlyList<string>> TryAsync(NodeProcess node, RawConnection connection, HostileRequest request)
+    private static async Task<IReadOnlyList<string>> TryAsync(
+        NodeProcess node, RawConnection connection, HostileRequest request, Dictionary<string, TimeSpan> costs)
     {
         await ForgetAsync(connection, request);
         if (request.Before is var (path, body))
@@ -70,7 +99,7 @@ public sealed class HostileCorpusTests
         }
         var (processor, memory) = (TimeSpan.MaxValue, long.MaxValue);
         var attempt = 0;
-        for (; attempt < Tries && (processor > MaximumProcessor || memory > MaximumMemory); attempt++)
+        for (; attempt < Tries && (processor > Cheap || memory > MaximumMemory); attempt++)
         {
             // The previous attempt may have moved the source away.
             if (attempt > 0 && request.Head.AsSpan().StartsWith("MOVE "u8) && request.Before is var (source, content))
@@ -91,7 +120,8 @@ public sealed class HostileCorpusTests
             memory = Math.Min(memory, after.PeakBytes - before.PeakBytes);
         }
         TestContext.Current.TestOutputHelper!.WriteLine($"{processor.TotalMilliseconds:0} ms, {memory / 1_000_000} MB, {attempt} tries: {request}");
-        return processor <= MaximumProcessor && memory <= MaximumMemory ? [] : [$"{request}: {processor.TotalMilliseconds:0} ms and {memory / 1_000_000} MB"];
+        costs.Add(request.Name, processor);
+        return memory <= MaximumMemory ? [] : [$"{request}: {memory / 1_000_000} MB"];
     }
 
     /// <summary>What the node does for itself in a time in which nobody asks it anything.</summary>
@@ -103,7 +133,7 @@ public sealed class HostileCorpusTests
     }
 
     /// <summary>A tree as large as a subscriber may have one, asked for in one go: refused, level by level served, copied within its limits.</summary>
-    private static async Task<IReadOnlyList<string>> TryForestAsync(NodeProcess node)
+    private static async Task<IReadOnlyList<string>> TryForestAsync(NodeProcess node, Dictionary<string, TimeSpan> costs)
     {
         const string Root = "/dav/photos/forester/";
         var forester = await AddAsync(node, "forester");
@@ -123,7 +153,7 @@ public sealed class HostileCorpusTests
         ];
         var findings = new List<string>();
         foreach (var request in requests)
-            findings.AddRange(await TryAsync(node, connection, request));
+            findings.AddRange(await TryAsync(node, connection, request, costs));
         return findings;
     }
 

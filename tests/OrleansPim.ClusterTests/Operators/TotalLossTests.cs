@@ -78,7 +78,7 @@ public sealed class TotalLossTests : IAsyncLifetime
 
     /// <summary>The vault is put back to what it was before the phone's last change, as if no run had come in between.</summary>
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task A_phone_that_was_ahead_of_the_vault_keeps_its_copy_and_is_told_of()
     {
         var copy = Path.Combine(_folder.Path, "copy");
@@ -110,7 +110,7 @@ public sealed class TotalLossTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task One_person_comes_back_while_the_node_runs_and_phones_see_it_at_once()
     {
         var before = await ExportAsync();
@@ -127,7 +127,7 @@ public sealed class TotalLossTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Python_alone_turns_the_vault_into_the_files_that_the_service_answers()
     {
         var python = ExternalProgram.Require("python3");

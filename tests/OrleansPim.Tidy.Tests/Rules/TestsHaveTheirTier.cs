@@ -3,17 +3,19 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace OrleansPim.Tests.Tidy.Rules;
 
-/// <summary>A test that starts its own node, a browser or another program is not in the default tier, and no test is in two tiers.</summary>
+/// <summary>A test that starts its own node, a browser or another program is Slow or Smoke, and one that starts a cluster or a build is also Heavy.</summary>
 internal sealed class TestsHaveTheirTier : ISourceRule
 {
     private const string Path = "tests/OrleansPim.Node.Tests/One.cs";
     private const string Browser = "SharedChromium";
 
-    private static readonly string[] Tiers = ["\"Smoke\"", "\"Integration\"", "\"Slow\"", "\"Long\""];
+    private static readonly string[] OnlyForSlowTests = ["Heavy", "Promise", "Timed"];
+
+    private static readonly HashSet<string> Heavy = ["AzuriteCluster", "BadBuild", "ClusterProcesses", "MixedCluster", "PackedFolder", "PimClusterProcess"];
 
     private static readonly HashSet<string> Expensive =
     [
-        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "CiCheckout", "DeskNode", "DovecotProcess", "DrillCommand", "ExternalProgram",
+        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "DeskNode", "DovecotProcess", "DrillCommand", "ExternalProgram",
         "GuardedHousehold", "Household", "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture",
         "PostfixProcess", "ProviderHost", "ReleaseUpgradeTests", "RunningNode", "S3Process", "SchedulingNode", "ShortProgram", "SparseDisk", "StoreProcess",
         "ThreeAccounts", "UnencryptedReleaseTests",
@@ -27,7 +29,9 @@ internal sealed class TestsHaveTheirTier : ISourceRule
         new(Path, "class OneTests : Contract, IClassFixture<AzuriteFixture>;"),
         new(Path, "class OneTests() : ReleaseUpgradeTests(version);"),
         new(Path, "class One(SharedChromium chromium) { [Fact] void Go() => Open(); void Open() => chromium.OpenAsync(); }"),
-        new(Path, """[Trait("Category", "Slow")] class One { [Fact, Trait("Category", "Integration")] void Go() { } }"""),
+        new(Path, """[Trait("Category", "Slow")] class One { [Fact, Trait("Category", "Smoke")] void Go() { } }"""),
+        new(Path, """class One { [Fact, Trait("Category", "Promise")] void Go() { } }"""),
+        new(Path, """[Trait("Category", "Slow")] class One { [Fact] void Go() { var cluster = new ClusterProcesses(); } }"""),
     ];
 
     public bool Covers(SourceFile file) => !file.IsProduct;
@@ -39,14 +43,31 @@ internal sealed class TestsHaveTheirTier : ISourceRule
         {
             foreach (var test in TestsOf(type))
             {
-                var tiers = Attributes(type).Union(Attributes(test)).Count(IsTier);
-                if (tiers > 1)
-                    yield return file.At(test, "The test is in several tiers.");
-                else if (tiers == 0 && NamesUsedBy(test, type).FirstOrDefault(Expensive.Contains) is { } name)
-                    yield return file.At(test, $"The test uses {name}: give it [Trait(\"Category\", \"Integration\")].");
+                if (ProblemOf(test, type) is { } problem)
+                    yield return file.At(test, problem);
             }
         }
     }
+
+    private static string? ProblemOf(MemberDeclarationSyntax test, ClassDeclarationSyntax type)
+    {
+        var categories = Attributes(type).Union(Attributes(test)).Select(CategoryOf).ToHashSet();
+        var isSlow = categories.Contains("Slow");
+        var isSmoke = categories.Contains("Smoke");
+        if (isSlow && isSmoke)
+            return "The test is both Slow and Smoke.";
+        if (!isSlow && OnlyForSlowTests.FirstOrDefault(categories.Contains) is { } category)
+            return $"A {category} test also needs {Trait("Slow")}.";
+
+        var names = NamesUsedBy(test, type);
+        if (!isSlow && !isSmoke && names.FirstOrDefault(Expensive.Contains) is { } expensive)
+            return $"The test uses {expensive}: give it {Trait("Slow")}.";
+        if (!categories.Contains("Heavy") && names.FirstOrDefault(Heavy.Contains) is { } heavy)
+            return $"The test uses {heavy}: give it {Trait("Heavy")}.";
+        return null;
+    }
+
+    private static string Trait(string category) => $"[Trait(\"Category\", \"{category}\")]";
 
     // A class that only inherits its tests stands for them.
     private static IEnumerable<MemberDeclarationSyntax> TestsOf(ClassDeclarationSyntax type)
@@ -59,7 +80,8 @@ internal sealed class TestsHaveTheirTier : ISourceRule
 
     private static bool IsTest(MethodDeclarationSyntax method) => Attributes(method).Any(attribute => $"{attribute.Name}" is "Fact" or "Theory");
 
-    private static bool IsTier(AttributeSyntax attribute) => $"{attribute.Name}" == "Trait" && Tiers.Contains($"{attribute.ArgumentList?.Arguments.Last()}");
+    private static string? CategoryOf(AttributeSyntax attribute) =>
+        $"{attribute.Name}" == "Trait" ? $"{attribute.ArgumentList?.Arguments.Last()}".Trim('"') : null;
 
     // The names in the test, in the set-up of its class, and in the members of the class that these use.
     private static HashSet<string> NamesUsedBy(MemberDeclarationSyntax test, ClassDeclarationSyntax type)

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace OrleansPim.Tests.Tidy.Rules;
 
-/// <summary>Exactly the tests that assert a promised time have the trait <c>Timed</c>. Only the CI part <c>failover</c> evaluates those assertions.</summary>
+/// <summary>Exactly the tests that assert a time have the trait <c>Timed</c>. The full run runs them alone, and only then are times asserted.</summary>
 internal sealed class TimedTestsHaveTheirTrait : ISourceRule
 {
     private const string Folder = "tests/OrleansPim.ClusterTests/";

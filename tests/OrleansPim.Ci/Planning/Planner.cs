@@ -1,0 +1,89 @@
+using OrleansPim.Ci.Jobs;
+using OrleansPim.Ci.Results;
+
+namespace OrleansPim.Ci.Planning;
+
+/// <summary>Defines what the gate and the full run consist of.</summary>
+internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classes, RecordedTimes times)
+{
+    /// <summary>The longest that one test of a cluster may take, and that a job of the lowest priority may wait for a processor.</summary>
+    private static readonly TimeSpan LongSilence = TimeSpan.FromMinutes(50);
+
+    /// <summary>The default tests, the promise tests, one slice of the slow classes, and the checks that take a few minutes.</summary>
+    public Plan Gate()
+    {
+        var promises = classes.Where(one => one.Selection == Selection.Promise);
+        var rotation = Rotation.Select(classes, times, checkout.CommitCount);
+        Job[] checks = [Simulation("1,000 seeds and the regression seeds", "--seeds", "1000", "--regressions"), .. CommonChecks()];
+        return Arrange([.. promises, .. rotation], checks, _ => true);
+    }
+
+    /// <summary>Every test and check.</summary>
+    /// <param name="isWanted">Limits the run to the results of these names.</param>
+    public Plan Full(Func<string, bool> isWanted)
+    {
+        // A promise test is also a slow test.
+        var all = classes.Where(one => one.Selection != Selection.Promise);
+        Job[] checks =
+        [
+            // The mutants come first, because their build needs the compiler server, which is still warm.
+            Simulation("mutants", "--mutants", "--seeds", "400"),
+            Simulation("4,000 new seeds", "--first-seed", $"{checkout.FirstNewSeed}", "--seeds", "4000"),
+            Simulation("2,000 seeds and the regression seeds", "--seeds", "2000", "--regressions"),
+            Simulation("determinism", "--identity"),
+            .. CommonChecks(),
+        ];
+        return Arrange([.. all], checks, isWanted);
+    }
+
+    private static Job[] CommonChecks() =>
+    [
+        new Check("fuzzer", "dotnet", Program("Fuzz"), "--inputs", "150000") { MaximumSilence = LongSilence },
+
+        // Only white space: the build has checked the code style, and the Tidy tests check the order of usings.
+        new Check("format", "dotnet", "format", "whitespace", "--folder", "--verify-no-changes", "--exclude", "**/bin/", "**/obj/", "**/node_modules/")
+        {
+            MaximumSilence = LongSilence,
+        },
+        Simulation("mutants apply", "--check-mutants"),
+    ];
+
+    // Only the simulation runs long enough to gain from profile-guided optimization.
+    private static Check Simulation(string name, params string[] arguments) => new($"simulation: {name}", ["dotnet", Program("Simulation"), .. arguments])
+    {
+        Variables = { ["DOTNET_TieredPGO"] = "1" },
+        MaximumSilence = LongSilence,
+    };
+
+    private static string Program(string name) => $"tests/OrleansPim.{name}/bin/Debug/net10.0/OrleansPim.{name}.dll";
+
+    private Plan Arrange(IReadOnlyList<TestClass> selected, Job[] checks, Func<string, bool> isWanted)
+    {
+        var wanted = selected.Where(one => isWanted(one.Name)).ToList();
+        var timed = wanted.Where(one => one.Selection == Selection.Timed).ToList();
+        var heavy = wanted.Except(timed).Where(one => one.IsHeavy).ToList();
+        var light = wanted.Except(timed).Except(heavy);
+        Job[] defaultTests = [new DefaultTests(Path.Combine(checkout.LogFolder, "dotnet-test"), checkout.Assemblies.Count)];
+
+        Stage[] stages =
+        [
+            new("dotnet test", Width: 1, [.. defaultTests.Where(job => isWanted(job.Name))]),
+            new("slow classes, two at a time", Width: 2, JobsOf(light)),
+            new("heavy classes, one at a time", Width: 1, JobsOf(heavy)),
+        ];
+        var background = new Stage("rest of the background jobs", Width: 2, [.. checks.Where(job => isWanted(job.Name))]);
+        return new Plan(stages, background, new Stage("timed classes, alone", Width: 1, JobsOf(timed)));
+    }
+
+    private List<Job> JobsOf(IEnumerable<TestClass> selected) => [.. Batches.Of(selected, times).Select(JobOf)];
+
+    private Job JobOf(IReadOnlyList<TestClass> batch)
+    {
+        var variables = checkout.TestVariables.ToDictionary();
+        if (batch[0].Selection == Selection.Timed)
+            variables["PIM_FULL_FAULTS"] = "1";
+        if (batch.Any(one => one.IsHeavy))
+            return new ClassBatch(batch) { Variables = variables, MaximumSilence = LongSilence };
+        return new ClassBatch(batch) { Variables = variables };
+    }
+}
