@@ -37,4 +37,7 @@ internal enum DeliveryResult
 
     /// <summary>The message is from before a restore or recovery, or its sender's address has changed.</summary>
     Dropped,
+
+    /// <summary>The sender is a member of a shared calendar whose account is suspended, and the message waits.</summary>
+    Paused,
 }

@@ -85,7 +85,7 @@ internal sealed class AddressLookup(SchedulingContext context)
     }
 
     /// <summary>Reads the member of a shared calendar.</summary>
-    /// <returns><see langword="null"/> unless the account is active, and has a proved address.</returns>
+    /// <returns><see langword="null"/> if the account is deleted, or has no proved address.</returns>
     public async Task<MessageAuthor?> FindMemberAsync(SubscriberId member, CancellationToken cancellationToken)
     {
         // The member's grain may refuse another subscriber's credential.

@@ -18,7 +18,6 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
     // The UIDs of events whose mail has failed. Counted by event, so that one mail which always fails cannot hold up the others.
     private readonly HashSet<string> _mailFailures = new(StringComparer.Ordinal);
     private readonly HashSet<string> _unreachable = new(StringComparer.Ordinal);
-    private readonly Dictionary<SubscriberId, MessageAuthor?> _members = [];
 
     // The addresses that this pass has found to identify their senders.
     private readonly HashSet<(SubscriberId, string)> _ownAddresses = [];
@@ -45,6 +44,8 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         {
             if (await FindAuthorAsync(plan, state) is not { Info.SendsNothing: false } author || author.User.Address != plan.Sender)
                 return DeliveryResult.Dropped;
+            if (author.IsSuspendedMember)
+                return DeliveryResult.Paused;
             var returnsByMail = message.Planned.Method == ItipMethod.Reply && ForwardingRules.CameByMail(state.Scheduling, message.Recipient, message.Job.Uid);
             if (!returnsByMail && await lookup.FindAsync(message.Recipient, context.Time.GetUtcNow() - message.Time, CancellationToken.None) is { } subscriber)
                 return await DeliverAsync(message, author, subscriber, isActor: plan.Actor == subscriber.Value, state);
@@ -69,10 +70,9 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         }
     }
 
+    // A member is read for each message, because a suspension must also stop a pass that has begun.
     private async Task<MessageAuthor?> FindAuthorAsync(JobPlan plan, SubscriberState state) =>
-        plan.FindMember() is not { } member ? MessageAuthor.Of(context, state)
-        : _members.TryGetValue(member, out var known) ? known
-        : _members[member] = await lookup.FindMemberAsync(member, CancellationToken.None);
+        plan.FindMember() is { } member ? await lookup.FindMemberAsync(member, CancellationToken.None) : MessageAuthor.Of(context, state);
 
     private async Task<bool> IsOwnAsync(MessageAuthor author, string address, TimeSpan age)
     {
