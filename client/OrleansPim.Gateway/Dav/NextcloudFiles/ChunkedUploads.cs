@@ -39,7 +39,7 @@ internal sealed class ChunkedUploads(ResumableUploads uploads, LockGuard locks)
         ? ReadNumber(text) ?? throw HttpRefusal.BadRequest($"{header} must be a number of bytes.")
         : null;
 
-    private static long? ReadTotal(DavCall call) => ReadNumber(call, "OC-Total-Length");
+    private static long? ReadTotal(DavCall call) => TotalLengthHeader.Read(call.Http.Request);
 
     // The conditions and the locks of the request are those of the file that it will store.
     private static DavCall AtDestination(DavCall call) =>

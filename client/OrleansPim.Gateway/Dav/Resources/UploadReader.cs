@@ -201,6 +201,9 @@ internal sealed record Upload(
     /// <summary>Whether it may be a repeating event.</summary>
     public bool MayRepeat { get; init; }
 
+    /// <summary>The length of the body, in bytes.</summary>
+    public long Length => Content?.Length ?? Body!.Length;
+
     /// <summary>Whether a stored item with this tag has exactly these bytes.</summary>
     public bool HasTag(ETag tag) => (Content?.Sha256 ?? Convert.ToHexStringLower(SHA256.HashData(Body!))).StartsWith(tag.Value, StringComparison.Ordinal);
 }

@@ -36,8 +36,10 @@ internal sealed class PutMethod(UploadReader uploads, SchedulingSupport scheduli
 
         // Every change of a calendar gets a scheduling intent, because only the grain knows whether the stored event has guests.
         var intent = path.Collection.Kind == CollectionKind.Calendar ? ScheduleHeaders.ReadIntent(call) : null;
+        TotalLengthHeader.Check(call, call.Http.Request.ContentLength);
         await EarlyRefusal.CheckAsync(call, condition);
         var upload = await uploads.ReadAsync(call);
+        TotalLengthHeader.Check(call, upload.Length);
         if (call.Mount is not null)
             ChecksumHeader.Check(call.Http.Request, upload);
         var change = NewChange(path, upload, condition, intent) with { FileModifiedAt = modified };
