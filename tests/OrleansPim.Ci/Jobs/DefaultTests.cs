@@ -21,12 +21,17 @@ internal sealed class DefaultTests : Job
         Variables["VSTestNoBuild"] = "true";
         Variables["VSTestLogger"] = "trx";
         Variables["VSTestResultsDirectory"] = folder;
+
+        // These end a project whose tests hang, and name the running tests. That takes a further process, so README's command does without.
+        Variables["VSTestBlameHang"] = "true";
+        Variables["VSTestBlameHangTimeout"] = "10min";
+        Variables["VSTestBlameHangDumpType"] = "none";
     }
 
     public override IReadOnlyList<Result> Finish(JobEnd end)
     {
-        var files = Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*.trx") : [];
-        var failures = new List<string>();
+        var files = FindFiles("*.trx");
+        var failures = FindFiles("Sequence_*.xml").SelectMany(ReadRunningTests).Distinct().Select(test => $"hung or crashed: {test}").ToList();
         var passed = files.Sum(file => ReadResults(file, failures));
 
         if (end.Problem is not null && failures.Count == 0)
@@ -35,6 +40,11 @@ internal sealed class DefaultTests : Job
             failures.Add($"failed: {Name} has results of {files.Length} of the {_projects} test projects");
         return [new Result(Name, end.Cost, passed, failures)];
     }
+
+    // The test platform writes such a file only when it aborts a project.
+    private static IEnumerable<string?> ReadRunningTests(string file) => XDocument.Load(file).Descendants("Test")
+        .Where(test => (string?)test.Attribute("Completed") == "False")
+        .Select(test => (string?)test.Attribute("DisplayName"));
 
     /// <returns>The number of tests that passed.</returns>
     private static int ReadResults(string file, List<string> failures)
@@ -63,4 +73,6 @@ internal sealed class DefaultTests : Job
         var message = test.Descendants(Trx + "Message").FirstOrDefault()?.Value;
         return $"{outcome}: {(string?)test.Attribute("testName")}\n{message}";
     }
+
+    private string[] FindFiles(string pattern) => Directory.Exists(_folder) ? Directory.GetFiles(_folder, pattern, SearchOption.AllDirectories) : [];
 }

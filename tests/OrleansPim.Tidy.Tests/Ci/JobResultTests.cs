@@ -79,6 +79,19 @@ public sealed class JobResultTests : IDisposable
     }
 
     [Fact]
+    public void Aborted_default_tests_name_the_test_that_was_running()
+    {
+        WriteTrx("first.trx", TrxPassed);
+        File.WriteAllText(
+            Path.Combine(_folder.CreateSubdirectory("attachments").FullName, "Sequence_1.xml"),
+            """<TestSequence><Test DisplayName="A.Ends" Completed="True" /><Test DisplayName="A.Hangs" Completed="False" /></TestSequence>""");
+
+        var result = Assert.Single(new DefaultTests(_folder.FullName, projects: 1).Finish(new JobEnd(default, Crash)));
+
+        Assert.Equal(["hung or crashed: A.Hangs"], result.Failures);
+    }
+
+    [Fact]
     public void Summary_has_the_totals_and_the_increases_that_a_slower_machine_does_not_explain()
     {
         var recorded = RecordedTimes.Parse(["10\t10\ta", "10\t20\tb", "10\t30\tc"]);

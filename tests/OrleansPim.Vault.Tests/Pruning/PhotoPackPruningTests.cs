@@ -21,6 +21,7 @@ public sealed class PhotoPackPruningTests : IDisposable
 
     /// <summary>As objects, these names take over 60 MB. The memory is measured at the first deletion, when all plans exist.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public Task A_pruning_keeps_no_names_of_later_packs_in_memory_and_lists_them_twice() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();

@@ -26,6 +26,7 @@ public sealed class ManyPacksTests : IDisposable
 
     /// <summary>The base is as old as it gets before the next round of restore tests replaces it.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public Task Phase_one_lists_only_the_days_after_the_base_and_no_phase_keeps_all_names() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();
@@ -60,6 +61,7 @@ public sealed class ManyPacksTests : IDisposable
 
     /// <summary>In memory, these names would take 70 MiB. Ann's photo is the first chunk, so the backup finds it only in scratch space.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public Task The_vault_process_keeps_the_names_of_packs_and_chunks_out_of_memory() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();

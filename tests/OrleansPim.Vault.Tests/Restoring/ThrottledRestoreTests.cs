@@ -54,6 +54,7 @@ public sealed class ThrottledRestoreTests : IClassFixture<ThrottledRestoreTests.
     }
 
     [Theory, InlineData(10, 0), InlineData(100, 0), InlineData(400, 0), InlineData(100, 0.2), InlineData(400, 0.2)]
+    [Trait("Category", "Slow")]
     public void Restore_uses_four_fifths_of_a_rate_limit_even_if_a_fifth_of_all_requests_is_throttled(int rate, double share)
     {
         Array.ForEach(_writes, throttle => throttle.Rate = rate);

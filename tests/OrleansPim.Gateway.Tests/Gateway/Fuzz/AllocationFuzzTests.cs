@@ -110,6 +110,7 @@ public sealed class AllocationFuzzTests
         Assert.Null(FindExcess(Shapes[shape].Reader, Shapes[shape].PerByte, Encoding.UTF8.GetBytes(Shapes[shape].Input)));
 
     [Theory, MemberData(nameof(ReaderNames))]
+    [Trait("Category", "Slow")]
     public void Seeded_shapes_stay_within_the_bound(string reader)
     {
         var amplifier = reader switch

@@ -43,6 +43,7 @@ public sealed class OutcomeComparisonTests
     [InlineData(2)]
     [InlineData(10)]
     [InlineData(50)]
+    [Trait("Category", "Slow")]
     public void Good_version_is_not_stopped_in_10000_changes_with_a_cold_start_a_lost_region_and_a_slow_one(double share)
     {
         for (var seed = 0; seed < Seeds; seed++)

@@ -27,6 +27,7 @@ public sealed class ImportLimitTests : IAsyncLifetime
     [InlineData(Api, Zip, 2 * GiB, 1, "temporary_files")]
     [InlineData("POST /import", "multipart/form-data; boundary=b", 1_000L, 2, "imports")]
     [InlineData("POST /import", "multipart/form-data; boundary=b", 2 * GiB, 1, "temporary_files")]
+    [Trait("Category", "Slow")]
     public async Task Imports_beyond_a_share_are_refused_unread_while_another_subscriber_imports(string line, string type, long? length, int fit, string limit)
     {
         var ann = await _host.NewPhoneAsync("ann");

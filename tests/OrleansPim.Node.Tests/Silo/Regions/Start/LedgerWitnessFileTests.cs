@@ -57,6 +57,7 @@ public sealed class LedgerWitnessFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void More_subscribers_than_there_is_room_for_are_forgotten_and_never_mixed_up()
     {
         using var file = new LedgerWitnessFile(Path);
