@@ -22,13 +22,15 @@ internal static class BadBuild
     public static Task<string> GetProgramAsync() => Built.Value;
 
     /// <summary>Applies all regressions in memory, and fails the test if one does not apply.</summary>
-    public static SourcePatches Patch()
+    public static SourcePatches Patch() => Patch(new SourcePatches(Checkout.Root));
+
+    /// <inheritdoc cref="Patch()"/>
+    public static SourcePatches Patch(SourcePatches patches)
     {
-        var patches = new SourcePatches(Checkout.Root);
         var problems = (
             from regression in RegressionCatalog.All
             from edit in regression.Edits
-            let problem = patches.Apply(edit.File, edit.Original, RegressionSwitches.Insert(regression, edit.Changed))
+            let problem = patches.Apply(edit.File, edit.Method, edit.Original, RegressionSwitches.Insert(regression, edit.Changed))
             where problem is not null
             select $"The regression '{regression.Name}' does not apply: {problem}. Update it.").ToList();
         Assert.True(problems.Count == 0, string.Join('\n', problems));

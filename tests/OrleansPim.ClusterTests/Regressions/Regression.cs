@@ -30,12 +30,16 @@ internal sealed record Regression(string Name, RegressionPlace Place, params Reg
 
 /// <summary>One change of one source file.</summary>
 /// <param name="File">Relative to the checkout.</param>
-/// <param name="Original">Text that occurs there exactly once.</param>
+/// <param name="Original">C# tokens that occur there exactly once, or once in <see cref="Method"/>. White space and comments are ignored.</param>
 /// <param name="Changed">
-/// Text to put in its place. <c>REGRESSION</c> in it is true while the regression is switched on. Evaluating it then records that the regression has run,
+/// Text to put in their place. <c>REGRESSION</c> in it is true while the regression is switched on. Evaluating it then records that the regression has run,
 /// so put it last in its condition.
 /// </param>
-internal sealed record RegressionEdit(string File, string Original, string Changed);
+internal sealed record RegressionEdit(string File, string Original, string Changed)
+{
+    /// <summary>The method that has the tokens, if they occur more than once in the file.</summary>
+    public string? Method { get; init; }
+}
 
 /// <summary>A regression that damages data without an alert. Reverting its version must still restore the previous data.</summary>
 /// <param name="Item">The name of the only item that it damages.</param>

@@ -74,9 +74,13 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
 
 /// <summary>One change of one source file.</summary>
 /// <param name="File">Relative to <c>grains/OrleansPim.Replication</c>.</param>
-/// <param name="Original">Text that occurs there exactly once.</param>
-/// <param name="Changed">Text to put in its place; <c>MUTANT</c> in it is true while the mutant is tried.</param>
-internal sealed record MutantEdit(string File, string Original, string Changed);
+/// <param name="Original">C# tokens that occur there exactly once, or once in <see cref="Method"/>. White space and comments are ignored.</param>
+/// <param name="Changed">Text to put in their place; <c>MUTANT</c> in it is true while the mutant is tried.</param>
+internal sealed record MutantEdit(string File, string Original, string Changed)
+{
+    /// <summary>The method that has the tokens, if they occur more than once in the file.</summary>
+    public string? Method { get; init; }
+}
 
 /// <summary>The known faults that the simulation has to notice.</summary>
 internal static class MutantCatalog

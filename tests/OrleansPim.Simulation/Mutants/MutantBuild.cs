@@ -8,7 +8,9 @@ namespace OrleansPim.Simulation.Mutants;
 /// <remarks>The product itself holds no switches: the faults are put into a copy of its source.</remarks>
 internal sealed class MutantBuild(TextWriter output)
 {
-    private const string Product = "grains/OrleansPim.Replication";
+    /// <summary>The folder that the paths of the edits are relative to.</summary>
+    public const string Product = "grains/OrleansPim.Replication";
+
     private static readonly string[] Parts =
     [
         Product, "grains/OrleansPim.Contracts", "grains/OrleansPim.Grains", "client/OrleansPim.Formats", "client/OrleansPim.Client", "client/OrleansPim.Drills",
@@ -20,7 +22,7 @@ internal sealed class MutantBuild(TextWriter output)
 
     /// <summary>Checks that every mutant applies to the source. It writes and builds nothing.</summary>
     /// <returns>The exit code.</returns>
-    public int Check() => Report(new MutantPatches(Path.Combine(FindRoot(), Product)));
+    public int Check() => Report(new MutantPatches(new SourcePatches(Path.Combine(FindRoot(), Product))));
 
     /// <summary>Copies, changes, builds and runs.</summary>
     /// <returns>The exit code of the run.</returns>
@@ -28,7 +30,7 @@ internal sealed class MutantBuild(TextWriter output)
     {
         var source = FindRoot();
         var copy = Path.Combine(source, "tests", "OrleansPim.Simulation", "bin", "mutants");
-        var patches = new MutantPatches(Path.Combine(source, Product));
+        var patches = new MutantPatches(new SourcePatches(Path.Combine(source, Product)));
         if (patches.Problems.Count > 0)
             return Report(patches);
         Update(copy, ReadMutated(source, patches));

@@ -9,11 +9,11 @@ internal sealed class MutantPatches
     private readonly SourcePatches _patches;
     private readonly List<string> _problems = [];
 
-    /// <summary>Applies the mutants in their order, so that an edit which destroys the text of a later one is a problem too.</summary>
-    /// <param name="product">The folder that the paths of the edits are relative to.</param>
-    public MutantPatches(string product)
+    /// <summary>Applies the mutants in their order, so that an edit which destroys the tokens of a later one is a problem too.</summary>
+    /// <param name="patches">The files, in the folder that the paths of the edits are relative to.</param>
+    public MutantPatches(SourcePatches patches)
     {
-        _patches = new SourcePatches(product);
+        _patches = patches;
         foreach (var mutant in MutantCatalog.All)
         {
             var problems = mutant.Edits.Select(edit => Apply(mutant, edit)).OfType<string>().ToList();
@@ -30,6 +30,9 @@ internal sealed class MutantPatches
     /// <summary>One message for each mutant that does not apply.</summary>
     public IReadOnlyList<string> Problems => _problems;
 
-    private string? Apply(Mutant mutant, MutantEdit edit) => _patches.Apply(
-        edit.File, edit.Original, edit.Changed.Replace("MUTANT", $"OrleansPim.Replication.Mutation.Is(\"{mutant.Name}\")", StringComparison.Ordinal));
+    private string? Apply(Mutant mutant, MutantEdit edit)
+    {
+        var changed = edit.Changed.Replace("MUTANT", $"OrleansPim.Replication.Mutation.Is(\"{mutant.Name}\")", StringComparison.Ordinal);
+        return _patches.Apply(edit.File, edit.Method, edit.Original, changed);
+    }
 }

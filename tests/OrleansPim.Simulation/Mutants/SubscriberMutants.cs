@@ -25,9 +25,9 @@ internal static class SubscriberMutants
             "            return await heads.WriteAsync(next);",
             "            return MUTANT || await heads.WriteAsync(next);"),
             new MutantEdit(Collector,
-            "        // G2: the listing may lack versions",
+            "if (head.Condemnations != round.ListedAfter)",
             "        if (MUTANT)\n            return new Step(head, Deletable: [.. round.Candidates.Where(key => !round.Referenced.Contains(key))]);\n"
-            + "        // G2: the listing may lack versions")) { IsOfGarbage = true },
+            + "if (head.Condemnations != round.ListedAfter)")) { IsOfGarbage = true },
         new("copies listed after they were condemned are deleted", new MutantEdit(Collector,
             "        return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, ",
             "        if (MUTANT && step.Deletable is not null)\n            await Task.Delay(TimeSpan.FromSeconds(1), settings.Time);\n"
@@ -71,8 +71,9 @@ internal static class SubscriberMutants
             "value is not null && _writeIds.Contains(value.WriteId)",
             "value is not null && (_writeIds.Contains(value.WriteId) || (MUTANT && _writeIds.Count > 0))")) { IsOfSubscribers = true },
         new("unknown commit told as not done by the ledger", new MutantEdit(Write,
-            "    public OutcomeUnknownException Unknown(ReplicationException exception) =>\n        new($",
-            "    public ReplicationException Unknown(ReplicationException exception) => MUTANT\n        ? new QuorumUnavailableException(\"Nothing was done.\", exception)\n        : new OutcomeUnknownException($")) { IsOfSubscribers = true },
+            "    public OutcomeUnknownException Unknown(ReplicationException exception) => new(",
+            "    public ReplicationException Unknown(ReplicationException exception) => MUTANT"
+            + " ? new QuorumUnavailableException(\"Nothing was done.\", exception) : new OutcomeUnknownException(")) { IsOfSubscribers = true },
         new("segment loses its newest entry", new MutantEdit("Ledger/LedgerHead.cs",
             "fold.Segment.LastSequence - TailStart + 1)).ToArray()",
             "fold.Segment.LastSequence - TailStart + (MUTANT ? 2 : 1))).ToArray()")) { IsOfSubscribers = true },
