@@ -2,13 +2,14 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Terms;
 
 namespace OrleansPim.Grains.Hosting;
 
 /// <summary>Runs a silo's keeper of heads, measures it, and tells the register of terms which silos have left the cluster.</summary>
-internal sealed class TermService : BackgroundService
+internal sealed class TermService : BackgroundService, ISiloStatusListener
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromMinutes(1);
 
@@ -16,6 +17,7 @@ internal sealed class TermService : BackgroundService
     private readonly ISiloStatusOracle _silos;
     private readonly SiloAddress _self;
     private readonly string _prefix;
+    private readonly BackgroundWork _removals = new();
 
     public TermService(LedgerSettings settings, ISiloStatusOracle silos, ILocalSiloDetails self, IOptions<ClusterOptions> cluster, IMeterFactory meters)
     {
@@ -30,9 +32,21 @@ internal sealed class TermService : BackgroundService
             "pim.kept_heads.check_failed", () => keeper is { HasFoundStaleHead: true } ? 1 : 0, description: "1 if a kept head was outdated during its term.");
     }
 
+    /// <summary>Ends a dead silo's terms while its subscribers move. Only the active silo with the lowest address does so, which avoids a race.</summary>
+    public void SiloStatusChangeNotification(SiloAddress updatedSilo, SiloStatus status)
+    {
+        var hasTerms = _settings.Regions.RequiresReader6;
+        if (status != SiloStatus.Dead || !hasTerms)
+            return;
+        var lowest = _silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Min();
+        if (_self.Equals(lowest))
+            _removals.Add(_settings.Terms.RemoveGoneAsync());
+    }
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        _silos.SubscribeToSiloStatusEvents(this);
         while (_settings.Keeper is { } keeper)
         {
             try

@@ -206,6 +206,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             Known = Current?.Superseded,
             Earlier = earlier,
             MayBePartial = mayBePartial,
+            IsForChange = purpose == OpenPriority.Write,
             IsUncontested = Current is null && !_leadsNextOpening,
             LastRead = subscriber.Summaries.FindLastRead(marks),
 

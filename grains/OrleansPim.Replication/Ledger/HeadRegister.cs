@@ -30,6 +30,10 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, L
     // The newest entry and the term of the head with that stamp; null if there is no head.
     private (EntryChain Chain, Term? Term)? _previous;
 
+    // The term that BeginEndingTerm was last called for, and that work. Rule T3 does not rely on its outcome.
+    private Term? _endingTerm;
+    private Task _ending = Task.CompletedTask;
+
     /// <summary>Whether a missing head is known never to have existed, so that no silo can have kept one.</summary>
     public bool IsNewIfMissing { get; init; }
 
@@ -83,6 +87,16 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, L
                 $"Ledger {blobs.Keys.Id} is at version {value!.Version}, but the in-memory state is based on version {_stamp.Version}.");
     }
 
+    /// <summary>Starts to end the term that a stored head names, unless it is this process's own. Call it only if entries are about to follow.</summary>
+    public void BeginEndingTerm(Term? named)
+    {
+        if (named is not { } term || term == _endingTerm || term.Keeper == settings.Keeper?.Id)
+            return;
+        _endingTerm = term;
+        _ending = TryEndAsync(term);
+        blobs.Blobs.Background.Add(_ending);
+    }
+
     /// <summary>Commits the next head.</summary>
     /// <returns><see langword="false"/> if its entries are committed, but another writer's head is the newest: drop the in-memory state.</returns>
     /// <exception cref="QuorumUnavailableException">The write had no effect. The in-memory state remains valid.</exception>
@@ -97,8 +111,9 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, L
         KeptHead? kept = null;
         try
         {
-            next = next.Naming(await ChooseTermAsync(next, slot));
-            if (await CommitAsync(next) is not { } chosen)
+            var foreign = FindForeignTerm(next, slot);
+            next = next.Naming(ChooseTerm(next, slot));
+            if (await CommitAsync(next, foreign) is not { } chosen)
                 return false;
             (_stamp, _previous) = (new HeadStamp(chosen.Version, chosen.WriteId), (next.Chain, next.Term));
             if (slot?.Term is { } term && next.Term == term)
@@ -111,19 +126,46 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, L
         }
     }
 
+    // Rule T3: returns the term that must end before the next head is sent.
+    private Term? FindForeignTerm(LedgerHead next, KeptSlice.Slot? slot)
+    {
+        var addsEntries = _previous?.Chain != next.Chain;
+        if (addsEntries && _previous?.Term is { } named && named.Keeper != slot?.Keeper)
+            return named;
+        return null;
+    }
+
     // Rules T2 and T3. A head without a summary answers no poll, so it names no term that others would have to end.
-    private async ValueTask<Term?> ChooseTermAsync(LedgerHead next, KeptSlice.Slot? slot)
+    private Term? ChooseTerm(LedgerHead next, KeptSlice.Slot? slot)
     {
         if (_previous is { } same && same.Chain == next.Chain)
             return same.Term;
-        if (_previous?.Term is { } named && named.Keeper != slot?.Keeper)
-            await settings.Terms.EndAsync(named, blobs.Keys.Id.Slice);
         return next.Summary is null ? null : slot?.Term;
     }
 
-    // Returns null in case 3.
-    private async Task<RegisterValue?> CommitAsync(LedgerHead next)
+    private async Task TryEndAsync(Term term)
     {
+        try
+        {
+            await settings.Terms.EndAsync(term, blobs.Keys.Id.Slice);
+        }
+        catch (QuorumUnavailableException)
+        {
+            // RequireEndedAsync tries again, and reports the failure.
+        }
+    }
+
+    // It sends no request if the work of BeginEndingTerm has ended the term.
+    private async Task RequireEndedAsync(Term term)
+    {
+        await _ending;
+        await settings.Terms.EndAsync(term, blobs.Keys.Id.Slice);
+    }
+
+    // Returns null in case 3. The foreign term ends beside the acquisition, which sends no entries.
+    private async Task<RegisterValue?> CommitAsync(LedgerHead next, Term? foreignTerm)
+    {
+        BeginEndingTerm(foreignTerm);
         var compressor = blobs.Blobs.Compressor;
         var payload = compressor.IsBusy ? next.Write() : compressor.Compress(next.Write());
         IsCompressionDue = compressor is { IsEnabled: true, IsBusy: true } && payload.Length >= MinimumRecompressedLength;
@@ -140,6 +182,14 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, L
                     await RequireContainedAsync(value!, next.Chain, write.MayBeDone);
                     return null;
                 }
+            }
+
+            // Rule T3. The leadership may end during this wait, so the loop checks it again.
+            if (foreignTerm is { } term)
+            {
+                await RequireEndedAsync(term);
+                foreignTerm = null;
+                continue;
             }
 
             RefuseAfterResize(write.MayBeDone);

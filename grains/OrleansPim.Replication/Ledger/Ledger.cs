@@ -96,12 +96,16 @@ internal sealed class Ledger<TState> : IAsyncDisposable
             var heads = new HeadRegister(register, blobs, settings) { IsNewIfMissing = opening.MayCreate };
             if (opening.IsUncontested)
                 (register.Uncontested, register.LastRead) = (settings.RecentReads, opening.LastRead);
+            if (opening.IsForChange)
+                heads.BeginEndingTerm(opening.Earlier?.Term);
             var reused = opening.Leads ? null : register.LastRead?.Result;
             var confirmedAt = reused is null ? settings.Time.GetTimestamp() : register.LastRead!.BeganAt;
             var reading = reused is null ? heads.OpenAsync(forWriting: opening.Leads, cancellationToken) : Task.FromResult(heads.Read(reused.Value));
             var (found, known) = await PreloadAsync(settings, blobs, reading, opening, cancellationToken);
             if ((found ?? (opening.MayCreate ? LedgerHead.Empty(id) : null)) is not { } head)
                 return null;
+            if (opening.IsForChange)
+                heads.BeginEndingTerm(head.Term);
 
             // The garbage collector fences a writer too, but only another activation adds entries.
             if (opening.Known is { Fence: { } fence } fenced && fenced.Chain != head.Chain)

@@ -13,6 +13,9 @@ internal sealed record LedgerOpening<TState>
     /// </summary>
     public bool Leads { get; init; }
 
+    /// <summary>Whether a change waits for the ledger. Another process's term then ends beside the load and the acquisition (rule T3).</summary>
+    public bool IsForChange { get; init; }
+
     /// <summary>Whether a ledger without a head is opened as an empty one. The caller knows that it never had one.</summary>
     public bool MayCreate { get; init; }
 

@@ -376,7 +376,10 @@ public sealed class QuorumRegister : IAsyncDisposable
             // A lost race is retried. Stores that do not respond are not, once the timeout has passed: each further attempt would cost another replica timeout.
             if (acquisition.QuorumFailure is { } description && _context.Clock.HasTimedOutSince(start))
                 throw new QuorumUnavailableException(description);
-            await _context.BackOffAsync(attempt, cancellationToken);
+
+            // A caller that allows only one attempt chooses its own pause.
+            if (_context.Options.MaximumAcquireAttempts > 1)
+                await _context.BackOffAsync(attempt, cancellationToken);
         }
 
         if (acquisition.QuorumFailure is { } quorumFailure)

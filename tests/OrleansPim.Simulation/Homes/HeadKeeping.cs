@@ -77,6 +77,8 @@ internal sealed class HeadKeeping(SubscriberBook book)
             await Task.Delay(_random.Duration(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(150)), process.Clock);
             if (keeper.HasFoundStaleHead)
                 throw new Violation("check", $"{process.Gate.Name} has found a kept head outdated during its term.");
+            if (_random.Chance(0.02))
+                process.Start(process.Terms.RemoveGoneAsync);
             foreach (var history in book.Histories)
             {
                 if (await keeper.FindAsync(history.Keys.Id, SubscriberLedger.MaximumStaleness) is { } confirmed)

@@ -35,7 +35,7 @@ internal sealed class TermScenario(ulong seed, bool isTraced) : InterleavingScen
         RivalRevokesWhileHomeIsPausedAsync, HomeIsCutOffAsync, RivalSleepsAfterEndingTheTermAsync, RegionsLoseTheNewestEntryAsync,
         AcknowledgementsArriveAfterAnotherLocalCommitAsync, HomeReadsForeignHeadAsync, TermsAreUnreachableAsync, TermsAreUndecidedAsync,
         RecoveryListsEndedTermAsync, ReplayHidesEndOfTermAsync, CollectorKeepsTheTermAsync, ReplayHidesCollectorFromLeaderAsync, HeadIsWrittenAnewAsync,
-        LossIsAcceptedElsewhereAsync, WriterIgnoresTheTermAsync, LinearizableReadAfterPollAsync,
+        LossIsAcceptedElsewhereAsync, WriterIgnoresTheTermAsync, LinearizableReadAfterPollAsync, KeeperEntersDuringRivalsReadAsync,
     ];
 
     /// <inheritdoc/>
@@ -263,6 +263,25 @@ internal sealed class TermScenario(ulong seed, bool isTraced) : InterleavingScen
         await using var grain = SubscriberBook.NewGrain(Home, 0);
         await CountAsync(grain, ReadConsistency.Bounded);
         Require(await CountAsync(grain, ReadConsistency.Linearizable) == CountAcknowledged(0), "staleness", "A linearizable read misses a change.");
+    }
+
+    // The rival's read of the terms is answered before the home enters anew. The answers arrive when the rival is about to end the new keeper's term.
+    private async Task KeeperEntersDuringRivalsReadAsync()
+    {
+        World.Network.SetDistance(Other.Gate.Name, TimeSpan.FromSeconds(0.9));
+        var reading = Other.Terms.RemoveGoneAsync();
+        await PassAsync(0.95);
+        World.Network.SetDistance(Other.Gate.Name, TimeSpan.Zero);
+        Home.Keeper!.Abandon();
+        Home.Keeper.Reserve(Keys.Id);
+        await PassAsync(0.2);
+        await PutAsync(Home);
+        await RequireKeptAsync();
+        var change = PutAsync(Other);
+        await PassAsync(0.1);
+        Require(!reading.IsCompleted, "scenario", "The answers were not late.");
+        await Task.WhenAll(reading, change);
+        await RequireCurrentAsync();
     }
 
     private static async Task<long> CountAsync(SubscriberGrain grain, ReadConsistency consistency) =>

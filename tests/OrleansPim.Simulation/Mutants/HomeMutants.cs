@@ -64,8 +64,14 @@ internal static class HomeMutants
             "named.Keeper != slot?.Keeper)",
             "named.Keeper != slot?.Keeper && !MUTANT)"),
         OfTerms("rule T3: a failure to end a term is ignored", Register,
-            "        return batch.Changed ?? throw",
-            "        return batch.Changed ?? (MUTANT ? TermList.Read(null) : null) ?? throw"),
+            "if (!request.IsDone) throw",
+            "if (!request.IsDone && !MUTANT) throw"),
+        OfTerms("rule T3: entries are sent while the term is being ended", Heads,
+            "await RequireEndedAsync(term);",
+            "if (!MUTANT) await RequireEndedAsync(term);"),
+        OfTerms("rule T3: an ending joins a read that began before it", Register,
+            "Complete(batch, list);",
+            "if (MUTANT) Admit(batch); Complete(batch, list);"),
         OfTerms("rule T3: a head without entries drops the term", Heads,
             "return same.Term;",
             "return MUTANT ? null : same.Term;"),
@@ -79,8 +85,8 @@ internal static class HomeMutants
             "await subscriber.Settings.EndAllTermsAsync();",
             "if (!MUTANT) await subscriber.Settings.EndAllTermsAsync();"),
         new("rule T3: a keeper that an older list lacks counts as removed", new MutantEdit(Register,
-            "_known?.NumberOf(term.Keeper, slice) > term.Number)",
-            "_known?.NumberOf(term.Keeper, slice) > term.Number || (MUTANT && _known?.Lists(term.Keeper) == false))")) { IsOfKeptHeads = true },
+            "_known?.NumberOf(term.Keeper, slice) > term.Number;",
+            "_known?.NumberOf(term.Keeper, slice) > term.Number || (MUTANT && _known?.Lists(term.Keeper) == false);")) { IsOfKeptHeads = true },
     ];
 
     private static Mutant OfTerms(string name, string file, string original, string changed, params MutantEdit[] more) =>

@@ -10,7 +10,7 @@ namespace OrleansPim.Replication.Ledger.Terms;
 /// <para>1. The head is this process's own commit, and names a term that was stored before (rule T2).</para>
 /// <para>2. Later heads without entries keep that term, so the writer of the next entries finds it in the head that it continues.</para>
 /// <para>3. If that writer is in this process, it has dropped the kept head before it sent anything (<see cref="KeptSlice"/>).</para>
-/// <para>4. Otherwise it has ended the term before it sent anything (rule T3), and every linearizable read of the terms that began later shows that.</para>
+/// <para>4. Otherwise it has ended the term before it sent the entries (rule T3), and every linearizable read of the terms that began later shows that.</para>
 /// <para>
 /// A recovery may bring back an older list, so any new version of the configuration abandons all terms. The register is read only when a request needs it, so
 /// an idle silo sends nothing. Thread-safe.
@@ -32,6 +32,9 @@ internal sealed class TermKeeper(LedgerSettings settings, TermOptions options)
 
     /// <summary>The register of its terms.</summary>
     public TermRegister Register { get; } = settings.Terms;
+
+    /// <summary>The id under which this process has entered the register; <see langword="null"/> if it has no terms.</summary>
+    public ulong? Id => _tenure?.Keeper;
 
     /// <summary>Whether a kept head was found outdated while its term was in force. This process then keeps no more heads.</summary>
     public bool HasFoundStaleHead => _hasFoundStaleHead;

@@ -65,6 +65,15 @@ internal sealed class TermList
         return true;
     }
 
+    /// <summary>Ends all terms of the keepers that are gone.</summary>
+    public bool RemoveGone(Func<string, bool> isGone)
+    {
+        var gone = _record.Keepers.Where(keeper => isGone(keeper.Name)).ToList();
+        foreach (var keeper in gone)
+            _record.Keepers.Remove(keeper);
+        return gone.Count > 0;
+    }
+
     /// <summary>Ends all terms.</summary>
     public bool Clear()
     {

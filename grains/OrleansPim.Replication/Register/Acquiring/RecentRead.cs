@@ -24,6 +24,14 @@ internal sealed class RecentRead(ReplicaClock clock, long beganAt, AnswerCollect
     /// <summary>The result; <see langword="null"/> once it is too old, or was dropped.</summary>
     public ReadResult? Result => clock.ElapsedSince(_endedAt) <= clock.Patience ? _result : null;
 
+    /// <summary>Whether a quorum has promised one ballot, and has accepted nothing under it yet. Its proposer is probably about to write.</summary>
+    public bool ShowsNewLeader => Result is { } result && result.Answers.Snapshot()
+        .Select(answer => answer.Record)
+        .OfType<RegisterRecord>()
+        .Where(record => record.Promised > record.Accepted.Ballot)
+        .CountBy(record => record.Promised)
+        .Any(promises => promises.Value >= Voters.Quorum.Size);
+
     /// <summary>Frees the responses.</summary>
     public void Drop() => _result = null;
 }
