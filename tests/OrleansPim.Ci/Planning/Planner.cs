@@ -45,7 +45,6 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
         {
             MaximumSilence = LongSilence,
         },
-        Simulation("mutants apply", "--check-mutants"),
     ];
 
     // Only the simulation runs long enough to gain from profile-guided optimization.
