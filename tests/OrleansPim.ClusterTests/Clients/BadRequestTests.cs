@@ -8,7 +8,8 @@ namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: a bad request is refused with the reason, stores nothing and tells nothing. Method: one after the other at one node.</summary>
 [Trait("Category", "Integration")]
-public sealed class BadRequestTests
+[Collection(SharedNodeCollection.Name)]
+public sealed class BadRequestTests(SharedNode shared)
 {
     private const string Card = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:u1\r\nFN:Ann\r\nN:;Ann;;;\r\nEND:VCARD\r\n";
     private const string Todo = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:x\r\nBEGIN:VTODO\r\nUID:t1\r\nDTSTAMP:20260101T000000Z\r\nEND:VTODO\r\nEND:VCALENDAR\r\n";
@@ -41,28 +42,26 @@ public sealed class BadRequestTests
     [Fact]
     public async Task Bad_requests_are_refused_with_their_precondition_and_store_nothing()
     {
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await node.Administration.AddSubscriberAsync("gina", "phone", TestContext.Current.CancellationToken);
-        var sequence = await node.SequenceAsync("gina");
+        var account = await shared.Node.Administration.AddSubscriberAsync("gina", "phone", TestContext.Current.CancellationToken);
+        var sequence = await shared.Node.SequenceAsync("gina");
 
         foreach (var (method, path, type, body, precondition) in Requests)
         {
-            var (status, answer, _) = await SendAsync(node, method, path, type, body, $"{account.Id}:{account.Password}");
+            var (status, answer, _) = await SendAsync(method, path, type, body, $"{account.Id}:{account.Password}");
             var what = $"{method} {path} {type} {body[..Math.Min(40, body.Length)]}: {status} {answer}";
             Assert.True(status is >= (HttpStatusCode)400 and < (HttpStatusCode)500, what);
             Assert.True(answer.Contains(precondition, StringComparison.Ordinal), what);
             Assert.False(answer.Contains("   at ", StringComparison.Ordinal) || answer.Contains("Exception", StringComparison.Ordinal), what);
         }
 
-        Assert.Equal(sequence, await node.SequenceAsync("gina"));
+        Assert.Equal(sequence, await shared.Node.SequenceAsync("gina"));
     }
 
     [Fact]
     public async Task A_second_item_with_the_same_UID_is_refused()
     {
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await node.Administration.AddSubscriberAsync("gina", "phone", TestContext.Current.CancellationToken);
-        var client = PhoneSteps.NewPhone(node.Gateway, account);
+        var account = await shared.AddSubscriberAsync();
+        var client = PhoneSteps.NewPhone(shared.Node.Gateway, account);
         var first = await client.TryPutContactAsync("a.vcf", Card);
         Assert.Equal(HttpStatusCode.Created, first?.Status);
 
@@ -76,36 +75,35 @@ public sealed class BadRequestTests
     [Fact]
     public async Task Strangers_learn_nothing()
     {
-        await using var node = await NodeProcess.StartNewAsync();
-        var gina = await node.Administration.AddSubscriberAsync("gina", "phone", TestContext.Current.CancellationToken);
-        var hans = await node.Administration.AddSubscriberAsync("hans", "phone", TestContext.Current.CancellationToken);
-        var client = PhoneSteps.NewPhone(node.Gateway, hans);
+        var stranger = await shared.AddSubscriberAsync();
+        var hans = await shared.Node.Administration.AddSubscriberAsync("hans", "phone", TestContext.Current.CancellationToken);
+        var client = PhoneSteps.NewPhone(shared.Node.Gateway, hans);
         var contact = new ContactSource(seed: 31).Take(1)[0];
         var stored = await client.TryPutContactAsync("secret.vcf", contact.Text);
         Assert.Equal(HttpStatusCode.Created, stored?.Status);
 
-        var wrong = await AskAsync(node, "hans", "gina:wrong-password");
-        var unknown = await AskAsync(node, "hans", "nobody:wrong-password");
-        var anonymous = await AskAsync(node, "hans", null);
+        var wrong = await AskAsync("hans", $"{stranger.Id}:wrong-password");
+        var unknown = await AskAsync("hans", "nobody:wrong-password");
+        var anonymous = await AskAsync("hans", null);
         Assert.All([wrong, unknown, anonymous], answer => Assert.Equal(HttpStatusCode.Unauthorized, answer.Status));
         Assert.All([wrong, unknown, anonymous], answer => Assert.Equal("Basic", answer.Challenge));
         Assert.Equal(wrong.Body, unknown.Body);
 
-        var other = await AskAsync(node, "hans", $"{gina.Id}:{gina.Password}");
-        var absent = await AskAsync(node, "nobody", $"{gina.Id}:{gina.Password}");
+        var other = await AskAsync("hans", $"{stranger.Id}:{stranger.Password}");
+        var absent = await AskAsync("nobody", $"{stranger.Id}:{stranger.Password}");
         Assert.True(other.Status is HttpStatusCode.Forbidden or HttpStatusCode.NotFound, $"{other.Status}");
         Assert.Equal(absent.Status, other.Status);
         Assert.Equal(absent.Body.Replace("nobody", "hans", StringComparison.Ordinal), other.Body);
     }
 
-    private static Task<(HttpStatusCode Status, string Body, string? Challenge)> AskAsync(NodeProcess node, string subscriber, string? credential) =>
-        SendAsync(node, "GET", $"dav/addressbooks/{subscriber}/contacts/secret.vcf", "text/plain", "", credential);
+    private Task<(HttpStatusCode Status, string Body, string? Challenge)> AskAsync(string subscriber, string? credential) =>
+        SendAsync("GET", $"dav/addressbooks/{subscriber}/contacts/secret.vcf", "text/plain", "", credential);
 
-    private static async Task<(HttpStatusCode Status, string Body, string? Challenge)> SendAsync(
-        NodeProcess node, string method, string path, string type, string body, string? credential)
+    private async Task<(HttpStatusCode Status, string Body, string? Challenge)> SendAsync(
+        string method, string path, string type, string body, string? credential)
     {
         using var http = new HttpClient();
-        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(node.Gateway, path));
+        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(shared.Node.Gateway, path));
         if (body.Length > 0 || method == "PUT")
             request.Content = new StringContent(body, Encoding.UTF8, type);
         if (credential is not null)

@@ -6,15 +6,15 @@ namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: what a person changes on one device is so on the other, also a calendar's name and colour, and also when both changed it.</summary>
 [Trait("Category", "Integration")]
-public sealed class ClientMetadataTests
+[Collection(SharedNodeCollection.Name)]
+public sealed class ClientMetadataTests(SharedNode shared)
 {
     [Fact]
     public async Task Name_and_colour_of_a_calendar_reach_the_other_device_and_come_back()
     {
         var vdirsyncer = ExternalProgram.Require("vdirsyncer");
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync();
-        var (household, _) = await Household.FoundAsync(node, "ann", vdirsyncer, folder);
+        var (household, _) = await Household.FoundAsync(shared.Node, shared.NewId(), vdirsyncer, folder);
 
         Write(household.Phone, "displayname", "Familie & Freunde");
         Write(household.Phone, "color", "#FF8800");
@@ -33,8 +33,7 @@ public sealed class ClientMetadataTests
     {
         var vdirsyncer = ExternalProgram.Require("vdirsyncer");
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync();
-        var (household, account) = await Household.FoundAsync(node, "ann", vdirsyncer, folder);
+        var (household, account) = await Household.FoundAsync(shared.Node, shared.NewId(), vdirsyncer, folder);
         var items = new ContactSource(seed: 41).Take(3);
         foreach (var item in items)
             household.Put(household.Phone, "contacts", item);
@@ -48,7 +47,7 @@ public sealed class ClientMetadataTests
         (await household.Phone.SyncAsync()).Succeeded();
         await household.ConvergeAsync();
 
-        var client = PhoneSteps.NewPhone(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(shared.Node.Gateway, account);
         Assert.Equal(3, (await client.NamesAsync("contacts")).Count);
         Assert.Contains("by the tablet", household.Phone.Read("contacts")[items[0].Uid], StringComparison.Ordinal);
     }

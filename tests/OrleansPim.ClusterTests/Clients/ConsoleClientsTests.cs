@@ -8,15 +8,15 @@ namespace OrleansPim.ClusterTests.Clients;
 /// Method: both work on the folders of one vdirsyncer; a second vdirsyncer is the other device.
 /// </summary>
 [Trait("Category", "Integration")]
-public sealed class ConsoleClientsTests
+[Collection(SharedNodeCollection.Name)]
+public sealed class ConsoleClientsTests(SharedNode shared)
 {
     [Fact]
     public async Task Contact_made_edited_and_removed_by_khard_is_so_on_the_other_device()
     {
         var khard = ExternalProgram.Require("khard");
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync();
-        var (household, account) = await Household.FoundAsync(node, "ann", ExternalProgram.Require("vdirsyncer"), folder);
+        var (household, account) = await Household.FoundAsync(shared.Node, shared.NewId(), ExternalProgram.Require("vdirsyncer"), folder);
         var phone = household.Phone;
         var configuration = Write(folder, "khard.conf", $"""
             [addressbooks]
@@ -41,7 +41,7 @@ public sealed class ConsoleClientsTests
         (await khard.RunAsync(folder.Path, Environment(folder), "-c", configuration, "remove", "--force", "Augusta")).Succeeded();
         await SyncAsync(household);
         Assert.Equal(["Ωmega 🦉 Zöe"], Names(household.Tablet));
-        var client = PhoneSteps.NewPhone(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(shared.Node.Gateway, account);
         Assert.Single(await client.NamesAsync("contacts"));
 
         async Task RunAsync(string given, string family, string action, params string[] more)
@@ -57,8 +57,7 @@ public sealed class ConsoleClientsTests
     {
         var khal = ExternalProgram.Require("khal");
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync();
-        var (household, _) = await Household.FoundAsync(node, "ann", ExternalProgram.Require("vdirsyncer"), folder);
+        var (household, _) = await Household.FoundAsync(shared.Node, shared.NewId(), ExternalProgram.Require("vdirsyncer"), folder);
         var (phone, tablet) = (Configure(folder, household.Phone, "phone"), Configure(folder, household.Tablet, "tablet"));
 
         var made = await khal.RunAsync(

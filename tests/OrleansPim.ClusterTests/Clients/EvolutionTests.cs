@@ -11,7 +11,8 @@ namespace OrleansPim.ClusterTests.Clients;
 /// Contacts, driven over a D-Bus of its own; it knows the bare URL only.
 /// </summary>
 [Trait("Category", "Integration")]
-public sealed class EvolutionTests
+[Collection(SharedNodeCollection.Name)]
+public sealed class EvolutionTests(SharedNode shared)
 {
     private const string Package = "evolution-data-server";
     private const string Portrait = "PHOTO;ENCODING=b;TYPE=PNG:iVBORw0KGgo=";
@@ -30,21 +31,21 @@ public sealed class EvolutionTests
     public async Task Data_server_of_Evolution_invites_moves_and_cancels_as_organizer_and_replies_as_guest()
     {
         var bus = RequireBus();
-        await using var node = await NodeProcess.StartNewAsync(("Pim__Scheduling__Wait", "00:00:01"));
         NewSubscriber[] people = [new("ann", new() { Email = "ann@example.net" }), new("ben", new() { Email = "ben@example.net" })];
         var list = new NewSubscribers(new string('k', NewSubscribers.MinimumKeyLength), Run: 1, people);
-        var added = await node.Administration.AddSubscribersAsync("people", list, TestContext.Current.CancellationToken);
+        var added = await shared.Node.Administration.AddSubscribersAsync("people", list, TestContext.Current.CancellationToken);
         var (ann, ben) = (added.Single(one => one.Id == "ann").Report!.Password!, added.Single(one => one.Id == "ben").Report!.Password!);
-        var guest = new Phone(node.Gateway, SubscriberId.Parse("ben"), ben);
+        var guest = new Phone(shared.Node.Gateway, SubscriberId.Parse("ben"), ben);
         (await guest.PutCardAsync("ann.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Ann\r\nEMAIL:ann@example.net\r\nEND:VCARD\r\n")).EnsureSuccess();
 
         var seen = await Task.WhenAll(
-            RunStepAsync(bus, "organize", $"{node.Gateway}", "ann", ann, "ben@example.net"), RunStepAsync(bus, "attend", $"{node.Gateway}", "ben", ben));
+            RunStepAsync(bus, "organize", $"{shared.Node.Gateway}", "ann", ann, "ben@example.net"),
+            RunStepAsync(bus, "attend", $"{shared.Node.Gateway}", "ben", ben));
 
         Assert.Contains("saw PARTSTAT=TENTATIVE", seen[0], StringComparison.Ordinal);
         Assert.Contains("saw STATUS:CANCELLED", seen[1], StringComparison.Ordinal);
         Assert.DoesNotContain("scheduling-", seen[0], StringComparison.Ordinal);
-        Assert.Empty(await new Phone(node.Gateway, SubscriberId.Parse("ann"), ann).NamesAsync("calendar"));
+        Assert.Empty(await new Phone(shared.Node.Gateway, SubscriberId.Parse("ann"), ann).NamesAsync("calendar"));
     }
 
     private static ExternalProgram RequireBus()
@@ -62,19 +63,18 @@ public sealed class EvolutionTests
         return (await bus.RunAsync(folder.Path, Environment(folder), ["--", "/usr/bin/python3", script, .. arguments])).Succeeded().Output;
     }
 
-    private static async Task RunAsync(bool isShared)
+    private async Task RunAsync(bool isShared)
     {
         var bus = RequireBus();
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        var client = PhoneSteps.NewPhone(node.Gateway, account);
+        var account = await shared.AddSubscriberAsync();
+        var client = PhoneSteps.NewPhone(shared.Node.Gateway, account);
         var contact = await client.TryPutContactAsync("a.vcf", $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Ann\r\nN:;Ann;;;\r\n{Portrait}\r\nEND:VCARD\r\n");
         var meeting = await client.TryPutEventAsync("w.ics", Series);
 
-        var user = isShared ? await node.Administration.AddSubscriberAsync("ben", "laptop", TestContext.Current.CancellationToken) : account;
+        var user = isShared ? await shared.AddSubscriberAsync() : account;
         var (calendar, book) = isShared ? (await client.ShareAsync("calendar", user), await client.ShareAsync("contacts", user)) : ("calendar", "contacts");
 
-        var seen = await RunStepAsync(bus, "synchronise", $"{node.Gateway}", user.Id, user.Password, calendar, book);
+        var seen = await RunStepAsync(bus, "synchronise", $"{shared.Node.Gateway}", user.Id, user.Password, calendar, book);
 
         foreach (var collection in new[] { $"addressbooks/{user.Id}/{book}", $"calendars/{user.Id}/{calendar}", $"calendars/{user.Id}/tasks" })
             Assert.Contains($"found /dav/{collection}/", seen, StringComparison.Ordinal);

@@ -12,7 +12,8 @@ namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: a resync replaces wrong copies on a real client. Method: vdirsyncer behind a proxy that garbles the bodies for one sync.</summary>
 [Trait("Category", "Slow")]
-public sealed class ResyncedDeviceTests
+[Collection(SharedNodeCollection.Name)]
+public sealed class ResyncedDeviceTests(SharedNode shared)
 {
     private const string Contacts = "contacts", Right = "Written", Wrong = "Garbled";
 
@@ -25,13 +26,12 @@ public sealed class ResyncedDeviceTests
     {
         var vdirsyncer = ExternalProgram.Require("vdirsyncer");
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await node.Administration.AddSubscriberAsync("ann", "phone", Stop);
-        var laptop = PhoneSteps.NewPhone(node.Gateway, account);
+        var account = await shared.AddSubscriberAsync();
+        var laptop = PhoneSteps.NewPhone(shared.Node.Gateway, account);
         var items = new ContactSource(seed: 1).Take(8).Select((item, index) => index < 2 ? item : item.Edited(Right)).ToList();
         foreach (var item in items.Skip(1))
             (await laptop.PutCardAsync($"{item.Uid}.vcf", item.Text)).EnsureSuccess();
-        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = node.Gateway };
+        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = shared.Node.Gateway };
         await using var proxy = await StartProxyAsync(http);
         var phone = new SyncedDevice(vdirsyncer, folder.Make("phone"), new Uri(proxy.Urls.First()), account.Id, account.Password);
         await phone.DiscoverAsync();
@@ -42,7 +42,7 @@ public sealed class ResyncedDeviceTests
         phone.Put(Contacts, items[0]);
         phone.Put(Contacts, items[1] = items[1].Edited("Edited on the phone"));
 
-        Assert.NotNull(Assert.Single(await node.Administration.ResyncAsync([account.Id], ResyncTags.Renew, Stop)).Report);
+        Assert.NotNull(Assert.Single(await shared.Node.Administration.ResyncAsync([account.Id], ResyncTags.Renew, Stop)).Report);
         (await phone.SyncAsync()).Succeeded();
 
         Assert.Equal(items.ToDictionary(item => item.Uid, item => SyncedDevice.Plain(item.Text)), phone.Read(Contacts));

@@ -6,7 +6,8 @@ namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: people who use Thunderbird find their contacts and events, and everybody sees the changes of the other. Method: the program itself, beside another device.</summary>
 [Trait("Category", "Long")]
-public sealed class ThunderbirdTests
+[Collection(SharedNodeCollection.Name)]
+public sealed class ThunderbirdTests(SharedNode shared)
 {
     private const string Series = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:x\r\nBEGIN:VEVENT\r\nUID:w\r\nDTSTAMP:20260101T000000Z\r\nDTSTART:20260105T090000Z\r\nDTEND:20260105T100000Z\r\n"
         + "RRULE:FREQ=WEEKLY;COUNT=4\r\nEXDATE:20260112T090000Z\r\nSUMMARY:Weekly\r\nEND:VEVENT\r\nBEGIN:VEVENT\r\nUID:w\r\nDTSTAMP:20260101T000000Z\r\nRECURRENCE-ID:20260119T090000Z\r\n"
@@ -18,12 +19,12 @@ public sealed class ThunderbirdTests
     public async Task Address_book_is_found_and_changes_go_both_ways()
     {
         await using var thunderbird = await ThunderbirdProcess.StartNewAsync(TestContext.Current.CancellationToken);
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        var other = PhoneSteps.NewPhone(node.Gateway, account);
+        var account = await shared.AddSubscriberAsync();
+        var other = PhoneSteps.NewPhone(shared.Node.Gateway, account);
         var ann = await other.TryPutContactAsync("a.vcf", Card("a", "Ann Example"));
 
-        Assert.Equal(["/dav/addressbooks/ann/contacts/"], await thunderbird.DoAsync("addAddressBook", $"{node.Gateway}.well-known/carddav", account.Id, account.Password));
+        var books = await thunderbird.DoAsync("addAddressBook", $"{shared.Node.Gateway}.well-known/carddav", account.Id, account.Password);
+        Assert.Equal([$"/dav/addressbooks/{account.Id}/contacts/"], books);
         Assert.Equal(["Ann Example"], await thunderbird.DoAsync("contacts"));
 
         await thunderbird.DoAsync("addContact", Card("b", "Ben Müller"));
@@ -42,12 +43,12 @@ public sealed class ThunderbirdTests
     public async Task Calendar_is_found_from_the_bare_address_and_changes_go_both_ways()
     {
         await using var thunderbird = await ThunderbirdProcess.StartNewAsync(TestContext.Current.CancellationToken);
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        var other = PhoneSteps.NewPhone(node.Gateway, account);
+        var account = await shared.AddSubscriberAsync();
+        var other = PhoneSteps.NewPhone(shared.Node.Gateway, account);
         var weekly = await other.TryPutEventAsync("w.ics", Series);
 
-        Assert.Equal(["/dav/calendars/ann/calendar/", "/dav/calendars/ann/tasks/"], await thunderbird.DoAsync("addCalendar", $"{node.Gateway}", account.Id, account.Password));
+        var calendars = await thunderbird.DoAsync("addCalendar", $"{shared.Node.Gateway}", account.Id, account.Password);
+        Assert.Equal([$"/dav/calendars/{account.Id}/calendar/", $"/dav/calendars/{account.Id}/tasks/"], calendars);
         await ShowsAsync("20260105T090000Z Weekly", "20260120T110000Z Moved", "20260126T090000Z Weekly");
 
         await thunderbird.DoAsync("addEvent", Lunch);
@@ -67,13 +68,12 @@ public sealed class ThunderbirdTests
     public async Task Shared_calendar_is_found_and_can_be_changed_if_its_owner_says_so(string access)
     {
         await using var thunderbird = await ThunderbirdProcess.StartNewAsync(TestContext.Current.CancellationToken);
-        await using var node = await NodeProcess.StartNewAsync();
-        var ben = await node.Administration.AddSubscriberAsync("ben", "laptop", TestContext.Current.CancellationToken);
-        var owner = PhoneSteps.NewPhone(node.Gateway, await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken));
+        var ben = await shared.AddSubscriberAsync();
+        var owner = PhoneSteps.NewPhone(shared.Node.Gateway, await shared.AddSubscriberAsync());
         var weekly = await owner.TryPutEventAsync("w.ics", Series);
         var link = await owner.ShareAsync("calendar", ben, access);
 
-        Assert.Contains($"/dav/calendars/ben/{link}/", await thunderbird.DoAsync("addCalendar", $"{node.Gateway}", ben.Id, ben.Password, link));
+        Assert.Contains($"/dav/calendars/{ben.Id}/{link}/", await thunderbird.DoAsync("addCalendar", $"{shared.Node.Gateway}", ben.Id, ben.Password, link));
         await ShowsAsync(3);
         Assert.Equal([access == "read" ? "true" : "false"], await thunderbird.DoAsync("isReadOnly"));
         if (access == "read")

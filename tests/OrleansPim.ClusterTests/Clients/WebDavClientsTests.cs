@@ -7,7 +7,8 @@ namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: the photos are a WebDAV server of class 1 and 2 to programs that were written for others. Method: run them.</summary>
 [Trait("Category", "Integration")]
-public sealed partial class WebDavClientsTests
+[Collection(SharedNodeCollection.Name)]
+public sealed partial class WebDavClientsTests(SharedNode shared)
 {
     /// <summary>All tests of litmus 0.13, locks included.</summary>
     private const int LitmusTests = 104;
@@ -17,10 +18,9 @@ public sealed partial class WebDavClientsTests
     {
         var litmus = ExternalProgram.Require("litmus");
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await ProvisionAsync(node);
+        var account = await shared.AddSubscriberAsync();
 
-        var result = await litmus.RunAsync(folder.Path, Environment(folder), "-k", $"{PhotosOf(node, account)}", account.Id, account.Password);
+        var result = await litmus.RunAsync(folder.Path, Environment(folder), "-k", $"{PhotosOf(account)}", account.Id, account.Password);
 
         result.Succeeded();
         var sums = Summary().Matches(result.Output);
@@ -34,8 +34,7 @@ public sealed partial class WebDavClientsTests
     {
         var cadaver = ExternalProgram.Require("cadaver");
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync();
-        var account = await ProvisionAsync(node);
+        var account = await shared.AddSubscriberAsync();
         var photo = Enumerable.Range(0, 300_000).Select(i => (byte)(i * 31)).ToArray();
         await File.WriteAllBytesAsync(Path.Combine(folder.Path, "a b.jpg"), photo, TestContext.Current.CancellationToken);
         var secrets = Path.Combine(folder.Path, ".netrc");
@@ -61,7 +60,7 @@ public sealed partial class WebDavClientsTests
 
             """;
 
-        var result = await cadaver.RunAsync(folder.Path, Environment(folder), Script, [$"{PhotosOf(node, account)}"]);
+        var result = await cadaver.RunAsync(folder.Path, Environment(folder), Script, [$"{PhotosOf(account)}"]);
 
         result.Succeeded();
         Assert.DoesNotContain("failed", result.Output, StringComparison.Ordinal);
@@ -71,10 +70,7 @@ public sealed partial class WebDavClientsTests
         Assert.Equal(photo, await File.ReadAllBytesAsync(Path.Combine(folder.Path, "down.jpg"), TestContext.Current.CancellationToken));
     }
 
-    private static Task<SubscriberAdded> ProvisionAsync(NodeProcess node) =>
-        node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-
-    private static Uri PhotosOf(NodeProcess node, SubscriberAdded account) => new(node.Gateway, $"dav/photos/{account.Id}/");
+    private Uri PhotosOf(SubscriberAdded account) => new(shared.Node.Gateway, $"dav/photos/{account.Id}/");
 
     private static Dictionary<string, string> Environment(TemporaryFolder folder) => new() { ["HOME"] = folder.Path, ["LC_ALL"] = "C.UTF-8" };
 
