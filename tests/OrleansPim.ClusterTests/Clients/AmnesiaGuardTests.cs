@@ -31,10 +31,15 @@ public sealed class AmnesiaGuardTests(GuardedHousehold household) : IClassFixtur
         HeldAsync("a lost past", () => household.EditAll("DELETE FROM blobs WHERE key LIKE 'segments/%' OR key LIKE 'snapshots/%'"));
 
     [Fact]
-    public Task Devices_keep_every_item_under_a_wrong_epoch() =>
-        HeldAsync("another epoch of the same subscriber", () => household.RestoreRegions(household.Other), isKnown: false);
+    public async Task Devices_keep_every_item_under_a_wrong_epoch()
+    {
+        var other = await household.MakeOtherEpochAsync();
+
+        await HeldAsync("another epoch of the same subscriber", () => household.RestoreRegions(other), isKnown: false);
+    }
 
     [Fact]
+    [Trait("Category", "Promise")]
     public async Task Devices_keep_every_item_when_all_regions_are_gone()
     {
         await household.PrepareAsync();

@@ -7,7 +7,7 @@ using OrleansPim.ClusterTests.Replicas;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>
-/// A node with two devices in sync, and copies of its data folder from three moments: what tests of the guard begin with. Made by the first test
+/// A node with two devices in sync, and copies of its data folder from two moments: what tests of the guard begin with. Made by the first test
 /// that asks for it; each test puts back the copy that it needs.
 /// </summary>
 /// <remarks>One device is vdirsyncer, which keeps no sync tokens; the other keeps one for each collection.</remarks>
@@ -38,9 +38,6 @@ public sealed class GuardedHousehold : IAsyncDisposable
 
     /// <summary>Everything as it was one sync earlier.</summary>
     internal string Old { get; private set; } = "";
-
-    /// <summary>Another epoch of the same subscriber.</summary>
-    internal string Other { get; private set; } = "";
 
     /// <summary>What the vdirsyncer's folders must hold, by collection and UID.</summary>
     internal IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Expected => _expected;
@@ -74,10 +71,21 @@ public sealed class GuardedHousehold : IAsyncDisposable
         await Tablet.SyncAsync();
         await _node.StopAsync();
         Current = Keep("current", _node);
-        Other = await OtherEpochAsync();
 
         // Never sent before the right copies are back: it must survive every failure until then.
         Put("contacts", new ContactSource(seed: 33).Take(1));
+    }
+
+    /// <summary>Returns a copy of the regions of another node, where somebody provisioned the same subscriber anew.</summary>
+    internal async Task<string> MakeOtherEpochAsync()
+    {
+        await using var other = await NodeProcess.StartNewAsync(RecordKey);
+        var client = PhoneSteps.NewPhone(
+            other.Gateway, await other.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken));
+        var answer = await client.TryPutContactAsync("new.vcf", new ContactSource(seed: 34).Take(1)[0].Text);
+        Assert.True(answer is { IsSuccess: true });
+        await other.StopAsync();
+        return Keep("other", other);
     }
 
     /// <summary>Puts the regions back, and what the node remembers apart from them, as if nothing had happened since.</summary>
@@ -131,18 +139,6 @@ public sealed class GuardedHousehold : IAsyncDisposable
             Phone.Put(collection, item);
         foreach (var known in SyncedDevice.Collections)
             _expected[known] = Phone.Read(known);
-    }
-
-    /// <summary>The regions of another node, where somebody provisioned the same subscriber anew.</summary>
-    private async Task<string> OtherEpochAsync()
-    {
-        await using var other = await NodeProcess.StartNewAsync(RecordKey);
-        var client = PhoneSteps.NewPhone(
-            other.Gateway, await other.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken));
-        var answer = await client.TryPutContactAsync("new.vcf", new ContactSource(seed: 34).Take(1)[0].Text);
-        Assert.True(answer is { IsSuccess: true });
-        await other.StopAsync();
-        return Keep("other", other);
     }
 
     private string Keep(string name, NodeProcess node)

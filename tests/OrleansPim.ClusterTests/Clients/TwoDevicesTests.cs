@@ -66,7 +66,7 @@ public sealed class TwoDevicesTests
             household.Put(household.Tablet, "calendar", happening);
         await household.ConvergeAsync();
 
-        Directory.Delete(node.RegionFolder("beta"), recursive: true);
+        node.DeleteRegion("beta");
         EditOnBoth(household, "while a region is gone", 4);
 
         await household.ConvergeAsync();
@@ -111,7 +111,7 @@ public sealed class TwoDevicesTests
         var sync = household.Phone.SyncAsync();
         await Eventually.HoldsAsync("the sync has begun to write", async () => await node.SequenceAsync(Subscriber) > before);
 
-        Directory.Delete(node.RegionFolder(region), recursive: true);
+        node.DeleteRegion(region);
 
         (await sync).Succeeded();
         (await household.Tablet.SyncAsync()).Succeeded();

@@ -7,11 +7,10 @@ using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Writes versions of contacts without a pause, and remembers which of them were acknowledged.</summary>
+/// <summary>Writes versions of contacts, and remembers which of them were acknowledged.</summary>
 /// <remarks>
 /// The writes are conditional, like a phone's. A write that got 503 may still complete, for example when a hung silo resumes (docs/concepts/limits.md).
-/// Without a
-/// condition it would then replace later versions.
+/// Without a condition it would then replace later versions.
 /// </remarks>
 /// <param name="client">The phone.</param>
 /// <param name="writer">Which writer this is; each has contacts of its own.</param>
@@ -32,6 +31,9 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
 
     /// <summary>Is told of every answer how long it took, and what it was; <see langword="null"/> if the connection broke.</summary>
     public Action<TimeSpan, HttpStatusCode?>? Answered { get; init; }
+
+    /// <summary>The pause after each acknowledged write; none by default.</summary>
+    public TimeSpan Pause { get; init; }
 
     /// <summary>How many writes were acknowledged so far.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -64,6 +66,7 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
                 _acknowledged[contact.Uid] = version;
                 _history.Enqueue((contact.Uid, version, Stopwatch.GetTimestamp()));
                 Interlocked.Increment(ref _count);
+                await Task.Delay(Pause, CancellationToken.None);
             }
             else
             {

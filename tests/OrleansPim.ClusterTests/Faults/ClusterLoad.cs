@@ -6,10 +6,13 @@ using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Phones that write without a pause, and read back what was acknowledged.</summary>
+/// <summary>Phones that keep writing, and read back what was acknowledged.</summary>
 /// <remarks>They belong to several subscribers, so that every silo of a cluster serves some.</remarks>
 internal sealed class ClusterLoad : IAsyncDisposable
 {
+    /// <summary>A pause between a phone's writes, for a test that mostly waits for a timer and would keep every processor busy meanwhile.</summary>
+    public static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(50);
+
     private static int _loads;
 
     private readonly List<Phone> _clients = [];
@@ -31,10 +34,14 @@ internal sealed class ClusterLoad : IAsyncDisposable
     /// <summary>How many of them through one of the gateways.</summary>
     public int AcknowledgedAt(int gateway) => _writers.Where((_, index) => index % _gateways == gateway).Sum(writer => writer.Count);
 
+    /// <summary>Adds subscribers, each with one phone on every gateway, and begins to write without a pause.</summary>
+    public static Task<ClusterLoad> StartAsync(int subscribers, params NodeProcess[] gateways) => StartAsync(subscribers, TimeSpan.Zero, gateways);
+
     /// <summary>Adds subscribers, each with one phone on every gateway, and begins.</summary>
     /// <param name="subscribers">How many.</param>
+    /// <param name="pause">The pause after each acknowledged write of a phone.</param>
     /// <param name="gateways">Where the phones connect.</param>
-    public static async Task<ClusterLoad> StartAsync(int subscribers, params NodeProcess[] gateways)
+    public static async Task<ClusterLoad> StartAsync(int subscribers, TimeSpan pause, params NodeProcess[] gateways)
     {
         var load = new ClusterLoad(gateways.Length);
         var number = Interlocked.Increment(ref _loads);
@@ -46,7 +53,7 @@ internal sealed class ClusterLoad : IAsyncDisposable
                 var client = PhoneSteps.NewPhone(gateways[gateway].Gateway, account);
                 load._clients.Add(client);
                 load._subscribers.Add(account.Id);
-                load._writers.Add(new AcknowledgedWrites(client, 100 * gateway + index) { Answered = load.Meter.Note });
+                load._writers.Add(new AcknowledgedWrites(client, 100 * gateway + index) { Answered = load.Meter.Note, Pause = pause });
             }
         }
 
@@ -62,13 +69,16 @@ internal sealed class ClusterLoad : IAsyncDisposable
     }
 
     /// <summary>Waits until each phone's next write is acknowledged, wherever its subscriber is.</summary>
-    public Task EachAcknowledgesAsync(ClusterProcesses cluster)
+    public Task EachAcknowledgesAsync(ClusterProcesses cluster) => EachAcknowledgesAsync(cluster.ToString);
+
+    /// <inheritdoc cref="EachAcknowledgesAsync(ClusterProcesses)"/>
+    public Task EachAcknowledgesAsync(Func<string> explain)
     {
         var before = _writers.Select(writer => writer.Count).ToList();
 
         // The one that was on its way when this began may have been acknowledged before it.
         return Eventually.HoldsAsync("one more write of each phone is acknowledged",
-            () => Task.FromResult(_writers.Zip(before).All(writer => writer.First.Count >= writer.Second + 2)), cluster.ToString);
+            () => Task.FromResult(_writers.Zip(before).All(writer => writer.First.Count >= writer.Second + 2)), explain);
     }
 
     /// <summary>Goes on for a while.</summary>
@@ -117,6 +127,13 @@ internal sealed class ClusterLoad : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await Task.WhenAll(_running);
+        await AssertNothingLostAsync(readFrom);
+    }
+
+    /// <summary>Reads everything back, after the load has stopped.</summary>
+    /// <inheritdoc cref="EndAsync"/>
+    public async Task AssertNothingLostAsync(int? readFrom = null)
+    {
         for (var index = 0; index < _writers.Count; index++)
             await _writers[index].AssertNothingLostAsync(_clients[readFrom is { } gateway ? index - index % _gateways + gateway : index]);
     }

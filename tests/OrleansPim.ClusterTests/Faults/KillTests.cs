@@ -13,6 +13,7 @@ public sealed class KillTests
     private const int WritesBetweenKills = 200;
 
     [Fact]
+    [Trait("Category", "Promise")]
     public async Task A_node_killed_under_load_loses_no_acknowledged_write()
     {
         await using var node = await NodeProcess.StartNewAsync();

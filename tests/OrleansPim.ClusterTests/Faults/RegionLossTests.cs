@@ -20,24 +20,42 @@ public sealed class RegionLossTests
     /// <summary>One replica timeout, and the way there and back: a second timeout would not fit.</summary>
     private static readonly TimeSpan MaximumWait = 1.5 * ReplicaTimeout;
 
-    [Theory, InlineData("alpha"), InlineData("beta"), InlineData("gamma")]
+    /// <summary>Each region is deleted in turn, so the later rebuilds have to believe the earlier ones.</summary>
+    [Fact]
     [Trait("Category", "Slow")]
-    public async Task A_deleted_region_is_remade_refilled_and_only_then_votes_again(string region)
+    [Trait("Category", "Promise")]
+    public async Task A_deleted_region_fails_no_write_and_is_refilled_before_it_votes_again()
     {
         await using var node = await NodeProcess.StartNewAsync();
-        var account = await ProvisionAsync(node);
-        var client = PhoneSteps.NewPhone(node.Gateway, account);
-        var contacts = new ContactSource(seed: 11).Take(40);
-        foreach (var contact in contacts.Take(20))
+        var client = PhoneSteps.NewPhone(node.Gateway, await ProvisionAsync(node));
+        var resting = new ContactSource(seed: 11).Take(20);
+        foreach (var contact in resting)
             await PutAsync(client, contact);
-        await node.AllRegionsVoteAsync();
-        var before = (await node.RegionAsync(region)).Incarnation;
+        var begun = Stopwatch.GetTimestamp();
+        await using var load = await ClusterLoad.StartAsync(subscribers: 3, ClusterLoad.ShortPause, node);
 
-        Directory.Delete(node.RegionFolder(region), recursive: true);
-        foreach (var contact in contacts.Skip(20))
-            await PutAsync(client, contact);
-        await Eventually.HoldsAsync("the region votes again, in another incarnation",
-            async () => await node.RegionAsync(region) is { HasVote: true, Available: true } now && now.Incarnation != before, node.Log.ToString);
+        foreach (var region in NodeProcess.RegionNames)
+        {
+            await node.AllRegionsVoteAsync();
+            var before = (await node.RegionAsync(region)).Incarnation;
+            await load.EachAcknowledgesAsync(node.Log.ToString);
+            node.DeleteRegion(region);
+            await load.EachAcknowledgesAsync(node.Log.ToString);
+            await Eventually.HoldsAsync($"{region} votes again, in another incarnation",
+                async () => await node.RegionAsync(region) is { HasVote: true, Available: true } now && now.Incarnation != before, node.Log.ToString);
+        }
+
+        await load.EndAsync();
+        Assert.True(load.Meter.FailedSince(begun) == 0, $"{load.Meter.BySecond(begun)}\n{node.Log}");
+        await node.AllRegionsVoteAsync();
+        await node.AllReplicasAreEqualAsync();
+
+        // No region is what it was, and nothing is in memory any more: all of it came from what was refilled.
+        await node.KillAsync();
+        await node.StartAsync();
+        foreach (var contact in resting)
+            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
+        await load.AssertNothingLostAsync();
         await node.AllRegionsVoteAsync();
         await node.AllReplicasAreEqualAsync();
         Assert.Equal(0, await node.StopAsync());
@@ -45,32 +63,8 @@ public sealed class RegionLossTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
-    public async Task A_remade_region_is_believed_when_another_one_is_lost_after_it()
-    {
-        await using var node = await NodeProcess.StartNewAsync();
-        var client = PhoneSteps.NewPhone(node.Gateway, await ProvisionAsync(node));
-        var contacts = new ContactSource(seed: 12).Take(12);
-        foreach (var contact in contacts)
-            await PutAsync(client, contact);
-
-        foreach (var region in NodeProcess.RegionNames)
-        {
-            Directory.Delete(node.RegionFolder(region), recursive: true);
-            await Eventually.HoldsAsync($"the loss of {region} is noticed",
-                async () => !(await node.Administration.GetRegionsAsync(TestContext.Current.CancellationToken)).Healthy, node.Log.ToString);
-            await node.AllRegionsVoteAsync();
-        }
-
-        // No region is what it was, and nothing is in memory any more: all of it came from what was refilled.
-        await node.KillAsync();
-        await node.StartAsync();
-        foreach (var contact in contacts)
-            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
-    }
-
-    [Fact]
     [Trait("Category", "Integration")]
+    [Trait("Category", "Promise")]
     public async Task Deletion_of_all_regions_stops_the_node_with_a_message_and_it_never_starts_as_new()
     {
         await using var node = await NodeProcess.StartNewAsync();
@@ -78,7 +72,7 @@ public sealed class RegionLossTests
         await PutAsync(client, new ContactSource(seed: 13).Take(1)[0]);
 
         foreach (var region in NodeProcess.RegionNames)
-            Directory.Delete(node.RegionFolder(region), recursive: true);
+            node.DeleteRegion(region);
 
         Assert.NotEqual(0, await node.WaitForExitAsync());
         Assert.True(node.Log.Contains("All region stores"), node.Log.ToString());
@@ -143,6 +137,7 @@ public sealed class RegionLossTests
 
     [Fact]
     [Trait("Category", "Integration")]
+    [Trait("Category", "Promise")]
     public async Task A_node_restarted_with_one_region_of_three_serves_nothing_that_it_cannot_prove()
     {
         await using var node = await NodeProcess.StartNewAsync();

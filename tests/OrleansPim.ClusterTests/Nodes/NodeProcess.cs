@@ -111,6 +111,15 @@ internal sealed class NodeProcess : IAsyncDisposable
     /// <summary>The folder of one region's store.</summary>
     public string RegionFolder(string region) => Path.Combine(DataFolder, "regions", region);
 
+    /// <summary>Deletes a region's folder while the node may run.</summary>
+    /// <remarks>It is renamed first, because the node may create a file in it between the deletion of its last file and its own.</remarks>
+    public void DeleteRegion(string region)
+    {
+        var doomed = Path.Combine(_folder.Path, Path.GetRandomFileName());
+        Directory.Move(RegionFolder(region), doomed);
+        Directory.Delete(doomed, recursive: true);
+    }
+
     /// <summary>Starts the node and waits until it is ready.</summary>
     public async Task StartAsync()
     {
