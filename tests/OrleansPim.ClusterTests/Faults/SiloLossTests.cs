@@ -1,0 +1,98 @@
+using System.Diagnostics;
+using OrleansPim.ClusterTests.Clusters;
+using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.ClusterTests.Programs;
+
+namespace OrleansPim.ClusterTests.Faults;
+
+/// <summary>Goal: a silo that dies or is replaced costs no change, and the others take over. Method: real processes under load, on folders.</summary>
+/// <remarks><see cref="SiloFaultTests"/> asserts how long a failover takes.</remarks>
+[Trait("Category", "Fault")]
+[Trait("Category", "Slow")]
+public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderCluster>, IAsyncDisposable
+{
+    private const int Subscribers = 9;
+    private const int Warm = 60;
+
+    private NodeProcess? _extraSilo;
+
+    /// <summary>After a failure, prints the cluster's logs and ends the test's own silo, which would disturb the later tests.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (TestContext.Current.TestState?.Result == TestResult.Failed)
+            TestContext.Current.TestOutputHelper?.WriteLine(cluster.Processes.ToString());
+        if (_extraSilo is { HasExited: false })
+            await _extraSilo.KillAsync();
+    }
+
+    /// <remarks>The recovery time that it prints is that of the patient timeouts.</remarks>
+    [Fact]
+    [Trait("Category", "Promise")]
+    public async Task Subscribers_of_a_killed_silo_are_served_by_the_others_and_lose_nothing()
+    {
+        await cluster.IsWholeAsync();
+        await using var load = await ClusterLoad.StartAsync(subscribers: 3, ClusterLoad.ShortPause, cluster.Gateways);
+        var victim = await cluster.FindBusiestSiloAsync(load, Warm);
+
+        var fault = Stopwatch.GetTimestamp();
+        await victim.KillAsync();
+
+        await load.EachAcknowledgesAsync(cluster.Processes);
+        await load.AcknowledgesAsync(Warm, cluster.Processes);
+        await load.StopAsync(fault, "kill -9 of a silo, with patient timeouts");
+    }
+
+    /// <summary>
+    /// Goal: no clock orders anything, and none stops a silo. Method: one that is an hour ahead takes over from all others, is set right, and another dies.
+    /// </summary>
+    [Fact]
+    public async Task A_silo_whose_clock_is_an_hour_ahead_loses_and_reorders_nothing()
+    {
+        using var clock = FakeClock.Require("+1h");
+        await cluster.IsWholeAsync();
+        await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
+        await load.AcknowledgesAsync(Warm, cluster.Processes);
+
+        var begun = Stopwatch.GetTimestamp();
+        var ahead = _extraSilo = cluster.Processes.NewSilo(RunningCluster.Name, clock.Settings);
+        await ahead.StartAsync();
+        await Task.WhenAll(cluster.Silos.Select(silo => silo.StopAsync()));
+        await load.AcknowledgesAsync(Warm, cluster.Processes);
+        Assert.NotEqual(0, await ahead.CountCommitsAsync());
+
+        // Back by an hour: what waited for a time of day would wait so long, and nobody else could find out that a silo is dead.
+        await cluster.Silos[0].StartAsync();
+        clock.Set("+0");
+        await using var later = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
+        await later.AcknowledgesAsync(Warm, cluster.Processes);
+        await cluster.Silos[0].KillAsync();
+        await later.EachAcknowledgesAsync(cluster.Processes);
+
+        await Task.WhenAll(cluster.Silos.Select(silo => silo.StartAsync()));
+        Assert.Equal(0, await ahead.StopAsync());
+        await load.AcknowledgesAsync(Warm, cluster.Processes);
+        await later.EndAsync();
+        await load.StopAsync(begun, "a silo whose clock is an hour ahead, and then set right");
+        await cluster.IsWholeAsync();
+    }
+
+    /// <summary>Goal: a new release costs no request. Method: each silo in turn drains, ends and starts again, under load.</summary>
+    [Fact]
+    public async Task Silos_that_are_replaced_one_after_the_other_fail_no_request()
+    {
+        await cluster.IsWholeAsync();
+        await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
+        await load.AcknowledgesAsync(Warm, cluster.Processes);
+
+        var begun = Stopwatch.GetTimestamp();
+        foreach (var silo in cluster.Silos)
+        {
+            Assert.Equal(0, await silo.StopAsync());
+            await silo.StartAsync();
+            await load.AcknowledgesAsync(Warm, cluster.Processes);
+        }
+
+        await load.StopAsync(begun, "a rolling restart of three silos");
+        Assert.Equal(0, load.Meter.FailedSince(begun));
+    }
+}
