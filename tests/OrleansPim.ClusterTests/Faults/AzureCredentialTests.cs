@@ -64,25 +64,16 @@ public sealed class AzureCredentialTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task Making_writing_reading_listing_and_scrubbing_need_tokens_or_signatures_and_no_right_to_delete()
+    public async Task Tokens_or_signatures_without_the_right_to_delete_suffice_and_a_region_with_token_trouble_comes_back_by_itself()
     {
         var (phone, contacts) = await StartAsync();
 
         await BreakAsync(IdentityTrouble.Down, IdentityTrouble.None, phone, contacts);
-
-        await EndAsync(phone, contacts);
-    }
-
-    [Fact]
-    [Trait("Category", "Long")]
-    public async Task Whatever_is_wrong_with_tokens_the_region_says_so_and_comes_back_by_itself()
-    {
-        var (phone, contacts) = await StartAsync();
-
         await BreakAsync(IdentityTrouble.Refuses, IdentityTrouble.None, phone, contacts);
         await BreakAsync(IdentityTrouble.Fails, IdentityTrouble.None, phone, contacts);
         await BreakAsync(IdentityTrouble.OthersTokens, IdentityTrouble.None, phone, contacts);
         await BreakAsync(IdentityTrouble.Silent, IdentityTrouble.Slow, phone, contacts);
+        await AssertRightsSufficeAsync();
         await _node.KillAsync();
         await _node.StartAsync();
 
@@ -133,14 +124,19 @@ public sealed class AzureCredentialTests : IAsyncLifetime
         await _node.Administration.BeginScrubAsync(Stop);
         await Eventually.HoldsAsync("the scrub is done", async () => (await _node.Administration.GetScrubAsync(Stop)).IsSound, _node.Log.ToString);
 
-        var operations = await OperationsAsync();
-        Assert.Contains(operations, line => line.Contains("op=\"list\"", StringComparison.Ordinal));
-        Assert.DoesNotContain(operations, line => line.Contains("op=\"delete\"", StringComparison.Ordinal));
-        Assert.DoesNotContain(operations, line => line.Contains("denied", StringComparison.Ordinal) && !line.Contains(WithTokens, StringComparison.Ordinal));
+        Assert.Contains(await OperationsAsync(), line => line.Contains("op=\"list\"", StringComparison.Ordinal));
+        await AssertRightsSufficeAsync();
         Assert.Equal(0, await _node.StopAsync());
         Assert.Empty(ReplicaComparison.Differences(
             await Task.WhenAll(NodeProcess.RegionNames.Select((region, index) => RegionCopy.ReadAsync(region, ContainerOf(index), Stop)))));
         Assert.False(_node.Log.Contains("Bearer") || _node.Log.Contains("sig="), "A token or a signature was logged.");
+    }
+
+    private async Task AssertRightsSufficeAsync()
+    {
+        var operations = await OperationsAsync();
+        Assert.DoesNotContain(operations, line => line.Contains("op=\"delete\"", StringComparison.Ordinal));
+        Assert.DoesNotContain(operations, line => line.Contains("denied", StringComparison.Ordinal) && !line.Contains(WithTokens, StringComparison.Ordinal));
     }
 
     /// <summary>What the node asked its stores for, without what it never did.</summary>

@@ -40,11 +40,26 @@ public sealed class MixedRegionsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_killed_provider_is_missed_by_no_phone_and_catches_up_when_it_is_back()
+    public async Task A_killed_or_wiped_provider_is_missed_by_no_phone_and_becomes_whole_again()
     {
         await using var node = await StartNodeAsync();
         var client = await NewPhoneAsync(node);
-        var contacts = new ContactSource(seed: 21).Take(50);
+        var contacts = new ContactSource(seed: 21).Take(70);
+
+        await KillEachProviderAsync(node, client, [.. contacts.Take(50)]);
+        await WipeEachProviderAsync(node, client, [.. contacts.Skip(50)]);
+
+        foreach (var contact in contacts)
+            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
+        Assert.Equal(0, await node.StopAsync());
+        Assert.Empty(await DifferencesAsync(node));
+        Assert.False(node.Log.Contains(_azurite.Key), "The account's key was logged.");
+        Assert.False(node.Log.Contains(S3Process.SecretKey), "The bucket's key was logged.");
+    }
+
+    // A provider catches up when it is back.
+    private async Task KillEachProviderAsync(NodeProcess node, Phone client, IReadOnlyList<SampleItem> contacts)
+    {
         await PutAsync(client, contacts.Take(10));
         await AzuriteProcess.SavedAsync(Stop);
 
@@ -60,28 +75,18 @@ public sealed class MixedRegionsTests : IAsyncLifetime
         await Eventually.HoldsAsync("the loss is noticed", async () => !(await node.RegionAsync(InS3)).Available, node.Log.ToString);
         await _s3.StartAsync(Stop);
         await PutAsync(client, contacts.Skip(40));
-
         await AllCopiesAreEqualAsync(node);
-        Assert.Equal(0, await node.StopAsync());
-        Assert.Empty(await DifferencesAsync(node));
-        Assert.False(node.Log.Contains(_azurite.Key), "The account's key was logged.");
-        Assert.False(node.Log.Contains(S3Process.SecretKey), "The bucket's key was logged.");
     }
 
-    [Fact]
-    public async Task A_wiped_provider_is_missed_by_no_phone_and_refilled_only_after_an_operator_created_its_store()
+    // A provider is refilled only after an operator has created its store.
+    private async Task WipeEachProviderAsync(NodeProcess node, Phone client, IReadOnlyList<SampleItem> contacts)
     {
-        await using var node = await StartNodeAsync();
-        var client = await NewPhoneAsync(node);
-        var contacts = new ContactSource(seed: 22).Take(30);
-        await PutAsync(client, contacts.Take(10));
-        await node.AllRegionsVoteAsync();
         var before = (await node.RegionAsync(InAzure)).Incarnation;
 
         await _azurite.StopAsync(Stop);
         _azurite.Wipe();
         await _azurite.StartAsync(Stop);
-        await PutAsync(client, contacts.Skip(10).Take(10));
+        await PutAsync(client, contacts.Take(10));
         await Eventually.HoldsAsync("the loss is noticed", async () => !(await node.RegionAsync(InAzure)).HasVote, node.Log.ToString);
         Assert.False(await _container.ExistsAsync(Stop), "The node made a container, which it may not.");
 
@@ -90,15 +95,12 @@ public sealed class MixedRegionsTests : IAsyncLifetime
 
         before = (await node.RegionAsync(InS3)).Incarnation;
         await _s3.DeleteBucketAsync(S3Settings.Bucket, Stop);
-        await PutAsync(client, contacts.Skip(20));
+        await PutAsync(client, contacts.Skip(10));
         await Eventually.HoldsAsync("the loss is noticed", async () => !(await node.RegionAsync(InS3)).HasVote, node.Log.ToString);
         Assert.DoesNotContain((await _s3.Admin.ListBucketsAsync(Stop)).Buckets, bucket => bucket.BucketName == S3Settings.Bucket);
 
         await _s3.CreateBucketAsync(S3Settings.Bucket, Stop);
         await IsRebuiltAsync(node, InS3, before);
-
-        foreach (var contact in contacts)
-            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
     }
 
     private Task<NodeProcess> StartNodeAsync() => NodeProcess.StartNewAsync(

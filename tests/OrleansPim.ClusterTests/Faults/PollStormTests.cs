@@ -28,7 +28,9 @@ public sealed class PollStormTests
     [Fact]
     public async Task Restart_of_all_silos_under_polls_answers_rightly_and_costs_no_more_than_without_terms()
     {
-        var (with, without) = (await RunAsync([]), await RunAsync([("Pim__Silo__KeptHeadsBytes", "0")]));
+        // The deployments mostly wait between rounds, so they run side by side.
+        var results = await Task.WhenAll(RunAsync([]), RunAsync([("Pim__Silo__KeptHeadsBytes", "0")]));
+        var (with, without) = (results[0], results[1]);
 
         TestContext.Current.TestOutputHelper?.WriteLine($"Region requests and kept answers after the restart: {with} with terms, {without} without.");
         Assert.Equal(0, without.Answers);

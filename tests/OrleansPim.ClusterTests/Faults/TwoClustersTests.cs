@@ -1,5 +1,4 @@
 using OrleansPim.ClusterTests.Clusters;
-using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 using OrleansPim.TestKit.Phones;
@@ -29,36 +28,31 @@ public sealed class TwoClustersTests
         var (eastSilos, westSilos) = (await eastSilo.ReadAsync("metrics"), await westSilo.ReadAsync("metrics"));
         Assert.True(FencedIn(eastSilos) + FencedIn(westSilos) > 0, "Nobody was ever fenced, so they did not meet.");
 
-        // A compute region burns: its phones go to the other cluster, which needs nothing of it.
-        await Task.WhenAll(eastSilo.KillAsync(), east.KillAsync());
-        var west40 = load.AcknowledgedAt(1) + 40;
-        await Eventually.HoldsAsync("the other cluster goes on", () => Task.FromResult(load.AcknowledgedAt(1) >= west40), processes.ToString);
-        await load.EndAsync(readFrom: 1);
-        TestContext.Current.TestOutputHelper?.WriteLine($"Two clusters: {load.AcknowledgedAt(0)} and {load.AcknowledgedAt(1)} writes of the same subscribers acknowledged, none lost.");
-    }
-
-    /// <summary>The failover that docs/deploy/cluster.md recommends. The passive cluster has served the phone before, so its memory is out of date.</summary>
-    [Fact]
-    public async Task Phone_continues_its_sync_in_the_passive_cluster_after_the_active_one_is_killed()
-    {
-        await using var processes = new ClusterProcesses();
-        await processes.InitializeRegionsAsync();
-        var (eastSilo, westSilo) = (processes.NewSilo("east"), processes.NewSilo("west"));
-        var (east, west) = (processes.NewGateway("east"), processes.NewGateway("west"));
-        await Task.WhenAll(new[] { eastSilo, westSilo, east, west }.Select(process => process.StartAsync()));
+        // The failover that docs/deploy/cluster.md recommends. The passive cluster has served the phone before, so its memory is out of date.
         var account = await eastSilo.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        var active = new Phone(east.Gateway, SubscriberId.Parse(account.Id), account.Password);
+        var active = PhoneSteps.NewPhone(east.Gateway, account);
         var passive = active.At(west.Gateway);
         (await passive.PutCardAsync("first.vcf", Card("first"))).EnsureSuccess();
         (await active.PutCardAsync("synced.vcf", Card("synced"))).EnsureSuccess();
         var token = (await active.SyncAsync(active.Contacts, "")).EnsureSuccess().SyncToken;
         var last = (await active.PutCardAsync("last.vcf", Card("last"))).EnsureSuccess();
 
+        // A compute region burns: its phones go to the other cluster, which needs nothing of it.
         await Task.WhenAll(eastSilo.KillAsync(), east.KillAsync());
 
-        Assert.Equal([$"{active.Contacts}last.vcf"], (await passive.SyncAsync(passive.Contacts, token)).EnsureSuccess().Hrefs);
-        Assert.Equal(last.ETag, (await passive.GetAsync($"{passive.Contacts}last.vcf")).ETag);
-        (await passive.PutCardAsync("last.vcf", Card("last", "Edited"), ("If-Match", last.ETag!))).EnsureSuccess();
+        await AssertSyncContinuesAsync(passive, token, last.ETag!);
+        var west40 = load.AcknowledgedAt(1) + 40;
+        await Eventually.HoldsAsync("the other cluster goes on", () => Task.FromResult(load.AcknowledgedAt(1) >= west40), processes.ToString);
+        await load.EndAsync(readFrom: 1);
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"Two clusters: {load.AcknowledgedAt(0)} and {load.AcknowledgedAt(1)} writes of the same subscribers acknowledged, none lost.");
+    }
+
+    private static async Task AssertSyncContinuesAsync(Phone passive, string token, string lastTag)
+    {
+        Assert.Equal([$"{passive.Contacts}last.vcf"], (await passive.SyncAsync(passive.Contacts, token)).EnsureSuccess().Hrefs);
+        Assert.Equal(lastTag, (await passive.GetAsync($"{passive.Contacts}last.vcf")).ETag);
+        (await passive.PutCardAsync("last.vcf", Card("last", "Edited"), ("If-Match", lastTag))).EnsureSuccess();
         Assert.Equal(3, (await passive.SyncAsync(passive.Contacts, "")).EnsureSuccess().Hrefs.Count);
     }
 

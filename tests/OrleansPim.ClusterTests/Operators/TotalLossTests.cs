@@ -62,7 +62,8 @@ public sealed class TotalLossTests : IAsyncLifetime
         Assert.All(await phone.SyncAsync(), status => Assert.Equal(207, status));
         var held = phone.Held("contacts").ToDictionary();
         var before = await ExportAsync();
-        await _node.KillAsync();
+        var ahead = await KillWithPhoneAheadOfVaultAsync();
+        var heldAhead = ahead.Held("contacts").ToDictionary();
 
         await LoseAndRestoreAsync();
 
@@ -71,42 +72,17 @@ public sealed class TotalLossTests : IAsyncLifetime
         Assert.Equal(held, phone.Held("contacts").ToDictionary());
         Assert.Equal(before, await ExportAsync());
 
+        // A phone that was ahead of the vault keeps its copy, and the operator is told of it.
+        Assert.All(await ahead.SyncAsync(), status => Assert.Equal(207, status));
+        Assert.Equal(2, heldAhead.Count);
+        Assert.Equal(heldAhead, ahead.Held("contacts").ToDictionary());
+        var affected = Assert.Single((await _node.Administration.GetImpactAsync(after: null, limit: 100, Stop)).Affected);
+        Assert.Equal(("bob", AffectedSubscriber.DeviceAhead, 1), (affected.Id, affected.State, affected.MayBeMissing));
+        Assert.Equal(["phone"], affected.Devices);
+
         // The vault goes on as well: the same deployment, and a history that continues.
         var vault = await _node.Administration.RunVaultAsync(Stop);
         Assert.True(vault.Healthy, $"{vault}");
-    }
-
-    /// <summary>The vault is put back to what it was before the phone's last change, as if no run had come in between.</summary>
-    [Fact]
-    [Trait("Category", "Integration")]
-    public async Task A_phone_that_was_ahead_of_the_vault_keeps_its_copy_and_is_told_of()
-    {
-        var copy = Path.Combine(_folder.Path, "copy");
-        foreach (var file in Directory.EnumerateFiles(Vault, "*", SearchOption.AllDirectories).Where(file => Path.GetFileName(file) != "writer.lock"))
-        {
-            var target = Path.Combine(copy, Path.GetRelativePath(Vault, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(file, target);
-        }
-
-        var phone = new TokenDevice(_node.Gateway, _account!);
-        var client = PhoneSteps.NewPhone(_node.Gateway, _account!);
-        var stored = await client.TryPutContactAsync("late.vcf", new ContactSource(seed: 33).Take(1)[0].Text);
-        Assert.True(stored is { IsSuccess: true }, $"{stored?.Status}");
-        await phone.SyncAsync();
-        var held = phone.Held("contacts").ToDictionary();
-        await _node.KillAsync();
-        Directory.Delete(Vault, recursive: true);
-        Directory.Move(copy, Vault);
-
-        await LoseAndRestoreAsync();
-
-        Assert.All(await phone.SyncAsync(), status => Assert.Equal(207, status));
-        Assert.Equal(31, held.Count);
-        Assert.Equal(held, phone.Held("contacts").ToDictionary());
-        var ahead = Assert.Single((await _node.Administration.GetImpactAsync(after: null, limit: 100, Stop)).Affected);
-        Assert.Equal(("ann", AffectedSubscriber.DeviceAhead, 1), (ahead.Id, ahead.State, ahead.MayBeMissing));
-        Assert.Equal(["phone"], ahead.Devices);
     }
 
     [Fact]
@@ -140,6 +116,31 @@ public sealed class TotalLossTests : IAsyncLifetime
             .ToDictionary(path => Path.GetRelativePath(root, path), path => Convert.ToHexString(File.ReadAllBytes(path)));
         Assert.Equal(31, unpacked.Count);
         Assert.Equal(await ExportAsync(), unpacked);
+    }
+
+    // The vault is put back to what it was before the phone's last change, as if no run had come in between.
+    private async Task<TokenDevice> KillWithPhoneAheadOfVaultAsync()
+    {
+        var account = await _node.Administration.AddSubscriberAsync("bob", "phone", Stop);
+        var client = PhoneSteps.NewPhone(_node.Gateway, account);
+        var contacts = new ContactSource(seed: 33).Take(2);
+        (await client.PutCardAsync("early.vcf", contacts[0].Text)).EnsureSuccess();
+        Assert.True((await _node.Administration.RunVaultAsync(Stop)).Healthy);
+        var copy = Path.Combine(_folder.Path, "copy");
+        foreach (var file in Directory.EnumerateFiles(Vault, "*", SearchOption.AllDirectories).Where(file => Path.GetFileName(file) != "writer.lock"))
+        {
+            var target = Path.Combine(copy, Path.GetRelativePath(Vault, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+
+        (await client.PutCardAsync("late.vcf", contacts[1].Text)).EnsureSuccess();
+        var phone = new TokenDevice(_node.Gateway, account);
+        await phone.SyncAsync();
+        await _node.KillAsync();
+        Directory.Delete(Vault, recursive: true);
+        Directory.Move(copy, Vault);
+        return phone;
     }
 
     // With the very command that the node has named.
