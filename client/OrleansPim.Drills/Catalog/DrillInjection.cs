@@ -18,6 +18,9 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="Shards">For total and forged, the number of processes that share the restore. The last one is killed and run again.</param>
 /// <param name="Defects">For rollout, the defect of the new version in each pulse, as in the setting <c>Pim:Faults:Release</c>.</param>
 /// <param name="DelaysMilliseconds">For latency, the delays of three regions in each pulse, nearest first. The victim gets the last.</param>
+/// <param name="EnoughWrites">
+/// Ends the fault early, once each device has had this many writes acknowledged during it, and the expected detection, recovery and alerts have been seen.
+/// </param>
 internal sealed record DrillInjection(
     string Fault,
     int Seconds,
@@ -31,7 +34,8 @@ internal sealed record DrillInjection(
     int? Subscribers = null,
     int? Shards = null,
     IReadOnlyList<string>? Defects = null,
-    IReadOnlyList<IReadOnlyList<int>>? DelaysMilliseconds = null)
+    IReadOnlyList<IReadOnlyList<int>>? DelaysMilliseconds = null,
+    int? EnoughWrites = null)
 {
     /// <summary>Whether the fault ends as soon as the cluster has repaired the damage.</summary>
     public bool EndsWithRepair => Fault is "wipe" or "rollback" || DamagesBlobs;

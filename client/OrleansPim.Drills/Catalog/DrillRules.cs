@@ -20,6 +20,9 @@ internal static class DrillRules
         "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "neighbour", "provider", "rollout",
     ];
 
+    /// <summary>The faults that only last, while the others have steps of their own or end with a repair.</summary>
+    private static readonly string[] LastingFaults = ["blackhole", "errors", "full", "fsync", "denied", "kill", "hang"];
+
     private static readonly string[] Defects = ["good", "overwrite", "delete", "fail", "rare", "slow"];
 
     /// <summary>Finds the first error in a definition.</summary>
@@ -63,6 +66,8 @@ internal static class DrillRules
             return $"A total loss with realistic subscribers must have 1 to {MaximumCrowd} of them and exactly one pulse.";
         if (injection.Shards is { } shards && !(injection.IsTotalLoss && shards is >= 2 and <= MaximumShards && injection.Subscribers >= shards))
             return $"Only a total loss can have shards. It must have 2 to {MaximumShards}, and at least as many realistic subscribers.";
+        if (injection.EnoughWrites is { } writes && (writes < 1 || !LastingFaults.Contains(injection.Fault)))
+            return $"enoughWrites must be at least 1, and needs one of the faults {string.Join(", ", LastingFaults)}.";
         if (drill.Monitoring is { HoldSeconds: < 1 or > MaximumSeconds })
             return $"The monitoring section's holdSeconds must be 1 to {MaximumSeconds}.";
         if (drill.Monitoring is { } monitoring && string.IsNullOrWhiteSpace(monitoring.Reason))

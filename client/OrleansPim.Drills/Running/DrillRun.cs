@@ -174,7 +174,7 @@ internal sealed class DrillRun
         while (Now - begin < _drill.Injection.Seconds * 1000)
         {
             await Task.Delay(Step, _time, cancellationToken).ConfigureAwait(false);
-            if (await _injection.IsOverAsync(cancellationToken).ConfigureAwait(false))
+            if (await _injection.IsOverAsync(cancellationToken).ConfigureAwait(false) || HasEvidence(begin))
                 return;
             if (_drill.Abort.WithoutAcknowledgementSeconds is { } limit && Now - begin > limit * 1000
                 && !_workload.History.Requests.Any(request => request.IsAcknowledged && request.End > Now - (limit * 1000)))
@@ -183,6 +183,14 @@ internal sealed class DrillRun
                 return;
             }
         }
+    }
+
+    private bool HasEvidence(double since)
+    {
+        if (_drill.Injection.EnoughWrites is null)
+            return false;
+        var alerts = _alerts?.History.Summarize(_injectingFrom!.Value / 1000, since / 1000, Now / 1000);
+        return FaultEvidence.IsComplete(_drill, _workload.History.Requests, (since, Now), _watch.NoticedAt is not null, alerts);
     }
 
     private async Task AwaitEqualAsync(CancellationToken cancellationToken)
