@@ -16,6 +16,9 @@ namespace OrleansPim.Drills.Running.Injections;
 internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget target, WorkloadHistory history, Action<string> say, TimeProvider time)
     : IInjection
 {
+    /// <summary>The subscribers that are filled at once. One alone mostly waits for the disk.</summary>
+    private const int FillLanes = 4;
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2), Timeout = TimeSpan.FromSeconds(60);
 
     private readonly ConcurrentQueue<(bool IsNoisy, PhoneTurn Turn, PhoneRequest Request)> _turns = new();
@@ -32,6 +35,9 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
     public InjectionFindings Findings => new(0, 0, false, [.. CheckNode(), .. CheckPhones(), .. _tally.Describe()]);
 
     public IEnumerable<PhoneRequest> PhoneRequests => _turns.Select(turn => turn.Request);
+
+    /// <summary>Only the latency criterion needs a long baseline, and phones with a year of history.</summary>
+    private bool MeasuresLatency => drill.Criteria.PhoneP99Factor is not null;
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)
     {
@@ -96,16 +102,18 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
         var account = _account = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-noisy", device: null, end.Token)).ConfigureAwait(false);
         using var client = new NoiseClient(target.Gateways[0], account, _tally);
         var neighbour = new NoisyNeighbour(client, _tally, time);
-        var phones = new List<PollingPhone>();
+        var phones = new PollingPhone[drill.Injection.Subscribers!.Value];
         try
         {
             await neighbour.PrepareAsync(end.Token).ConfigureAwait(false);
-            while (phones.Count < drill.Injection.Subscribers)
+            var shape = MeasuresLatency ? new SubscriberShape(Changes: 365) : new SubscriberShape();
+            var lanes = new ParallelOptions { MaxDegreeOfParallelism = FillLanes, CancellationToken = end.Token };
+            await Parallel.ForAsync(0, phones.Length, lanes, async (index, stop) =>
             {
-                var added = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-{phones.Count}", null, end.Token)).ConfigureAwait(false);
-                phones.Add(new PollingPhone(http, added, time));
-                await phones[^1].FillAsync(new SubscriberShape(Changes: 365), end.Token).ConfigureAwait(false);
-            }
+                var added = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-{index}", null, stop)).ConfigureAwait(false);
+                phones[index] = new PollingPhone(http, added, time);
+                await phones[index].FillAsync(shape, stop).ConfigureAwait(false);
+            }).ConfigureAwait(false);
         }
         catch (PhoneException failure)
         {
@@ -113,10 +121,11 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
         }
 
         // One unmeasured round warms the code up.
-        var syncing = Task.WhenAll(phones.Select((phone, index) => SyncAsync(phone, Pause * index / phones.Count, end.Token)));
+        var syncing = Task.WhenAll(phones.Select((phone, index) => SyncAsync(phone, Pause * index / phones.Length, end.Token)));
         var duration = TimeSpan.FromSeconds(drill.Injection.Seconds);
-        say($"measuring {phones.Count} phones without noise");
-        await Task.Delay((duration / 3) + (2 * Pause), time, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        say($"measuring {phones.Length} phones without noise");
+        var baseline = MeasuresLatency ? duration / 3 : Pause;
+        await Task.Delay(baseline + (2 * Pause), time, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _isNoisy = true;
         begun.SetResult();
         await Task.WhenAll(syncing, neighbour.RunAsync(duration, end.Token)).ConfigureAwait(false);
