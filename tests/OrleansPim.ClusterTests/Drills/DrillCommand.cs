@@ -1,16 +1,17 @@
 using OrleansPim.Cli;
+using OrleansPim.ClusterTests.Operators;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.Drills.Reports;
 
 namespace OrleansPim.ClusterTests.Drills;
 
-/// <summary>Runs <c>pim drill run</c> in this process, because a drill may outlast the time limit for external programs.</summary>
+/// <summary>Runs <c>pim drill run</c>, and asserts that the drill acknowledged writes and lost none.</summary>
 internal static class DrillCommand
 {
     /// <summary>The option that has a real Prometheus judge the alerts.</summary>
     public const string WithAlerts = "--start-prometheus";
 
-    /// <summary>Runs a drill's file, and asserts the outcome.</summary>
+    /// <summary>Runs a drill's file in this process, which has already compiled most of the code, and asserts the outcome.</summary>
     /// <param name="folder">Where the report goes.</param>
     /// <param name="file">The drill.</param>
     /// <param name="options">Further options.</param>
@@ -28,12 +29,30 @@ internal static class DrillCommand
         await PimProgram.RunAsync(
             ["drill", "run", "--file", file, .. options, "--folder", folder.Path], new CliEnvironment(console, console, Variable, folder.Path));
 
+        var report = ReadReport(folder, expected, output.ToString());
+        Assert.Equal(options.Contains(WithAlerts), report.Figures!.Monitoring is not null);
+        return report;
+    }
+
+    /// <summary>Runs a drill's file as an operator does, and asserts that it passes. A node that the drill starts inherits the variables.</summary>
+    public static async Task<DrillReport> RunAsProcessAsync(
+        TemporaryFolder folder, string file, string[] options, IReadOnlyDictionary<string, string> variables)
+    {
+        var dotnet = new ExternalProgram("dotnet") { TimeLimit = TimeSpan.FromMinutes(20) };
+
+        var result = await dotnet.RunAsync(
+            folder.Path, variables, [Checkout.Pim, "drill", "run", "--file", file, .. options, "--json", "--folder", folder.Path]);
+
+        return ReadReport(folder, DrillOutcome.Passed, result.Succeeded().Output);
+    }
+
+    private static DrillReport ReadReport(TemporaryFolder folder, DrillOutcome expected, string output)
+    {
         var files = Directory.GetFiles(folder.Path, "*.json");
-        Assert.True(files.Length == 1, output.ToString());
+        Assert.True(files.Length == 1, output);
         var report = Assert.Single(ReportFile.Read(files[0]));
-        Assert.True(report.Outcome == expected, output.ToString());
-        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, output.ToString());
-        Assert.Equal(options.Contains(WithAlerts), report.Figures.Monitoring is not null);
+        Assert.True(report.Outcome == expected, output);
+        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, output);
         return report;
     }
 }

@@ -18,6 +18,6 @@ public sealed partial class DrillCoverageTests
         Assert.Empty(DrillCatalog.All.Select(drill => drill.Name).Except(tested));
     }
 
-    [GeneratedRegex(@"(?:InlineData\(|RunVaultDrillAsync\(|(?<!Begin\(.*)ShortDrill\.Write\(folder, )""([a-z-]+)"", \d")]
+    [GeneratedRegex(@"(?:InlineData\(|(?<!Begin\(.*)ShortDrill\.Write\(folder, )""([a-z-]+)"", \d")]
     private static partial Regex NameAndDuration();
 }

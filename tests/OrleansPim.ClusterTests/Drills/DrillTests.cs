@@ -3,15 +3,16 @@ using System.Net;
 using System.Net.Sockets;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
-using OrleansPim.ClusterTests.Operators;
-using OrleansPim.ClusterTests.Programs;
+using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
+using OrleansPim.Drills.Running;
+using OrleansPim.Drills.Workload;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.ClusterTests.Drills;
 
-/// <summary>Goal: whoever has never seen the project breaks a region with one command and gets an honest verdict. Method: <c>pim</c> against a real _node.</summary>
+/// <summary>Goal: a newcomer breaks a region with one command and gets an honest verdict. Method: <c>pim</c> against a real node.</summary>
 [Trait("Category", "Slow")]
 public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
 {
@@ -28,13 +29,11 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     [Fact]
     public async Task Alerts_that_a_drill_names_are_seen_to_fire()
     {
-        ExternalProgram.Require("prometheus");
         using var folder = new TemporaryFolder();
         await _node.AllRegionsVoteAsync();
 
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, "quorum-loss", 20), "--start-prometheus", "--json");
+        var report = await RunAsync(folder, ShortDrill.Write(folder, "quorum-loss", 20), DrillCommand.WithAlerts);
 
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "quorum-loss-*.json"))));
         Assert.Contains(report.Checks, check => check is { Criterion: "alert PimNoQuorum fires", Passed: true, Measured: "firing" });
         Assert.Contains(report.Checks, check => check is { Criterion: "alert PimRegionUnavailable is pending or fires", Passed: true });
         Assert.Contains("PimNoQuorum", report.Figures!.AlertsFired);
@@ -43,21 +42,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     }
 
     [Fact]
-    public async Task Recovery_drill_counts_its_deliberate_hold_as_part_of_the_fault_and_ends_the_recovery()
-    {
-        using var folder = new TemporaryFolder();
-        await _node.AllRegionsVoteAsync();
-
-        var output = await TellAsync(folder, Ok, "run", "--file", ShortDrill.Write(folder, "recover-from-one", 5));
-
-        Assert.Matches("(?s): starting forced recovery.*: healing.*: lifting the hold", output);
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "recover-from-one-*.json"))));
-        Assert.Contains(report.Checks, check => check is { Criterion: "the recovery ends", Passed: true });
-        Assert.Equal(RecoveryReport.None, (await _node.Administration.GetRecoveryAsync(Stop)).State);
-    }
-
-    [Fact]
-    public async Task Recovery_drill_lifts_the_hold_again_if_a_brief_outage_interrupts_it()
+    public async Task Recovery_drill_counts_its_hold_as_part_of_the_fault_and_lifts_it_although_an_outage_interrupts_that()
     {
         using var folder = new TemporaryFolder();
         await _node.AllRegionsVoteAsync();
@@ -75,7 +60,9 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
             await Task.WhenAll(regions.Select(region => _node.Administration.HealAsync(region, Stop)));
         }
 
-        Assert.Matches("(?s): lifting the hold.*: repeating the step", output.ToString());
+        Assert.Matches("(?s): starting forced recovery.*: healing.*: lifting the hold.*: repeating the step", output.ToString());
+        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "recover-from-one-*.json"))));
+        Assert.Contains(report.Checks, check => check is { Criterion: "the recovery ends", Passed: true });
         Assert.Equal(RecoveryReport.None, (await _node.Administration.GetRecoveryAsync(Stop)).State);
     }
 
@@ -113,31 +100,17 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         using var folder = new TemporaryFolder();
         await _node.AllRegionsVoteAsync();
 
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, "region-rollback", 60), "--region", "gamma", "--json");
+        var report = await DrillCommand.RunAsProcessAsync(
+            folder, ShortDrill.Write(folder, "region-rollback", 60), ["--region", "gamma"], DrilledNode.Variables(_node));
 
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "region-rollback-*.json"))));
-        Assert.Equal(DrillOutcome.Passed, report.Outcome);
         Assert.Equal(["gamma"], report.Regions);
-        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0, RepairSeconds: not null }, $"{report.Figures}");
+        Assert.NotNull(report.Figures!.RepairSeconds);
         Assert.Contains(report.Checks, check => check is { Passed: null } && check.Measured.StartsWith("not checked", StringComparison.Ordinal));
-        Assert.True(File.ReadLines(report.History).Count() >= report.Figures!.Requests);
+        Assert.True(File.ReadLines(report.History).Count() >= report.Figures.Requests);
         Assert.Single(Directory.EnumerateFiles(folder.Path, "region-rollback-*.html"));
         Assert.Empty((await _node.Administration.GetFaultsAsync(Stop)).Faults);
         Assert.Equal(0, (await _node.Administration.GetReplicasAsync(Stop)).Different);
         Assert.True(_node.Log.Contains("Fault injected:"), _node.Log.ToString());
-    }
-
-    [Fact]
-    public async Task Disk_that_stores_nothing_for_a_while_costs_no_acknowledged_change()
-    {
-        using var folder = new TemporaryFolder();
-        await _node.AllRegionsVoteAsync();
-
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, "fsync-failure", 12), "--region", "beta", "--json");
-
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "fsync-failure-*.json"))));
-        Assert.Equal(DrillOutcome.Passed, report.Outcome);
-        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
     }
 
     [Fact]
@@ -146,59 +119,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         using var folder = new TemporaryFolder();
         await _node.AllRegionsVoteAsync();
 
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, "hostile-region", 30), "--region", "beta", "--json");
-
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "hostile-region-*.json"))));
-        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
-        Assert.Equal(DrillOutcome.Passed, report.Outcome);
-    }
-
-    /// <summary>The drill that the CI gate runs. It has its own name because <c>.ci/parts</c> selects tests by name.</summary>
-    [Fact]
-    public async Task Total_loss_drill_passes_under_load()
-    {
-        var report = await RunVaultDrillAsync("total-loss", 2);
-
-        Assert.True(report.Drill.Injection is { Shards: 2, Subscribers: >= 2 }, $"{report.Drill.Injection}");
-        Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "pim status names the killed shard as unfinished" });
-        Assert.Contains(
-            report.Checks,
-            check => check is { Passed: true, Criterion: "realistic subscribers are restored byte for byte, with their ETags, history and photos" });
-    }
-
-    /// <summary>Each starts a node of its own, whatever it is told to run against.</summary>
-    [Theory, InlineData("forged-vault", 2), InlineData("silent-corruption", 5), InlineData("angry-employee", 60)]
-    public Task What_a_vault_is_for_passes_under_load(string drill, int seconds) => RunVaultDrillAsync(drill, seconds);
-
-    private async Task<DrillReport> RunVaultDrillAsync(string drill, int seconds)
-    {
-        using var folder = new TemporaryFolder();
-
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, drill, seconds), "--json");
-
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, $"{drill}-*.json"))));
-        Assert.Equal(DrillOutcome.Passed, report.Outcome);
-        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
-        return report;
-    }
-
-    /// <remarks>Forty subscribers nearly fit into the default budget of a small heap, 32 MiB. So the budget shrinks with the crowd.</remarks>
-    [Theory, InlineData("small-heap", 240, 40, 14), InlineData("overload", 5, 16, null)]
-    public async Task Node_survives_more_subscribers_than_it_has_room_for(string drill, int seconds, int subscribers, int? budgetMebibytes)
-    {
-        using var folder = new TemporaryFolder();
-        var variables = DrilledNode.Variables(_node).ToDictionary();
-        if (budgetMebibytes is not null)
-            variables["Pim__Silo__MemoryBudgetBytes"] = $"{budgetMebibytes * 1024 * 1024}";
-        var file = ShortDrill.Write(folder, drill, seconds, subscribers);
-
-        var result = await ExternalProgram.Dotnet.RunAsync(
-            folder.Path, variables, Checkout.Pim, "drill", "run", "--file", file, "--json", "--folder", folder.Path);
-
-        Assert.True(result.ExitCode == Ok, result.Output);
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, $"{drill}-*.json"))));
-        Assert.Equal(DrillOutcome.Passed, report.Outcome);
-        Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "the crowd gets no error except 503 with Retry-After" });
+        await RunAsync(folder, ShortDrill.Write(folder, "hostile-region", 30), "--region", "beta");
     }
 
     [Fact]
@@ -207,10 +128,8 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         using var folder = new TemporaryFolder();
         await _node.AllRegionsVoteAsync();
 
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, "release-revert", 3), "--json");
+        var report = await RunAsync(folder, ShortDrill.Write(folder, "release-revert", 3));
 
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "release-revert-*.json"))));
-        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
         Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "exactly the subscribers that the version damaged are listed" });
         Assert.Contains(
             report.Checks, check => check is { Passed: true, Criterion: "every damaged contact is restored to its state before the bad version" });
@@ -307,10 +226,14 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         await _node.AllRegionsVoteAsync();
         await _node.Administration.QuarantineAsync("alpha", Stop);
 
-        var refusal = await TellAsync(folder, Unavailable, "run", "region-latency");
+        // The command would wait half a minute for the cluster to recover.
+        var settings = new DrillSettings(folder.Path, null, null, new WorkloadOptions()) { HealthPatience = TimeSpan.FromSeconds(1) };
+        var runner = new DrillRunner(DrilledNode.TargetOf(_node), settings, _ => { }, TimeProvider.System);
 
-        Assert.Contains("The cluster is unhealthy", refusal, StringComparison.Ordinal);
-        Assert.Contains("alpha", refusal, StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<DrillRefusedException>(() => runner.RunAsync(DrillCatalog.Find("region-latency")!, new DrillVictim(), Stop));
+
+        Assert.Contains("The cluster is unhealthy", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("alpha", refusal.Message, StringComparison.Ordinal);
         await _node.Administration.RebuildAsync("alpha", admits: true, Stop);
         await _node.AllRegionsVoteAsync();
     }
@@ -371,19 +294,12 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         return drill;
     }
 
-    // What is refused is refused without a process of its own; what runs is run as an operator runs it.
     private async Task<string> TellAsync(TemporaryFolder folder, int expected, params string[] arguments)
     {
         using var output = new StringWriter();
         return await drilled.TellAsync(output, folder, expected, arguments);
     }
 
-    private static async Task<ProgramResult> RunAsync(NodeProcess node, TemporaryFolder folder, int expected, params string[] arguments)
-    {
-        string[] where = arguments is ["drill", "run", ..] ? ["--folder", folder.Path] : [];
-        var result = await ExternalProgram.Dotnet.RunAsync(
-            folder.Path, DrilledNode.Variables(node), [Checkout.Pim, .. arguments, .. where]);
-        Assert.True(result.ExitCode == expected, $"{result.Command} returned {result.ExitCode}, not {expected}:\n{result.Output}\n{node.Log}");
-        return result;
-    }
+    private Task<DrillReport> RunAsync(TemporaryFolder folder, string file, params string[] options) =>
+        DrillCommand.RunAsync(folder, file, options, variables: DrilledNode.Variables(_node));
 }

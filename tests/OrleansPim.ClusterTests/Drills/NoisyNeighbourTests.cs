@@ -1,12 +1,10 @@
 using System.Text.Json.Nodes;
 using OrleansPim.ClusterTests.Operators;
-using OrleansPim.ClusterTests.Programs;
-using OrleansPim.Drills.Reports;
 
 namespace OrleansPim.ClusterTests.Drills;
 
 /// <summary>Goal: the limits protect ordinary phones when all are exceeded at once. Method: the drill, without its latency criterion.</summary>
-/// <remarks>The neighbour keeps both cores busy, so this test runs alone. Filling its 50 subscribers can take five minutes.</remarks>
+/// <remarks>The neighbour keeps both cores busy, so this test runs alone.</remarks>
 [Trait("Category", "Long"), Collection(nameof(ProcessDrillTests))]
 public sealed class NoisyNeighbourTests
 {
@@ -19,13 +17,9 @@ public sealed class NoisyNeighbourTests
         drill["criteria"]!.AsObject().Remove("phoneP99Factor");
         var file = Path.Combine(folder.Path, "untimed.drill");
         await File.WriteAllTextAsync(file, drill.ToJsonString(), TestContext.Current.CancellationToken);
-        var dotnet = new ExternalProgram("dotnet") { TimeLimit = TimeSpan.FromMinutes(20) };
 
-        var result = await dotnet.RunAsync(
-            folder.Path, new Dictionary<string, string>(), Checkout.Pim, "drill", "run", "--file", file, "--json", "--folder", folder.Path);
+        var report = await DrillCommand.RunAsProcessAsync(folder, file, [], new Dictionary<string, string>());
 
-        Assert.True(result.ExitCode == 0, result.Output);
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "noisy-neighbour-*.json"))));
         Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "ordinary phones get no refusal or error" });
         Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "the limits refuse the neighbour" });
     }

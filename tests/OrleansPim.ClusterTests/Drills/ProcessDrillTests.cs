@@ -1,4 +1,5 @@
 using OrleansPim.ClusterTests.Operators;
+using OrleansPim.Drills.Catalog;
 using OrleansPim.TestKit.Azurite;
 using OrleansPim.TestKit.S3;
 
@@ -10,13 +11,24 @@ namespace OrleansPim.ClusterTests.Drills;
 [CollectionDefinition(nameof(ProcessDrillTests), DisableParallelization = true), Collection(nameof(ProcessDrillTests))]
 public sealed class ProcessDrillTests
 {
-    [Theory]
-    [InlineData("two-clusters", 30), InlineData("good-upgrade", 360), InlineData("bad-upgrade", 180, DrillCommand.WithAlerts)]
-    public async Task Drill_passes(string drill, int seconds, params string[] options)
+    /// <remarks>The two drills differ only in their defects, so they run as one and share its cluster and its thousand subscribers.</remarks>
+    [Fact]
+    public async Task Each_bad_version_stops_itself_and_pages_and_a_good_one_is_rolled_out()
     {
         using var folder = new TemporaryFolder();
+        var good = DrillCatalog.Parse(await File.ReadAllTextAsync(ShortDrill.Write(folder, "good-upgrade", 360), TestContext.Current.CancellationToken));
+        var file = ShortDrill.Write(folder, "bad-upgrade", 360);
+        ShortDrill.Edit(file, drill =>
+        {
+            var defects = drill["injection"]!["defects"]!.AsArray();
+            defects.Add(Assert.Single(good.Injection.Defects!));
+            drill["injection"]!["pulses"] = defects.Count;
+        });
 
-        await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, drill, seconds), ["--start", .. options]);
+        var report = await DrillCommand.RunAsync(folder, file, ["--start", DrillCommand.WithAlerts]);
+
+        Assert.Equal((good.Criteria, good.Abort), (report.Drill.Criteria, report.Drill.Abort));
+        Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "good: the rollout passes every step without a stop" });
     }
 
     [Fact]
@@ -24,8 +36,11 @@ public sealed class ProcessDrillTests
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
         using var folder = new TemporaryFolder();
+        var file = ShortDrill.Write(folder, "silo-hang", 60);
+        ShortDrill.EndOnEvidence(file);
+        ShortDrill.AcceptPendingAlerts(file);
 
-        await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, "silo-hang", 60), ["--start", "--azurite", DrillCommand.WithAlerts]);
+        await DrillCommand.RunAsync(folder, file, ["--start", "--azurite", DrillCommand.WithAlerts]);
     }
 
     [Fact]
@@ -37,14 +52,14 @@ public sealed class ProcessDrillTests
         await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, "rolling-upgrade", 300), ["--start", "--previous-program", previous]);
     }
 
-    [Theory, InlineData("alpha"), InlineData("beta")]
-    public async Task Lost_provider_is_replaced_under_load(string region)
+    [Fact]
+    public async Task Lost_provider_is_replaced_under_load()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         using var folder = new TemporaryFolder();
 
-        var report = await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, "provider-loss", 5), ["--region", region]);
+        var report = await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, "provider-loss", 5), []);
 
         Assert.Contains(report.Checks, check => check.Passed == true && check.Criterion.Contains("at another provider", StringComparison.Ordinal));
     }

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.Drills.Reports;
 
@@ -8,7 +7,7 @@ namespace OrleansPim.ClusterTests.Drills;
 [Trait("Category", "Slow")]
 public sealed class RegionDrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
 {
-    [Theory, InlineData("disk-full", 8), InlineData("region-flap", 2), InlineData("region-latency", 4)]
+    [Theory, InlineData("region-flap", 2), InlineData("region-latency", 4)]
     public async Task Drill_passes(string drill, int seconds)
     {
         using var folder = new TemporaryFolder();
@@ -16,13 +15,33 @@ public sealed class RegionDrillTests(DrilledNode drilled) : IClassFixture<Drille
         await RunAsync(folder, ShortDrill.Write(folder, drill, seconds), []);
     }
 
-    /// <remarks>The times outlast the <c>for</c> clauses of the alerts that the drills name.</remarks>
-    [Theory, InlineData("region-blackhole", 75), InlineData("credential-revoked", 20), InlineData("region-wipe", 60)]
-    public async Task Drill_passes_and_pages_as_documented(string drill, int seconds)
+    [Theory, InlineData("disk-full", 30), InlineData("fsync-failure", 30), InlineData("credential-revoked", 30, DrillCommand.WithAlerts)]
+    public async Task Drill_passes_and_ends_its_fault_on_evidence(string drill, int seconds, params string[] options)
+    {
+        using var folder = new TemporaryFolder();
+        var file = ShortDrill.Write(folder, drill, seconds);
+        ShortDrill.EndOnEvidence(file);
+
+        await RunAsync(folder, file, options);
+    }
+
+    /// <remarks>The fault outlasts the <c>for</c> clauses of <c>PimNoQuorum</c> and <c>PimNoPhoneServed</c>, which must not page.</remarks>
+    [Fact]
+    public async Task Unreachable_region_raises_its_alert_and_pages_nobody()
+    {
+        using var folder = new TemporaryFolder();
+        var file = ShortDrill.Write(folder, "region-blackhole", 25);
+        ShortDrill.AcceptPendingAlerts(file);
+
+        await RunAsync(folder, file, [DrillCommand.WithAlerts]);
+    }
+
+    [Fact]
+    public async Task Wiped_region_is_rebuilt_and_pages_as_documented()
     {
         using var folder = new TemporaryFolder();
 
-        await RunAsync(folder, ShortDrill.Write(folder, drill, seconds), [DrillCommand.WithAlerts]);
+        await RunAsync(folder, ShortDrill.Write(folder, "region-wipe", 60), [DrillCommand.WithAlerts]);
     }
 
     [Fact]
@@ -30,9 +49,7 @@ public sealed class RegionDrillTests(DrilledNode drilled) : IClassFixture<Drille
     {
         using var folder = new TemporaryFolder();
         var file = ShortDrill.Write(folder, "bit-rot", 100);
-        var drill = JsonNode.Parse(await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken))!;
-        drill["monitoring"]!.AsObject().Remove("pages");
-        await File.WriteAllTextAsync(file, drill.ToJsonString(), TestContext.Current.CancellationToken);
+        ShortDrill.Edit(file, drill => drill["monitoring"]!.AsObject().Remove("pages"));
 
         var report = await RunAsync(folder, file, [DrillCommand.WithAlerts], DrillOutcome.Failed);
 

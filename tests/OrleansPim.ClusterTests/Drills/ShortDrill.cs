@@ -8,6 +8,7 @@ namespace OrleansPim.ClusterTests.Drills;
 internal static class ShortDrill
 {
     private const int Leeway = 4;
+    private const int EnoughWrites = 20;
 
     /// <summary>Writes it.</summary>
     /// <param name="folder">Where.</param>
@@ -36,7 +37,26 @@ internal static class ShortDrill
         return path;
     }
 
-    private static bool IsOfTime(string criterion) => criterion.EndsWith("Seconds", StringComparison.Ordinal) || criterion.EndsWith("Milliseconds", StringComparison.Ordinal);
+    /// <summary>Changes a drill's file.</summary>
+    public static void Edit(string file, Action<JsonObject> change)
+    {
+        var drill = JsonNode.Parse(File.ReadAllText(file))!.AsObject();
+        change(drill);
+        File.WriteAllText(file, drill.ToJsonString());
+    }
+
+    /// <summary>Lets the fault end as soon as the drill has its evidence. Its duration is then only the limit.</summary>
+    public static void EndOnEvidence(string file) => Edit(file, drill => drill["injection"]!["enoughWrites"] = EnoughWrites);
+
+    /// <summary>Requires only that the expressions of the drill's alerts become true. <c>alerts.test.yaml</c> checks their <c>for</c> clauses.</summary>
+    public static void AcceptPendingAlerts(string file) => Edit(file, drill =>
+    {
+        drill.Add("pendingAlerts", drill["alerts"]!.DeepClone());
+        drill["alerts"] = new JsonArray();
+    });
+
+    private static bool IsOfTime(string criterion) =>
+        criterion.EndsWith("Seconds", StringComparison.Ordinal) || criterion.EndsWith("Milliseconds", StringComparison.Ordinal);
 
     private static void Widen(JsonObject limits, string name)
     {
