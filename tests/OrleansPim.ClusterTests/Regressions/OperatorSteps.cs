@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using OrleansPim.Cli;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
 using OrleansPim.ClusterTests.Programs;
@@ -25,9 +26,19 @@ internal static class OperatorSteps
         return ExternalProgram.Dotnet.RunAsync(Path.GetDirectoryName(node.DataFolder)!, variables, [Checkout.Pim, .. arguments]);
     }
 
+    /// <summary>Runs a <c>pim</c> command that only calls a node's admin API. It runs in this process, which saves the start of another.</summary>
+    public static async Task<ProgramResult> AskAsync(this NodeProcess node, params string[] arguments)
+    {
+        var variables = new Dictionary<string, string> { ["PIM_ADMIN_URL"] = node.AdministrationAddress.ToString(), ["PIM_ADMIN_TOKEN"] = NodeProcess.Token };
+        using var output = new StringWriter();
+        var console = TextWriter.Synchronized(output);
+        var code = await PimProgram.RunAsync(arguments, new CliEnvironment(console, console, variables.GetValueOrDefault, AppContext.BaseDirectory));
+        return new ProgramResult($"pim {string.Join(' ', arguments)}", code, output.ToString());
+    }
+
     /// <summary>Undoes a <see cref="KnownMiss"/> as the page on disaster recovery says.</summary>
     public static async Task RevertBadBuildAsync(this NodeProcess silo, DateTimeOffset since, IEnumerable<Owner> owners) =>
-        (await silo.PimAsync(["release", "revert", BadBuild.Version, "--since", $"{since:O}", .. owners.Select(owner => owner.Id)])).Succeeded();
+        (await silo.AskAsync(["release", "revert", BadBuild.Version, "--since", $"{since:O}", .. owners.Select(owner => owner.Id)])).Succeeded();
 
     /// <summary>Returns the sum of the series whose names and labels begin with a text; <see cref="double.NaN"/> if the process does not answer.</summary>
     public static async Task<double> MeasureAsync(this NodeProcess node, params string[] series)

@@ -1,4 +1,5 @@
 using OrleansPim.Client.Administration;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Regressions;
 
@@ -59,6 +60,9 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
     private Task SyncUntilAsync(Owner[] owners, string what, Func<Task<bool>> condition) =>
         OperatorSteps.SyncUntilAsync([.. owners, .. cluster.Bystanders], what, condition, cluster.ToString);
 
+    private Task AwaitStopAlertAsync(int value) => Eventually.HoldsAsync(
+        $"the alert's gauge is {value}", async () => await cluster.OldSilo.MeasureAsync("pim_rollout_stopped") == value, cluster.ToString);
+
     // Gives the owners to the new silo or the new gateway. With all switches off, that must stop nothing.
     private async Task ExposeAsync(Regression regression, Owner[] owners)
     {
@@ -80,7 +84,7 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
     {
         await SyncUntilAsync(owners, "the rollout stops", async () => (await ReportAsync()).State == RolloutState.Stopped);
         Assert.Matches(reason, (await ReportAsync()).Reason);
-        await SyncUntilAsync(owners, "the alert fires", async () => await cluster.OldSilo.MeasureAsync("pim_rollout_stopped") == 1);
+        await AwaitStopAlertAsync(1);
     }
 
     // The rollout keeps running, and the operator aborts it: after the alert, or else after a subscriber's complaint.
@@ -98,7 +102,7 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
             Assert.Equal(violations, await CountViolationsAsync());
         }
 
-        (await cluster.OldSilo.PimAsync("rollout", "abort")).Succeeded();
+        (await cluster.OldSilo.AskAsync("rollout", "abort")).Succeeded();
 
         async Task<long> CountEvidenceAsync() => (await ReportAsync()).Evidence is { } seen ? seen.Cohort.Calls + (seen.GatewayRequests ?? 0) : 0;
     }
@@ -118,11 +122,11 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
             return lists.TakeLast(QuietRounds).Count(list => list == lists[^1]) == QuietRounds;
         });
 
-        var status = (await cluster.OldSilo.PimAsync("rollout", "status")).Output;
+        var status = (await cluster.OldSilo.AskAsync("rollout", "status")).Output;
         TestContext.Current.TestOutputHelper?.WriteLine(status);
         foreach (var command in status.Split('\n').Where(line => line.StartsWith("  pim ", StringComparison.Ordinal)))
-            (await cluster.OldSilo.PimAsync(command.Trim().Split(' ')[1..])).Succeeded();
+            (await cluster.OldSilo.AskAsync(command.Trim().Split(' ')[1..])).Succeeded();
         await cluster.OldSilo.Administration.AbortRolloutAsync(forgets: false, Stop);
-        await SyncUntilAsync(owners, "the alert ends", async () => await cluster.OldSilo.MeasureAsync("pim_rollout_stopped") == 0);
+        await AwaitStopAlertAsync(0);
     }
 }

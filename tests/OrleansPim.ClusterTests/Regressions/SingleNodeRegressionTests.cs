@@ -14,10 +14,7 @@ public sealed class SingleNodeRegressionTests : IAsyncLifetime
     private readonly RegressionSwitches _switches = new();
     private readonly NodeProcess _node;
 
-    public SingleNodeRegressionTests() => _node = new NodeProcess(_switches.Setting);
-
-    public static TheoryData<string> OfRequests =>
-        RegressionCatalog.NamesOf(one => one is { Place: RegressionPlace.Silo or RegressionPlace.Gateway, NeedsRollout: false });
+    public SingleNodeRegressionTests() => _node = new NodeProcess(_switches.Setting, ("Pim__Admin__AccountsPerHour", "1000"));
 
     public static TheoryData<string> OfCollector => RegressionCatalog.NamesOf(one => one.Place == RegressionPlace.Collector);
 
@@ -35,27 +32,36 @@ public sealed class SingleNodeRegressionTests : IAsyncLifetime
         _switches.Dispose();
     }
 
-    [Theory, MemberData(nameof(OfRequests))]
-    public async Task Wrong_result_is_withheld_and_a_rollback_repairs_everything(string name)
+    /// <summary>The regressions are switched on in turn, each for its own subscribers, so that they share one node and one rollback.</summary>
+    [Fact]
+    public async Task Wrong_results_are_withheld_and_a_rollback_repairs_everything()
     {
-        var regression = RegressionCatalog.Named(name);
-        var owners = await StartAsync(regression);
-        var since = TimeProvider.System.GetUtcNow();
+        // A known miss comes first, because it must raise no alert at all.
+        var regressions = RegressionCatalog.All.Where(one => one is { Place: RegressionPlace.Silo or RegressionPlace.Gateway, NeedsRollout: false })
+            .OrderBy(one => one.Miss is null).ToList();
+        await _node.StartAsync();
+        var trials = new List<(Regression Regression, Owner[] Owners, DateTimeOffset Since)>();
+        foreach (var regression in regressions)
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine($"Triggering {regression.Name}.");
+            var owners = await AddOwnersAsync(regression);
+            trials.Add((regression, owners, TimeProvider.System.GetUtcNow()));
+            await TriggerAsync(regression, owners);
+        }
 
-        _switches.TurnOn(regression);
-        await Task.WhenAll(owners.Select(regression.TriggerAsync));
-        await owners.SyncUntilAsync(
-            "the alert fires", async () => owners.Any(owner => owner.Harmed.Count > 0) || await _node.CountViolationsAsync() > 0, _node.Log.ToString);
-
-        _switches.AssertHasRun(regression);
-        regression.AssertHarm(owners);
-        Assert.Equal(regression.Miss is null, await _node.CountViolationsAsync() > 0);
+        // A bad version also has its bugs while it shuts down.
+        regressions.ForEach(_switches.TurnOn);
         await RollBackAsync();
-        if (regression.Miss is not null)
-            await _node.RevertBadBuildAsync(since, owners);
-        await _node.AssertIntactAsync(owners);
-        regression.AssertHarm(owners);
-        Assert.Equal(0, await _node.CountViolationsAsync());
+
+        foreach (var (regression, owners, since) in trials)
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine($"Checking the subscribers of {regression.Name}.");
+            if (regression.Miss is not null)
+                await _node.RevertBadBuildAsync(since, owners);
+            await _node.AssertIntactAsync(owners);
+            regression.AssertHarm(owners);
+            Assert.Equal(0, await _node.CountViolationsAsync());
+        }
     }
 
     /// <summary>vdirsyncer uses no sync tokens. It takes an item for removed when a listing lacks it.</summary>
@@ -170,15 +176,37 @@ public sealed class SingleNodeRegressionTests : IAsyncLifetime
         await AssertFullRestoreAsync(owners);
     }
 
-    // The bad build behaves like the good one until a switch is on.
     private async Task<Owner[]> StartAsync(Regression regression)
     {
         await _node.StartAsync();
-        var owners = await Owner.AddAsync(_node, _node.Gateway, "owner", regression.Owners);
-        await Task.WhenAll(owners.Select(regression.PrepareAsync));
-        await _node.AssertIntactAsync(owners);
+        var owners = await AddOwnersAsync(regression);
         Assert.Equal(0, await _node.CountViolationsAsync());
         return owners;
+    }
+
+    // The bad build behaves like the good one until a switch is on.
+    private async Task<Owner[]> AddOwnersAsync(Regression regression)
+    {
+        var owners = await Owner.AddAsync(_node, _node.Gateway, regression.Name, regression.Owners);
+        await Task.WhenAll(owners.Select(regression.PrepareAsync));
+        await _node.AssertIntactAsync(owners);
+        return owners;
+    }
+
+    // The owners do not sync between the switching off and the rollback, so only the previous version can repair them.
+    private async Task TriggerAsync(Regression regression, Owner[] owners)
+    {
+        var before = await _node.CountViolationsAsync();
+        async Task<bool> HasAlertAsync() => await _node.CountViolationsAsync() > before;
+
+        _switches.TurnOn(regression);
+        await Task.WhenAll(owners.Select(regression.TriggerAsync));
+        await owners.SyncUntilAsync("the alert fires", async () => owners.Any(owner => owner.Harmed.Count > 0) || await HasAlertAsync(), _node.Log.ToString);
+
+        _switches.AssertHasRun(regression);
+        regression.AssertHarm(owners);
+        Assert.Equal(regression.Miss is null, await HasAlertAsync());
+        _switches.TurnOff(regression);
     }
 
     private async Task RollBackAsync()
