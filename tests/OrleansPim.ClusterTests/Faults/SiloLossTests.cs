@@ -5,8 +5,8 @@ using OrleansPim.ClusterTests.Programs;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Goal: a silo that dies or is replaced costs no change, and the others take over. Method: real processes under load, on folders.</summary>
-/// <remarks><see cref="SiloFaultTests"/> asserts how long a failover takes.</remarks>
+/// <summary>Goal: a silo that dies or has a wrong clock costs no change, and the others take over. Method: real processes under load, on folders.</summary>
+/// <remarks><see cref="SiloFaultTests"/> asserts how long a failover takes, and <see cref="RegionResizeTests"/> restarts silos in turn.</remarks>
 [Trait("Category", "Fault")]
 [Trait("Category", "Slow")]
 public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderCluster>, IAsyncDisposable
@@ -67,32 +67,14 @@ public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderC
         await later.AcknowledgesAsync(Warm, cluster.Processes);
         await cluster.Silos[0].KillAsync();
         await later.EachAcknowledgesAsync(cluster.Processes);
+        await later.EndAsync();
 
-        await Task.WhenAll(cluster.Silos.Select(silo => silo.StartAsync()));
+        // One silo is enough to take over. Several that start under load would share what little CPU time it leaves.
+        await cluster.Silos[1].StartAsync();
         Assert.Equal(0, await ahead.StopAsync());
         await load.AcknowledgesAsync(Warm, cluster.Processes);
-        await later.EndAsync();
+        await later.AssertNothingLostAsync();
         await load.StopAsync(begun, "a silo whose clock is an hour ahead, and then set right");
         await cluster.IsWholeAsync();
-    }
-
-    /// <summary>Goal: a new release costs no request. Method: each silo in turn drains, ends and starts again, under load.</summary>
-    [Fact]
-    public async Task Silos_that_are_replaced_one_after_the_other_fail_no_request()
-    {
-        await cluster.IsWholeAsync();
-        await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
-        await load.AcknowledgesAsync(Warm, cluster.Processes);
-
-        var begun = Stopwatch.GetTimestamp();
-        foreach (var silo in cluster.Silos)
-        {
-            Assert.Equal(0, await silo.StopAsync());
-            await silo.StartAsync();
-            await load.AcknowledgesAsync(Warm, cluster.Processes);
-        }
-
-        await load.StopAsync(begun, "a rolling restart of three silos");
-        Assert.Equal(0, load.Meter.FailedSince(begun));
     }
 }
