@@ -6,7 +6,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.Tests.Tidy;
 
 /// <summary>Goal: <c>.ci/run</c> passes only if its tests ran and passed, and resumes a full run. Method: the real script with stand-in programs.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 [UnsupportedOSPlatform("windows")]
 public sealed partial class CiScriptTests : IDisposable
 {

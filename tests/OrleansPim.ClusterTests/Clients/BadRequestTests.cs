@@ -7,7 +7,7 @@ using OrleansPim.ClusterTests.Nodes;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: a bad request is refused with the reason, stores nothing and tells nothing. Method: one after the other at one node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 [Collection(SharedNodeCollection.Name)]
 public sealed class BadRequestTests(SharedNode shared)
 {

@@ -5,7 +5,7 @@ using OrleansPim.ClusterTests.Programs;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: what a person changes on one device is so on the other, also a calendar's name and colour, and also when both changed it.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 [Collection(SharedNodeCollection.Name)]
 public sealed class ClientMetadataTests(SharedNode shared)
 {

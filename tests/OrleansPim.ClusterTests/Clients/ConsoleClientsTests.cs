@@ -7,7 +7,7 @@ namespace OrleansPim.ClusterTests.Clients;
 /// Goal: people who keep contacts and events with khard and khal find them on their other devices, as they wrote them.
 /// Method: both work on the folders of one vdirsyncer; a second vdirsyncer is the other device.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 [Collection(SharedNodeCollection.Name)]
 public sealed class ConsoleClientsTests(SharedNode shared)
 {

@@ -10,7 +10,7 @@ namespace OrleansPim.ClusterTests.Clients;
 /// Goal: people who use GNOME find their contacts and events, and bring theirs. Method: the data server behind Evolution, GNOME Calendar and GNOME
 /// Contacts, driven over a D-Bus of its own; it knows the bare URL only.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 [Collection(SharedNodeCollection.Name)]
 public sealed class EvolutionTests(SharedNode shared)
 {

@@ -5,7 +5,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: people who use Thunderbird find their contacts and events, and everybody sees the changes of the other. Method: the program itself, beside another device.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 [Collection(SharedNodeCollection.Name)]
 public sealed class ThunderbirdTests(SharedNode shared)
 {

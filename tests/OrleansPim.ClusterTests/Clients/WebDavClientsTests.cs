@@ -6,7 +6,7 @@ using OrleansPim.ClusterTests.Programs;
 namespace OrleansPim.ClusterTests.Clients;
 
 /// <summary>Goal: the photos are a WebDAV server of class 1 and 2 to programs that were written for others. Method: run them.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 [Collection(SharedNodeCollection.Name)]
 public sealed partial class WebDavClientsTests(SharedNode shared)
 {

@@ -44,7 +44,7 @@ public sealed class ClusterStartTests
     /// <summary>Goal: a start never ends with half a silo. Method: accounts that answer nothing, at first and again as soon as Orleans begins.</summary>
     [Fact]
     [Trait("Category", "Fault")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task A_silo_and_a_gateway_outwait_regions_that_do_not_answer_when_they_start()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);

@@ -9,7 +9,7 @@ using OrleansPim.TestKit.Phones;
 namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>The upgrade from 0.5.0, the latest release whose data needs finalizing.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class FinalizationTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -5,7 +5,7 @@ using OrleansPim.TestKit.Phones;
 namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>The upgrade from 0.4.0, which only the full run tests.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class OlderReleaseTests() : UnencryptedReleaseTests("0.4.0")
 {
     /// <summary>A folder in the place of the file that the old version writes after its first phase interrupts it there.</summary>

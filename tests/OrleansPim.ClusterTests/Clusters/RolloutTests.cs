@@ -9,7 +9,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>Goal: a bad version stops itself, and the printed command repairs its damage. Method: real processes and <c>pim</c>.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RolloutTests
 {
     private const string Victim = "drill-rollout-listed", Bystander = "drill-rollout-other";

@@ -8,7 +8,7 @@ using OrleansPim.TestKit.Phones;
 namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>Goal: an upgrade from 0.2.0, the last release that needs finalizing, is safe at every step. Method: a real build of it beside this one.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class UnfinalizedReleaseTests : IAsyncLifetime
 {
     private const string Contact = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:bob\r\nFN:Bob\r\nN:Bob;;;;\r\nEND:VCARD\r\n";

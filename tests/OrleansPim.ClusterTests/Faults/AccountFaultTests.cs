@@ -13,7 +13,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <remarks>Accounts that are killed, and wiped, are <see cref="MixedRegionsTests"/>.</remarks>
 [Collection(AzuriteClusterCollection.Name)]
 [Trait("Category", "Fault")]
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class AccountFaultTests(AzuriteCluster cluster)
 {
     private const int Subscribers = 4;

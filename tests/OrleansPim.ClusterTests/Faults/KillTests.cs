@@ -5,7 +5,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.ClusterTests.Faults;
 
 /// <summary>Goal: <c>kill -9</c> at any moment loses no acknowledged change. Method: kill under load, restart, read everything back.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class KillTests
 {
     private const int Writers = 8;

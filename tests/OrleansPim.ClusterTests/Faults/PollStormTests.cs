@@ -11,7 +11,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// deployments, whose silos are all killed in the middle of a round.
 /// </summary>
 [Trait("Category", "Fault")]
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class PollStormTests
 {
     private const int Subscribers = 120;

@@ -63,7 +63,7 @@ public sealed class RegionLossTests
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     [Trait("Category", "Promise")]
     public async Task Deletion_of_all_regions_stops_the_node_with_a_message_and_it_never_starts_as_new()
     {
@@ -136,7 +136,7 @@ public sealed class RegionLossTests
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     [Trait("Category", "Promise")]
     public async Task A_node_restarted_with_one_region_of_three_serves_nothing_that_it_cannot_prove()
     {

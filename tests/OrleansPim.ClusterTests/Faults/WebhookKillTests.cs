@@ -6,7 +6,7 @@ using OrleansPim.TestKit.Network;
 namespace OrleansPim.ClusterTests.Faults;
 
 /// <summary>Goal: the end of a process loses no change notification. Method: kill or stop a real node while its receiver refuses them.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class WebhookKillTests
 {
     private const string Card = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:one\r\nFN:Ann\r\nN:;Ann;;;\r\nEND:VCARD\r\n";

@@ -20,7 +20,7 @@ using OrleansPim.TestKit.Phones;
 namespace OrleansPim.ClusterTests.Library;
 
 /// <summary>Goal: a front end starts and stops without a silo, and serves as soon as one responds. Method: a real node that starts after it.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class LateSiloTests
 {
     private static readonly ItemWrite Bob = new(CollectionId.Contacts, new ItemName("bob.vcf"), new DeviceId("phone"));

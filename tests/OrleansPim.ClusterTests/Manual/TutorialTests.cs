@@ -10,7 +10,7 @@ public sealed class TutorialTests
 {
     private const string EndOfCommand = "--- end of command ---";
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     [Trait("Category", "Promise")]
     public async Task Every_command_succeeds_and_prints_what_the_page_shows()
     {

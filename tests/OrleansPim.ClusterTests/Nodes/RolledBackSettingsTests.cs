@@ -1,7 +1,7 @@
 namespace OrleansPim.ClusterTests.Nodes;
 
 /// <summary>Goal: an ignored setting is visible to the operator. Method: run the program with a newer version's setting, and read its log.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RolledBackSettingsTests
 {
     [Fact]

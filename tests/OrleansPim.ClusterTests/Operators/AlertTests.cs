@@ -3,7 +3,7 @@ using OrleansPim.ClusterTests.Programs;
 namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: each alert fires when it should, and only then. Method: Prometheus' own tool runs the cases.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AlertTests
 {
     [Theory, InlineData("alerts.test.yaml"), InlineData("slos.test.yaml"), InlineData("hours.test.yaml")]

@@ -15,7 +15,7 @@ public sealed class ContainerTests
     private static readonly string[] Ports = ["11111/tcp", "30000/tcp", "8080/tcp", "8081/tcp"];
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task The_image_runs_as_nobody_in_particular_on_a_disk_that_it_cannot_write()
     {
         using var folder = new TemporaryFolder();
@@ -77,7 +77,7 @@ public sealed class ContainerTests
 
     /// <summary>Goal: the base has no shell. Method: what MSBuild makes of the project.</summary>
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task The_image_is_built_on_a_base_without_a_shell()
     {
         var result = await ExternalProgram.Dotnet.RunAsync(Checkout.Root, new Dictionary<string, string>(),

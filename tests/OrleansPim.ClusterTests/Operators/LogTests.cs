@@ -6,7 +6,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: a log tells an operator what happens and nobody who it happens to. Method: a session with faults, and every line it left.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class LogTests
 {
     // Names that occur nowhere else.

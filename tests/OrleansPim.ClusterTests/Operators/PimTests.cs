@@ -10,7 +10,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: an operator gets by with <c>pim</c> alone. Method: run it as a process against a node as a process.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed partial class PimTests
 {
     private const int Ok = 0;

@@ -33,7 +33,7 @@ public sealed class StartTests
     [InlineData("Pim__Admin__Token", "short", "Pim:Admin:Token")]
     [InlineData("Pim__Regions__1__Name", "alpha", "Pim:Regions:1:Name")]
     [InlineData("Pim__Silo__Port", "70000", "Pim:Silo:Port")]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task A_wrong_setting_stops_the_start_and_is_named(string variable, string value, string setting)
     {
         await using var node = new NodeProcess((variable, value));
@@ -45,7 +45,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Metrics_are_well_formed_and_name_the_commits()
     {
         var promtool = ExternalProgram.Require("promtool", "prometheus");

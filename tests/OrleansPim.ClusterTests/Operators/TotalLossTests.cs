@@ -86,7 +86,7 @@ public sealed class TotalLossTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task One_person_comes_back_while_the_node_runs_and_phones_see_it_at_once()
     {
         var before = await ExportAsync();
@@ -103,7 +103,7 @@ public sealed class TotalLossTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Python_alone_turns_the_vault_into_the_files_that_the_service_answers()
     {
         var python = ExternalProgram.Require("python3");

@@ -4,7 +4,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: one change is one trace, from the gateway to every region. Method: a real node, and a collector that takes what it sends.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class TraceTests
 {
     // Occurs nowhere else.

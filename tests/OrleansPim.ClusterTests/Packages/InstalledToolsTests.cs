@@ -27,7 +27,7 @@ public sealed class InstalledToolsTests(PackedFolder packed)
         await InstallAndUseAsync(folder.Path);
     }
 
-    [Fact, Trait("Category", "Long")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Tools_packed_in_a_clone_from_a_git_URL_serve_and_tell_the_regions()
     {
         using var folder = new TemporaryFolder();

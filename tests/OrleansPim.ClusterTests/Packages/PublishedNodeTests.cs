@@ -4,7 +4,7 @@ using OrleansPim.ClusterTests.Operators;
 namespace OrleansPim.ClusterTests.Packages;
 
 /// <summary>Goal: a node for one platform is published from locked packages, and is small. Method: publish it, weigh it, and start it.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class PublishedNodeTests
 {
     [Fact]

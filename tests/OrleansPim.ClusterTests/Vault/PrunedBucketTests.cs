@@ -5,7 +5,7 @@ using OrleansPim.TestKit.S3;
 namespace OrleansPim.ClusterTests.Vault;
 
 /// <summary>Goal: what is too old in a bucket goes, and everybody still comes back from the rest. Method: a node whose clock is months behind, S3, and <c>pim</c>.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class PrunedBucketTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

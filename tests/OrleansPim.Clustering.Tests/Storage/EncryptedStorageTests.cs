@@ -36,7 +36,7 @@ public sealed class EncryptedStorageTests
         await host.StopAsync(Stop);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Existing_unsealed_states_are_converted_while_they_are_served()
     {
         using (var before = await StartAsync(encrypts: false, key: null))

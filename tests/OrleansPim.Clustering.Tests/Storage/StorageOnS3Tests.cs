@@ -10,7 +10,7 @@ using OrleansPim.Tests.Stores.S3;
 namespace OrleansPim.Tests.Clustering.Storage;
 
 /// <summary>Goal: another Orleans application stores its grain state on S3 regions. Method: a real silo, and three buckets of SeaweedFS.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class StorageOnS3Tests(S3Fixture s3)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

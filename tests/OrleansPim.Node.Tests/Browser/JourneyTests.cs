@@ -8,7 +8,7 @@ namespace OrleansPim.Tests.Browser;
 
 /// <summary>Goal: a new user who follows the README gets in and can undo a mass deletion. Method: a real node, and Chromium by mouse and by touch.</summary>
 [Collection(BrowserNodeCollection.Name)]
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class JourneyTests(DeskNode desk, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     private const int Imported = 30, Deleted = 25;

@@ -110,7 +110,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
     }
 
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Heading_is_in_the_first_viewport_and_the_main_button_is_clickable_on_every_page(int width)
     {
         var screen = Screen.Of(width);

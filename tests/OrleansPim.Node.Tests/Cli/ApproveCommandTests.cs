@@ -8,7 +8,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: two owners decide together what hurts many. Method: one journey with <c>pim</c>, on a node of its own.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ApproveCommandTests
 {
     [Fact]

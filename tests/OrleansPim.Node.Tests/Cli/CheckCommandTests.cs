@@ -19,7 +19,7 @@ using OrleansPim.Vault.Recovery;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: <c>pim check</c> passes only what it saw, and its steps fix what fails. Method: real nodes in this process.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class CheckCommandTests
 {
     private const string Secret = "a-secret-that-no-output-may-contain";

@@ -7,7 +7,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: one phone with a fault fills no region, and nobody else notices it. Method: a whole node, a low quota, and a phone that stores one contact again and again.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class FaultyPhoneTests
 {
     private const int Quota = 1_048_576;

@@ -19,7 +19,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: <c>pim gc</c> does no work twice, and completes beside a writer. Method: a whole node, restarted or written during a run.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class GarbageRunTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -8,7 +8,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: a collection deletes nothing that may still bring back lost changes. Method: all regions go back to an older head, and get the newest again after <c>pim gc</c>.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class HeldGarbageTests
 {
     private const string Photo = "dav/photos/held/a.jpg";

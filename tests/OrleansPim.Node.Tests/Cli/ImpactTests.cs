@@ -7,7 +7,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: after a loss one command says who is affected and how. Method: a node whose regions lose one subscriber's head while it is down, and pim.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ImpactTests
 {
     [Fact]

@@ -10,7 +10,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: whoever leaves the company keeps no way in. Method: <c>pim</c> against a node of its own.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class LeavingOperatorTests : IAsyncLifetime
 {
     private readonly RunningNode _node = new();

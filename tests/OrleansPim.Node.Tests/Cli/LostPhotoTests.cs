@@ -4,7 +4,7 @@ using TestOrder;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: an operator hears of what was deleted in all regions, and of whom it concerns. Method: a node, a photo, and every command that tells how things are.</summary>
-[Trait("Category", "Integration"), Collection(LoneMeasurementCollection.Name)]
+[Trait("Category", "Slow"), Collection(LoneMeasurementCollection.Name)]
 public sealed class LostPhotoTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: what is lost in every region costs no more than that. Method: a node, a phone, and <c>pim</c> after one segment is gone everywhere.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class LostSegmentTests
 {
     private const int Contacts = 420;

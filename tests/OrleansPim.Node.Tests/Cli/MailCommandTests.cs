@@ -6,7 +6,7 @@ using OrleansPim.Tests.Silo.Desk;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: an operator can test mail, and sees why it fails. Method: <c>pim</c> against a running node with a mail server on loopback.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class MailCommandTests(DeskNode desk) : IClassFixture<DeskNode>
 {
     [Fact]

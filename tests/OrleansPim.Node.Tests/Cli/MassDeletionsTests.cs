@@ -13,7 +13,7 @@ public sealed class MassDeletionsTests
     private const int Items = 21;
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Status_reports_a_wave_and_restore_takes_the_list_of_its_subscribers()
     {
         await using var node = new RunningNode();
@@ -45,7 +45,7 @@ public sealed class MassDeletionsTests
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Later_deletions_do_not_put_a_repaired_wipe_on_the_list_again()
     {
         await using var node = new RunningNode();
@@ -65,7 +65,7 @@ public sealed class MassDeletionsTests
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Wipe_whose_repair_was_undone_is_listed_and_undeleted_again()
     {
         await using var node = new RunningNode();

@@ -5,7 +5,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: what the manual says about regions that turn up again is true. Method: older copies of all regions are served, and then two of the newer regions come back.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class NewerRegionsTests
 {
     private static readonly Uri Photo = new("dav/photos/ann/a.jpg", UriKind.Relative);

@@ -9,7 +9,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: after a great loss nobody is told anything empty, and an operator has everybody served again. Method: real nodes, phones and pim.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RecoverTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -10,7 +10,7 @@ using OrleansPim.Tests.Stores.S3;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: an operator can test a provider without risk. Method: <c>pim region check</c> against SeaweedFS, MinIO and Azurite.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RegionCheckTests(S3Fixture s3) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -4,7 +4,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: <c>pim subscriber resync</c> reaches exactly the chosen subscribers. Method: a real node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ResyncCommandTests(RunningNode node) : IClassFixture<RunningNode>
 {
     [Fact]

@@ -23,7 +23,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: one command is the whole rotation, and each refusal names its cause and changes nothing. Method: real nodes.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RotateKeyCommandTests : IAsyncLifetime
 {
     private const string NewKey = "the-new-key-0123456789abcdef0123456789";

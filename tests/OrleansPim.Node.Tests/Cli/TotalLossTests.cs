@@ -11,7 +11,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: 2009 does not happen again. Method: everything is lost, the operator begins anew and gives people their accounts back, and their phones return.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed partial class TotalLossTests
 {
     [Fact]

@@ -10,7 +10,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: an operator finds a looping phone, stops it and lets it in again. Method: <c>pim</c> and phones at a real node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class TrafficCommandTests(RunningNode node) : IClassFixture<RunningNode>
 {
     [Fact]

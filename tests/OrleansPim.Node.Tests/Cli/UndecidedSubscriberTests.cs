@@ -11,7 +11,7 @@ namespace OrleansPim.Tests.Cli;
 /// Goal: whose head nobody can decide any more is never empty, and comes back by <c>pim</c> alone; everybody else notices nothing. Method: one bit of a head in one
 /// region of a node, and then another region is lost.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class UndecidedSubscriberTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -12,7 +12,7 @@ namespace OrleansPim.Tests.Cli;
 /// <summary>
 /// Goal: both ways out of the hold work as its message says. Method: the key is rotated, and then the data folder and two regions return to an older copy.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class UnknownKeyHoldTests : IAsyncLifetime
 {
     private const string NewKey = "the-new-key-0123456789abcdef0123456789";

@@ -14,7 +14,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: an upgrade is finalized only when an operator asks and no older silo runs. Method: a real node, and the row of an older silo.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class UpgradeCommandTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -7,7 +7,7 @@ using OrleansPim.Tests.Tidy;
 namespace OrleansPim.Tests.Kubernetes;
 
 /// <summary>Goal: `kubectl apply -k` sends what Kubernetes takes, and changed settings replace pods. Method: kubectl itself puts the documented overlays together.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class KustomizeTests
 {
     private static readonly string[] Secrets = ["vault/vault.secrets", "vault/pruner.secrets"];

@@ -47,7 +47,7 @@ public sealed class MixedExampleTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Vault_process_gets_the_buckets_with_its_own_keys()
     {
         foreach (var file in (string[])["k8s/vault/new-secrets.sh", "k8s/vault/vault.env", "k8s/base/silo.env"])

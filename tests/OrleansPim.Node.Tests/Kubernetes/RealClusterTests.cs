@@ -12,15 +12,15 @@ public sealed class RealClusterTests
     private const int Skipped = 77;
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public Task Api_server_accepts_the_manifests_and_the_upgrade_and_enforces_the_budgets() => RunAsync("manifests");
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public Task Canary_starts_beside_the_running_pods_and_is_aborted_or_replaces_them() => RunAsync("canary");
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public Task Deployment_starts_and_survives_pod_deletion_a_rolling_upgrade_and_a_total_loss()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);

@@ -14,7 +14,7 @@ using OrleansPim.Tests.Vault.Restoring;
 namespace OrleansPim.Tests.Kubernetes;
 
 /// <summary>Goal: the restore job reports its true obstacles, and only those. Method: its role on three accounts, with new data folders.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RestoreJobTests(ThreeAccounts accounts) : IClassFixture<ThreeAccounts>, IAsyncLifetime
 {
     private readonly VaultSample _vault = new();

@@ -6,7 +6,7 @@ using OrleansPim.Tests.Tidy;
 namespace OrleansPim.Tests.Kubernetes;
 
 /// <summary>Goal: <c>run-job.sh</c> loses no line of a long job, and reports how its shards ended. Method: a stand-in for kubectl.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RunJobScriptTests : IDisposable
 {
     // The first stream ends within a line while the pod runs. The second starts at a whole second, as the kubelet's does, and the pod ends during it.

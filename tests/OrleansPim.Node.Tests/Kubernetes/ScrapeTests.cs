@@ -16,7 +16,7 @@ public sealed partial class ScrapeTests
     private static readonly string[] Phases = ["Pending", "Running", "Succeeded", "Failed"];
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Running_silos_gateways_and_the_vault_are_found_with_their_cluster_even_if_they_are_not_ready()
     {
         Assert.SkipUnless(Environment.GetEnvironmentVariable("PATH")!.Split(':').Any(folder => File.Exists(Path.Combine(folder, "promtool"))), "promtool is not on the PATH (prometheus).");

@@ -14,7 +14,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Silo;
 
 /// <summary>Goal: what the credential of one region can do costs that region. Method: use it on a running node, and then the operator's usual commands.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class HostileRegionOfNodeTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -10,7 +10,7 @@ using OrleansPim.Vault.Packs;
 namespace OrleansPim.Tests.Vault;
 
 /// <summary>Goal: <c>unpack.py</c> trusts no other file under a pack's name. Method: a pack that was damaged when the vault got its seals.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class UnpackInventoryTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -22,7 +22,7 @@ using OrleansPim.Vault.Recovery;
 namespace OrleansPim.Tests.Vault;
 
 /// <summary>Goal: a vault can be read without any code of ours. Method: <c>client/vault/unpack.py</c> beside the state that the service itself replays.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class UnpackTests : IDisposable
 {
     private static readonly LedgerId Ann = new("ann");

@@ -106,7 +106,7 @@ public sealed class FirstVisitTests(AccountHost host, SharedChromium chromium) :
         Assert.Contains("Birthdays", await owner.ReadAsync("/"), StringComparison.Ordinal);
     }
 
-    [Theory, InlineData(1280), InlineData(390), Trait("Category", "Integration")]
+    [Theory, InlineData(1280), InlineData(390), Trait("Category", "Slow")]
     public async Task New_subscriber_is_welcomed_adds_a_phone_and_later_signs_in_by_mail(int width)
     {
         var (screen, address) = (Screen.Of(width), NewAddress(width));

@@ -105,7 +105,7 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Places_are_reached_by_keyboard_on_a_phone()
     {
         var person = await host.SignInAsync(await host.NewPhoneAsync(), chromium);
@@ -119,7 +119,7 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Page_reconnects_after_growing_pauses_when_its_event_stream_gets_503_or_429()
     {
         var phone = await host.NewPhoneAsync();
@@ -141,7 +141,7 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Page_offers_to_show_what_has_changed_but_not_once_something_is_typed()
     {
         const string IsOffered = "document.querySelector('.news a').checkVisibility()";

@@ -130,7 +130,7 @@ public sealed class PhotoBackupPagesTests(AccountHost host, SharedChromium chrom
         Assert.Contains("photo backups cannot be loaded", (await owner.GetAsync("/devices")).Text, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Owner_reads_and_dismisses_the_warnings_with_a_mouse()
     {
         var first = await _host.Gateway.NewPhoneAsync();

@@ -60,7 +60,7 @@ public sealed class SuspensionTests(SharedChromium chromium) : IClassFixture<Sha
         Assert.DoesNotContain("Access suspended", (await browser.GetAsync("/contacts")).Text, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Page_of_a_suspended_device_is_accessible()
     {
         await using var host = new GatewayHost();

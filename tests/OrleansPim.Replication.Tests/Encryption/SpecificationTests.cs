@@ -46,10 +46,10 @@ public sealed class SpecificationTests
         Assert.InRange(BinaryPrimitives.ReadInt64BigEndian(envelope.AsSpan(33)), before, TimeProvider.System.GetTimestamp());
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Script_decrypts_the_test_vector() => await AssertDecryptsAsync(Path.Combine(Repository.Root, Page), "Hello, Ann");
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Script_decrypts_what_the_product_has_stored()
     {
         var world = new EncryptedWorld();

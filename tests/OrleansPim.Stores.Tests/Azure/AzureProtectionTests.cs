@@ -8,7 +8,7 @@ using OrleansPim.TestKit.Stores;
 namespace OrleansPim.Tests.Stores.Azure;
 
 /// <summary>Goal: what protects an account is never taken for a lost race, for success or for an empty store. Method: a <see cref="ProtectedAccount"/>.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AzureProtectionTests(ProtectedAccountFixture fixture) : IClassFixture<ProtectedAccountFixture>, IAsyncLifetime
 {
     private static readonly BlobKey Key = new("heads/3f/alice");

@@ -6,7 +6,7 @@ using OrleansPim.Stores.Azure;
 namespace OrleansPim.Tests.Stores.Azure;
 
 /// <summary>Goal: what is written all the time leaves no versions, and tells all the same that a container was put back. Method: a <see cref="ProtectedAccount"/>.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AzurePulseTests(ProtectedAccountFixture fixture) : IClassFixture<ProtectedAccountFixture>, IAsyncLifetime
 {
     private const int Beats = 40;

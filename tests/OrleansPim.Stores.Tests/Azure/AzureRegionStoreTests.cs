@@ -4,7 +4,7 @@ using OrleansPim.Stores.Azure;
 namespace OrleansPim.Tests.Stores.Azure;
 
 /// <summary>Goal: a container of Azure Blob Storage is a region store. Method: the contract, on a real Azurite.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AzureRegionStoreTests(AzuriteFixture azurite) : RegionStoreContract, IClassFixture<AzuriteFixture>
 {
     private readonly List<AzureRegionStore> _stores = [];

@@ -4,7 +4,7 @@ using OrleansPim.Stores.Azure;
 namespace OrleansPim.Tests.Stores.Azure;
 
 /// <summary>Goal: a container with versioning, soft delete and version-level immutability is a region store. Method: the contract, on a <see cref="ProtectedAccount"/>.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ProtectedAzureRegionStoreTests(ProtectedAccountFixture fixture) : RegionStoreContract, IClassFixture<ProtectedAccountFixture>
 {
     private readonly List<AzureRegionStore> _stores = [];

@@ -8,7 +8,7 @@ using OrleansPim.TestKit;
 namespace OrleansPim.Tests.Stores.Azure;
 
 /// <summary>Goal: a signature that ends is known before, and replaced without a restart. Method: signatures of a real Azurite, in a file.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RenewedCredentialTests(AzuriteFixture azurite) : IClassFixture<AzuriteFixture>, IAsyncLifetime
 {
     private static readonly BlobKey Key = new("heads/3f/alice");

@@ -8,7 +8,7 @@ using OrleansPim.TestKit.S3;
 namespace OrleansPim.Tests.Stores.S3;
 
 /// <summary>Goal: only a server that honours conditions gets a write. Method: SeaweedFS, MinIO, and SeaweedFS with some responses falsified.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class S3ProbeTests(S3Fixture s3)
 {
     private static readonly BlobKey Key = new("heads/ann");

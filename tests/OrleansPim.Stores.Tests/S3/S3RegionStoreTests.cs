@@ -5,7 +5,7 @@ using OrleansPim.TestKit.S3;
 namespace OrleansPim.Tests.Stores.S3;
 
 /// <summary>Goal: an S3 bucket is a region store. Method: the contract, on a real SeaweedFS.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class S3RegionStoreTests(S3Fixture s3) : RegionStoreContract
 {
     private readonly List<S3RegionStore> _stores = [];

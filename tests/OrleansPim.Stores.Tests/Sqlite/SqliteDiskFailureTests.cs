@@ -11,7 +11,7 @@ namespace OrleansPim.Tests.Stores.Sqlite;
 /// Goal: what is acknowledged after a failed fsync survives a power cut. Method: real processes on a disk that treats a failed fsync as Linux does, and
 /// that shows afterwards what it really holds.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class SqliteDiskFailureTests : IAsyncLifetime
 {
     private const string Region = "region";

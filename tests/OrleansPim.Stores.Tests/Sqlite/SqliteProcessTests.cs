@@ -19,7 +19,7 @@ public sealed class SqliteProcessTests : SqliteStoreTest
     private const int AcknowledgementsBeforeTheKill = 500;
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Acknowledged_writes_survive_the_kill_of_their_process_and_a_neighbour_on_the_same_file()
     {
         var pipeName = $"pim-{Guid.NewGuid():N}";

@@ -5,7 +5,7 @@ using OrleansPim.TestKit.Programs;
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
 /// <summary>The OpenAPI document is enough to build a front end in another language. The journey is in tests/typescript.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class TypeScriptClientTests
 {
     private static readonly NpmFolder Sources = new("typescript");

@@ -11,7 +11,7 @@ using SkiaSharp;
 namespace OrleansPim.Tests.Gateway.Photos;
 
 /// <summary>Goal: HEIC photos get right thumbnails, and no photo harms the gateway. Method: the node's program and the system's libheif.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class HeicDecoderTests : IDisposable
 {
     private readonly GatewayLog _log = new();

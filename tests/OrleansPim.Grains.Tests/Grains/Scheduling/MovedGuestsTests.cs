@@ -40,7 +40,7 @@ public sealed class MovedGuestsTests
         Assert.DoesNotContain(await _world["cy"].GetNoticesAsync(Stop), notice => notice.Kind == NoticeKind.EventCancelled);
     });
 
-    [Theory, Trait("Category", "Integration"), InlineData("ben", true), InlineData("ben", false), InlineData("ann", true), InlineData("ann", false)]
+    [Theory, Trait("Category", "Slow"), InlineData("ben", true), InlineData("ben", false), InlineData("ann", true), InlineData("ann", false)]
     public Task Move_that_drops_the_answers_asks_again_and_keeps_the_reminder(string to, bool deletesFirst) => RunAsync("cy", async () =>
     {
         await MoveAsync(to, Event("ben", [Gus, "cy"], "moved"), deletesFirst);
@@ -124,7 +124,7 @@ public sealed class MovedGuestsTests
         Assert.DoesNotContain("VALARM", (await _world.ReadAsync("cy", "moved"))!, StringComparison.Ordinal);
     });
 
-    [Theory, Trait("Category", "Integration")]
+    [Theory, Trait("Category", "Slow")]
     [InlineData("stays", true, "moved"), InlineData("stays", false, "moved"), InlineData("is wiped", true, "moved"), InlineData("is wiped", false, "moved")]
     [InlineData("is deleted later", true, "party"), InlineData("is deleted later", false, "party"), InlineData("has another time", true, "moved party")]
     public Task Repair_of_a_wipe_leaves_out_a_moved_event_only_if_it_lives_on(string successor, bool undoes, string expected) => RunAsync("cy", async () =>

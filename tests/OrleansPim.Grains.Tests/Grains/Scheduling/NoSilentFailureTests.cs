@@ -28,7 +28,7 @@ public sealed class NoSilentFailureTests
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
     public Task Every_message_arrives_or_its_sender_is_told(int seed) => GrainScheduler.RunAsync(() => RunAsync(seed));
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Every_message_of_many_histories_arrives_or_its_sender_is_told()
     {
         for (var seed = 100; seed < 160; seed++)
@@ -38,7 +38,7 @@ public sealed class NoSilentFailureTests
     [Theory, InlineData(1), InlineData(2)]
     public Task Partners_and_their_guests_reach_each_other(int seed) => GrainScheduler.RunAsync(() => RunFamilyAsync(seed));
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Partners_and_their_guests_reach_each_other_in_many_histories()
     {
         for (var seed = 100; seed < 130; seed++)

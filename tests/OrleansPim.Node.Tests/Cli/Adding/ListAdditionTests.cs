@@ -10,7 +10,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli.Adding;
 
 /// <summary>Goal: everybody of a list gets in with what the file says, whatever breaks. Method: a node, pim, and answers that get lost.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ListAdditionTests(RunningNode node) : IClassFixture<RunningNode>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -14,7 +14,7 @@ using OrleansPim.TestKit.Identity;
 namespace OrleansPim.Tests.Silo.Desk;
 
 /// <summary>Goal: the desk opens to those whom the administration lets in, and to no other site. Method: forms over HTTP at a running node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

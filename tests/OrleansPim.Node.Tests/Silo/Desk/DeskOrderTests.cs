@@ -13,7 +13,7 @@ using OrleansPim.Tests.Gateway.Mail;
 namespace OrleansPim.Tests.Silo.Desk;
 
 /// <summary>Goal: each order has a reason, keeps the administration's rules, is told, and can be undone. Method: forms over HTTP at a running node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNode>
 {
     private static readonly (string, string?) Why = ("reason", "She called");

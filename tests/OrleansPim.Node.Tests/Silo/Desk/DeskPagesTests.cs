@@ -8,7 +8,7 @@ using OrleansPim.TestKit.Browser;
 namespace OrleansPim.Tests.Silo.Desk;
 
 /// <summary>Goal: the desk sees what it needs and no contents. Method: its pages over HTTP, of customers whose devices speak CardDAV and CalDAV.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -37,7 +37,7 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
     }
 
     [Theory, InlineData("tomas", "Tomas Ek", "Set up a phone", LinkPurpose.Phone), InlineData("ulla", "Ulla Berg", "Reset password", LinkPurpose.Account)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task I_have_a_new_phone_or_forgot_my_password(string id, string name, string row, LinkPurpose purpose)
     {
         var customer = await desk.NewCustomerAsync(id, name);
@@ -56,7 +56,7 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task I_lost_my_phone()
     {
         var customer = await desk.NewCustomerAsync("vera", "Vera Holm", "+46 73 987 65 43");
@@ -97,7 +97,7 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task My_appointments_are_an_hour_off()
     {
         var customer = await desk.NewCustomerAsync("yusuf", "Yusuf Demir");

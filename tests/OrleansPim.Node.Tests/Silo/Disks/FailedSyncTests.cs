@@ -15,7 +15,7 @@ using OrleansPim.Vault.Recovery;
 namespace OrleansPim.Tests.Silo.Disks;
 
 /// <summary>Goal: a failed fsync stops a command before it relies on the file. Method: a node process whose C library fails the call.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class FailedSyncTests : IAsyncLifetime
 {
     private const string Restore = "--Pim:Role=restore";

@@ -4,7 +4,7 @@ using OrleansPim.Client.Administration;
 namespace OrleansPim.Tests.Silo.Faults;
 
 /// <summary>Goal: a single node keeps activating subscribers after its clock is set back. Method: a real node with an injected clock offset.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ClockCorrectionTests : IAsyncLifetime
 {
     private readonly RunningNode _node = new() { MoreArguments = ["--Pim:Faults:Allowed=true"] };

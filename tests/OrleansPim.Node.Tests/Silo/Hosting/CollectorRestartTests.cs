@@ -9,7 +9,7 @@ using OrleansPim.TestKit.Programs;
 namespace OrleansPim.Tests.Silo.Hosting;
 
 /// <summary>Goal: each role gets its garbage collector settings by itself. Method: the real program, under a heap limit.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class CollectorRestartTests : IDisposable
 {
     private const string Started = "Administration: ";

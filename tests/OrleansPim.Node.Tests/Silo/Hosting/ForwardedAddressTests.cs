@@ -5,7 +5,7 @@ using System.Text;
 namespace OrleansPim.Tests.Silo.Hosting;
 
 /// <summary>Goal: whoever guesses at passwords slows down nobody else, also behind a TLS proxy. Method: a real node, told what a proxy tells.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ForwardedAddressTests
 {
     /// <summary>Enough to be paused on a machine that does ten things at once: one guess a second is looked at in any case.</summary>

@@ -9,7 +9,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Hosting;
 
 /// <summary>Goal: phones and operators reach a node by HTTPS without a proxy, and renewing its certificate needs no restart. Method: a real node, and clients that trust one authority only.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class HttpsTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

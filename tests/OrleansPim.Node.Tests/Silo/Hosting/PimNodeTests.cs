@@ -7,7 +7,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Hosting;
 
 /// <summary>Goal: a node starts, restarts and refuses to start as promised. Method: real nodes whose folders vanish.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PimNodeTests : IAsyncLifetime
 {
     private readonly RunningNode _node = new();

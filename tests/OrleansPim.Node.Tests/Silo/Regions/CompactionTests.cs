@@ -5,7 +5,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Regions;
 
 /// <summary>Goal: compactions never keep a quorum from writing. Method: a real node, and a reader that holds up the first region's compaction.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class CompactionTests : IAsyncLifetime
 {
     private readonly RunningNode _node = new();

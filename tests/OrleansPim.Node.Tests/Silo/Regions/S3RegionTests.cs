@@ -8,7 +8,7 @@ using OrleansPim.Tests.Stores.S3;
 namespace OrleansPim.Tests.Silo.Regions;
 
 /// <summary>Goal: a node treats a bucket like any other region. Method: its settings, and a real node with one region in SeaweedFS or MinIO.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class S3RegionTests(S3Fixture s3)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

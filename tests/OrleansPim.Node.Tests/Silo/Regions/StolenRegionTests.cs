@@ -14,7 +14,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Silo.Regions;
 
 /// <summary>Goal: one region reveals no subscriber data. Method: marked data of every kind on a real node, and a search in a region's folder.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class StolenRegionTests
 {
     private const string Compressed = "marked-history";

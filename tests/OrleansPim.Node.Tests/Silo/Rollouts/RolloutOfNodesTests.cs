@@ -11,7 +11,7 @@ using OrleansPim.TestKit.Programs;
 namespace OrleansPim.Tests.Silo.Rollouts;
 
 /// <summary>Goal: a step needs evidence, and a stopped version serves nothing. Method: real silos and gateways of two versions, in this process.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RolloutOfNodesTests : IAsyncDisposable
 {
     private const string Token = "a-token-that-is-long-enough-for-the-admin-api", Version = "drill+good";

@@ -15,7 +15,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Runtime;
 
 /// <summary>Goal: a single node maintains itself and reports that; a cluster's processes never do. Method: the real jobs in a whole node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ScheduledMaintenanceTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

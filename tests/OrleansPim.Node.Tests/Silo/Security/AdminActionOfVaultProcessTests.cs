@@ -10,7 +10,7 @@ using OrleansPim.Silo.Settings;
 namespace OrleansPim.Tests.Silo.Security;
 
 /// <summary>Goal: the vault's process writes nothing, and acts only after approval at a silo. Method: both pipelines on the stores of one node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AdminActionOfVaultProcessTests(RunningNode node) : IClassFixture<RunningNode>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -14,7 +14,7 @@ namespace OrleansPim.Tests.Silo.Security;
 /// Goal: each route that changes state passes through the pipeline of admin actions.
 /// Method: one request to each such route of a running node, and the entry that it leaves in the audit log.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNode>
 {
     private const string List = """["ann"]""";

@@ -10,7 +10,7 @@ namespace OrleansPim.Tests.Silo.StatusPage;
 /// Goal: people can use the page: on a phone, in the dark, without scripts, with a keyboard or a screen reader.
 /// Method: a real Chromium draws each state; what it drew is measured.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<SharedChromium>, IAsyncLifetime
 {
     private const int PhoneWidth = 360;

@@ -18,7 +18,7 @@ namespace OrleansPim.Tests.Silo.StatusPage;
 /// a vault process. The facts of each kind of finding are injected, and some faults are also caused for real.
 /// </summary>
 /// <remarks>It runs alone: a silo reads the vault's metrics, and those end when any node of this process ends.</remarks>
-[Trait("Category", "Integration"), Collection(LoneMeasurementCollection.Name)]
+[Trait("Category", "Slow"), Collection(LoneMeasurementCollection.Name)]
 public sealed partial class OneVerdictTests : IAsyncLifetime
 {
     private const string Secret = "a-token-and-key-for-all-processes";

@@ -11,7 +11,7 @@ using OrleansPim.Vault.Recovery;
 namespace OrleansPim.Tests.Silo.StatusPage;
 
 /// <summary>Goal: work that an operator has left unfinished is a finding until it is done. Method: real processes in those states.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class UnfinishedWorkTests : IAsyncLifetime
 {
     private const string Secret = "a-token-and-key-for-all-processes";

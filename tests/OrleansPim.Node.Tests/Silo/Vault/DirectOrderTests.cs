@@ -4,7 +4,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: nobody changes an account unseen, by whichever way. Method: a real node's regions, and <c>pim vault restore ID --direct</c>, which asks no administration.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class DirectOrderTests
 {
     [Theory, InlineData(false), InlineData(true)]

@@ -8,7 +8,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: an operator learns of a fork that a full restore left out, recovers its items and settles it. Method: a real node and <c>pim</c>.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ForkRecoveryTests : IAsyncDisposable
 {
     private readonly RunningNode _node = new();

@@ -6,7 +6,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: whoever noted the recovery key down gets everybody back, and nobody else does. Method: a real node, <c>pim vault key</c>, a deleted data folder.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed partial class RecoveryKeyJourneyTests : IAsyncDisposable
 {
     private readonly RunningNode _node = new();

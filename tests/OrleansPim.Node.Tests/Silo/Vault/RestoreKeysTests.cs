@@ -18,7 +18,7 @@ using OrleansPim.Vault.Recovery;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: the vault and its recovery key bring back every secret. Method: a real node loses files, and each message is followed.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RestoreKeysTests : IAsyncDisposable
 {
     private const string NewKey = "the-new-key-0123456789abcdef0123456789";

@@ -10,7 +10,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: a restore needs no integrity key, and never hides that it wrote plaintext. Method: a real node, whose vault lacks the key.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RestoreWithoutKeyTests : IAsyncDisposable
 {
     private const string Mark = "marked-contact";

@@ -10,7 +10,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: after everybody came back from the vault, the same people may do the same as before. Method: a real node, a deleted data folder, and the tokens that people had.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RestoredTrustTests : IAsyncDisposable
 {
     private const string Subscriber = "ann";

@@ -7,7 +7,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: no event during the second phase of a restore loses data or blocks its end. Method: a real node, whose restore is interrupted.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class UnfinishedRestoreTests : IAsyncLifetime
 {
     private const string Photo = "/dav/photos/ann/a.jpg";

@@ -8,7 +8,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: a node keeps a vault without being told, and no trouble with it reaches a phone. Method: a real node, a real phone and <c>pim</c>.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class VaultOfNodeTests : IAsyncDisposable
 {
     private readonly RunningNode _node = new();

@@ -10,7 +10,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Silo.Webhooks;
 
 /// <summary>Goal: a catch-up runs when it is needed, and only then. Method: stop and start a real node with a receiver.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class WebhookNodeTests
 {
     [Fact]

@@ -7,7 +7,7 @@ namespace OrleansPim.Tests.Vault.Folders;
 /// Goal: backup, restore, pruning and unpack.py give the same result as on a clean folder, or name the cause and lose nothing.
 /// Method: all four run on each of the <see cref="FolderCases"/>, and again after the cause is removed.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class OrdinaryFolderTests
 {
     private const string InSandbox = "PIM_TEST_FOLDER_SANDBOX";

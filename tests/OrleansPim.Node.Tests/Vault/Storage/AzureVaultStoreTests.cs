@@ -7,7 +7,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Vault.Storage;
 
 /// <summary>Goal: a vault lies in a container that forbids every change. Method: Azurite behind such a policy.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AzureVaultStoreTests(ProtectedAccountFixture azure) : VaultStoreContract, IClassFixture<ProtectedAccountFixture>
 {
     [Fact]

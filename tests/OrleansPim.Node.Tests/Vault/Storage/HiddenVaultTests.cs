@@ -14,7 +14,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Vault.Storage;
 
 /// <summary>Goal: files behind S3 delete markers are reported, and can be restored. Method: MinIO with Object Lock, and a scripted server.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class HiddenVaultTests(HiddenVaultTests.Minio minio) : IClassFixture<HiddenVaultTests.Minio>
 {
     private const string EmptyListing = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";

@@ -10,7 +10,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Vault.Storage;
 
 /// <summary>Goal: a vault lies in a bucket that forbids every change. Method: SeaweedFS, and a scripted server.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract
 {
     [Fact]

@@ -16,7 +16,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Branding;
 
 /// <summary>Goal: subscribers see the operator's brand everywhere, and never ours. Method: a whole gateway, a mail server and Chromium.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed partial class BrandedPortalTests(BrandedHost host, SharedChromium chromium) : IClassFixture<BrandedHost>, IClassFixture<SharedChromium>
 {
     private static int _addresses;

@@ -16,7 +16,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
     private static readonly string[] Family = ["Ekström", "Nyström", "Sjöberg", "Wallin", "Forsberg", "Norén", "Åkesson"];
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Mother_sees_that_her_old_phone_deleted_46_contacts_and_presses_one_button()
     {
         var phone = await host.NewPhoneAsync();

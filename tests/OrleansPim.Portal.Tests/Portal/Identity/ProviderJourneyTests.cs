@@ -6,7 +6,7 @@ using OrleansPim.Tests.Browser;
 namespace OrleansPim.Tests.Portal.Identity;
 
 /// <summary>Goal: the sign-in works across sites in a real browser, and its pages are accessible. Method: Chromium, a mouse and axe-core.</summary>
-[Collection(nameof(ProviderPages)), Trait("Category", "Integration")]
+[Collection(nameof(ProviderPages)), Trait("Category", "Slow")]
 public sealed class ProviderJourneyTests(ProviderHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Fact]

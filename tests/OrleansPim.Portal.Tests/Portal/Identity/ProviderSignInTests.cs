@@ -15,7 +15,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Identity;
 
 /// <summary>Goal: the provider signs the right person in to the portal, and nobody else. Method: a real provider and two whole gateways.</summary>
-[Collection(nameof(ProviderPages)), Trait("Category", "Integration")]
+[Collection(nameof(ProviderPages)), Trait("Category", "Slow")]
 public sealed class ProviderSignInTests
 {
     private readonly ProviderHost _host;

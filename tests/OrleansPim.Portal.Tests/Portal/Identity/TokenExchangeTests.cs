@@ -14,7 +14,7 @@ using OrleansPim.TestKit.Phones;
 namespace OrleansPim.Tests.Portal.Identity;
 
 /// <summary>Goal: a valid token, and no other, gets an app a password with data rights. Method: real providers and two whole gateways.</summary>
-[Collection(nameof(ProviderPages)), Trait("Category", "Integration")]
+[Collection(nameof(ProviderPages)), Trait("Category", "Slow")]
 public sealed class TokenExchangeTests
 {
     private readonly ProviderHost _host;

@@ -12,7 +12,7 @@ using static OrleansPim.Tests.Gateway.Mail.ForwardedSamples;
 namespace OrleansPim.Tests.Portal.Invitations;
 
 /// <summary>Goal: a subscriber gets an outsider's invitation and answers it. Method: Chromium and the JSON API, with raw mails.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ForwardingJourneyTests(SharedChromium chromium) : IClassFixture<SharedChromium>, IAsyncLifetime
 {
     private readonly InvitationHost _host = new() { Account = new() { Schedules = true, HasMailbox = true } };

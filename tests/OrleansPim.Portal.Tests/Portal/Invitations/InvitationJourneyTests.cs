@@ -11,7 +11,7 @@ public sealed class InvitationJourneyTests(InvitationHost host, SharedChromium c
     private const string Week = $"/agenda?view=list&from={Attendee.Day}";
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Organizer_invites_and_guests_answer_by_mouse()
     {
         using var ann = await host.NewAsync("Ann Berg", confirms: true);
@@ -45,7 +45,7 @@ public sealed class InvitationJourneyTests(InvitationHost host, SharedChromium c
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Organizer_sees_that_a_reply_is_recorded_only_in_part()
     {
         using var ann = await host.NewAsync("Ann Berg");

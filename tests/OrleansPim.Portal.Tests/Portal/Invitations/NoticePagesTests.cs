@@ -61,7 +61,7 @@ public sealed class NoticePagesTests(InvitationHost host, SharedChromium chromiu
         Assert.Distinct(InvitationWords.All.Select(words => new NoticeText(words.Language, DateTimeZone.Utc).Write(mail, null).Text));
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Organizer_reads_and_dismisses_notices_and_turns_their_mails_off_by_mouse()
     {
         var (ann, to) = await InviteAsync();
@@ -98,7 +98,7 @@ public sealed class NoticePagesTests(InvitationHost host, SharedChromium chromiu
         Assert.True(await host.Account.Of(ann.Owner.Phone).Scheduling.GetInfoAsync(Stop) is { OmitsNoticeMails: true, SendsNothing: false });
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Bounce_of_an_answer_to_an_outside_organizer_reaches_the_guest_and_its_token_opens_no_page()
     {
         await using var mailed = new InvitationHost { Account = new() { Schedules = true, HasMailbox = true } };
@@ -115,7 +115,7 @@ public sealed class NoticePagesTests(InvitationHost host, SharedChromium chromiu
         Assert.Equal(410, (await ann.Browser.GetAsync($"/invitation/{from.Split('+', '@')[1]}")).Status);
     }
 
-    [Theory, InlineData(1280), InlineData(390), Trait("Category", "Integration")]
+    [Theory, InlineData(1280), InlineData(390), Trait("Category", "Slow")]
     public async Task Guests_are_pasted_with_their_names(int width)
     {
         var (second, screen) = (host.NewAddress("doe"), Screen.Of(width));

@@ -6,7 +6,7 @@ using OrleansPim.Tests.Portal.Items;
 namespace OrleansPim.Tests.Portal.Invitations;
 
 /// <summary>Goal: a partner answers in the family calendar under his second address, by mouse. Method: Chromium, with axe-core on each page.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PartnerJourneyTests(InvitationHost host, SharedChromium chromium) : IClassFixture<InvitationHost>, IClassFixture<SharedChromium>
 {
     [Fact]

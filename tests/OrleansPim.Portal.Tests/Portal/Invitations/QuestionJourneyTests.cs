@@ -12,7 +12,7 @@ public sealed class QuestionJourneyTests(SharedChromium chromium) : IClassFixtur
     private const int Events = 22;
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Wipe_is_sent_by_mouse_and_another_is_discarded_by_an_app()
     {
         await using var host = new InvitationHost { Account = new() { Schedules = true, SchedulingWait = TimeSpan.FromSeconds(3) } };

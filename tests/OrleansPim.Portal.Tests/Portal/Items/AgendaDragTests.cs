@@ -6,7 +6,7 @@ namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: people plan in the grid with a mouse, a keyboard or a finger. Method: Chromium, with real pointer events at measured places.</summary>
 [Collection(nameof(PortalTests))]
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class AgendaDragTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     private const string Week = "/agenda?view=week&from=2021-03-15";

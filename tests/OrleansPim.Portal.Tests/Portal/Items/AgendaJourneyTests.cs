@@ -10,7 +10,7 @@ namespace OrleansPim.Tests.Portal.Items;
 public sealed class AgendaJourneyTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Event_is_found_and_moved_and_tasks_are_typed_one_after_another(int width)
     {
         using var owner = await FillAsync();

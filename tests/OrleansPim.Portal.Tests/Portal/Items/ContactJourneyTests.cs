@@ -10,7 +10,7 @@ namespace OrleansPim.Tests.Portal.Items;
 public sealed class ContactJourneyTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Subscriber_merges_duplicates_sets_a_portrait_edits_a_group_and_shares_a_new_calendar(int width)
     {
         using var owner = await FillAsync();

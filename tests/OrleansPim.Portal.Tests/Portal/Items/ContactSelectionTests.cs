@@ -40,7 +40,7 @@ public sealed partial class ContactSelectionTests(GatewayHost host, SharedChromi
         Assert.Equal(entries, await owner.CountEntriesAsync());
     }
 
-    [Theory, InlineData(1280, 12), InlineData(390, 5), Trait("Category", "Integration")]
+    [Theory, InlineData(1280, 12), InlineData(390, 5), Trait("Category", "Slow")]
     public async Task Subscriber_selects_contacts_groups_and_deletes_them_and_no_confirmation_moves_the_page(int width, int visibleRows)
     {
         using var owner = await FillAsync(130);

@@ -51,7 +51,7 @@ public sealed class ImportChoicePagesTests(GatewayHost host, SharedChromium chro
     }
 
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Products_can_be_unchecked_with_a_pointer(int width)
     {
         using var owner = await NewOwnerAsync();

@@ -135,7 +135,7 @@ public sealed class ImportProgressTests(ImportGate gate, SharedChromium chromium
         Assert.DoesNotContain(Interrupted, (await owner.Browser.PressAsync(page, "Dismiss")).Text, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Browser_shows_progress_with_disabled_buttons_and_the_import_outlives_its_tab()
     {
         using var owner = await Owner.NewAsync(gate.Host);

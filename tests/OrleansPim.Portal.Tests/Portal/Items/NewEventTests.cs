@@ -69,7 +69,7 @@ public sealed class NewEventTests(GatewayHost host, SharedChromium chromium) : I
     }
 
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Form_fits_the_screen_and_opens_for_more(int width)
     {
         using var owner = await WithDefaultsAsync();

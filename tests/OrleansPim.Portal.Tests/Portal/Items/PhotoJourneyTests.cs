@@ -13,7 +13,7 @@ public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium)
         + ".every(image => image.naturalWidth > 0)";
 
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Photos_are_leafed_through_and_a_day_is_deleted_and_brought_back(int width)
     {
         using var owner = await FillAsync();
@@ -68,7 +68,7 @@ public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium)
     }
 
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Page_begins_with_photos_and_a_day_becomes_an_album_with_a_cover(int width)
     {
         using var owner = await FillAsync();
@@ -122,7 +122,7 @@ public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium)
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Tile_of_a_video_shows_its_first_frame_also_after_one_that_cannot_be_played()
     {
         // Two red frames in VP8, which every build of Chromium decodes.
@@ -147,7 +147,7 @@ public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium)
         Assert.Equal(string.Empty, string.Join('\n', await page.InspectAsync("photos-videos")));
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Long_heading_of_a_day_shifts_no_tile()
     {
         const string Tiles = "[...document.querySelectorAll('.photo-day li')].map(tile => tile.getBoundingClientRect())";

@@ -8,7 +8,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: the portal checks sizes first, and finishes on a bad connection. Method: Chromium, whose second piece and last response are lost.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PhotoUploadScriptTests(SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     private const int MiB = 1024 * 1024;

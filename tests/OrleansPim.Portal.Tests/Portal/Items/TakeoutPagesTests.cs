@@ -36,7 +36,7 @@ public sealed class TakeoutPagesTests(GatewayHost host, SharedChromium chromium)
     }
 
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Preview_and_result_with_hidden_photos_fit_the_screen(int width)
     {
         using var owner = await WithEarlierPartAsync();

@@ -89,7 +89,7 @@ public sealed class TaskListTests(GatewayHost host, SharedChromium chromium) : I
     }
 
     [Theory, InlineData(1280), InlineData(390)]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task List_is_opened_and_filled_by_pointer(int width)
     {
         using var owner = await FillAsync();

@@ -5,7 +5,7 @@ namespace OrleansPim.Tests.Portal.Views;
 
 /// <summary>Goal: a partner keeps the family calendar when its owner leaves. Method: Chromium, by mouse and by touch, with axe-core.</summary>
 [Collection(nameof(PartnerTests))]
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PartnerJourneyTests(PartnerHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Theory, InlineData(true), InlineData(false)]

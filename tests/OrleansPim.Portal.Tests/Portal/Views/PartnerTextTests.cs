@@ -16,7 +16,7 @@ public sealed class PartnerTextTests(PartnerHost host, SharedChromium chromium) 
         Assert.Contains("From Sam", await pair.Nora.Owner.ReadAsync("/invitations"), StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Warning_about_a_deleted_owner_says_that_a_copy_exists()
     {
         using var pair = await host.NewAsync();

@@ -9,7 +9,7 @@ namespace OrleansPim.Tests.Portal.Views;
 
 /// <summary>Goal: either partner can change an event with guests, and is told the truth about it. Method: drags and forms in the shared calendar.</summary>
 [Collection(nameof(PartnerTests))]
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class SharedMeetingTests(PartnerHost host)
 {
     private const string Berlin = "DTSTART;TZID=Europe/Berlin:20900306T100000\r\nDTEND;TZID=America/New_York:20900306T050000\r\n";

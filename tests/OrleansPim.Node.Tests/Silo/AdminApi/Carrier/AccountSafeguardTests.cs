@@ -17,7 +17,7 @@ public sealed class AccountSafeguardTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task With_one_owner_deletions_count_towards_the_limit_and_with_two_a_share_needs_both()
     {
         await using var node = new RunningNode { MoreArguments = ["--Pim:Admin:AccountsPerHour=3"] };
@@ -44,7 +44,7 @@ public sealed class AccountSafeguardTests
         Task<CommandLine> RunAsync(string token, string line) => CommandLine.RunAsync(node, [.. line.Split(' '), "--token", token, "--reason", "test"]);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task One_of_two_owners_cannot_multiply_the_limit_with_new_tokens()
     {
         await using var node = new RunningNode();
@@ -65,7 +65,7 @@ public sealed class AccountSafeguardTests
         async Task<int> AddAsync(string name, string role) => (await olga.SendAsync("POST", $"operators/{name}?role={role}")).Status;
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Largest_file_of_a_plan_replaces_the_default_in_both_directions()
     {
         const int MiB = 1024 * 1024;
@@ -91,7 +91,7 @@ public sealed class AccountSafeguardTests
             (await phone.SendAsync("PUT", path, new ByteArrayContent(new byte[length]), ("Expect", "100-continue"))).Code;
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Suspension_from_before_the_upgrade_moves_into_the_ledger_and_never_lapses()
     {
         await using var node = new RunningNode { MoreArguments = ["--Pim:Replication:FormsFinalized=false"] };
@@ -123,7 +123,7 @@ public sealed class AccountSafeguardTests
             (await services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Suspension;
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Account_on_hold_can_be_suspended_and_its_ledger_takes_the_suspension_afterwards()
     {
         await using var node = new RunningNode();
@@ -141,7 +141,7 @@ public sealed class AccountSafeguardTests
         Assert.Matches("Suspended .* by admin.token", (await CommandLine.RunAsync(node, "subscriber", "show", "ann")).Output);
     }
 
-    [Fact, Trait("Category", "Long")]
+    [Fact, Trait("Category", "Slow")]
     public async Task Ten_thousand_suspensions_need_no_person_and_the_last_costs_no_more_than_the_first()
     {
         const int Count = 10_000, Part = 1_000;

@@ -16,7 +16,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.AdminApi.Carrier;
 
 /// <summary>Goal: a carrier's program runs the service, and harms nobody for good. Method: its client, <c>pim</c> and phones at a real node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNode>
 {
     private const int MiB = 1024 * 1024;

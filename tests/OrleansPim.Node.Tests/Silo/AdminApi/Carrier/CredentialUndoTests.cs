@@ -11,7 +11,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.AdminApi.Carrier;
 
 /// <summary>Goal: an undo lets in whom a credential has locked out, and nobody else. Method: tokens, <c>pim</c> and phones at a real node.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class CredentialUndoTests(RunningNode node) : IClassFixture<RunningNode>
 {
     private static readonly DeviceId First = new("phone");

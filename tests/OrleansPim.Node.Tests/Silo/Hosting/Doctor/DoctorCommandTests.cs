@@ -10,7 +10,7 @@ using OrleansPim.Tests.Stores.S3;
 namespace OrleansPim.Tests.Silo.Hosting.Doctor;
 
 /// <summary>Goal: <c>pim doctor</c>, and a refused start after a total loss, change nothing. Method: compare every file before and after.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class DoctorCommandTests(Histories histories, S3Fixture s3) : IClassFixture<Histories>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -5,7 +5,7 @@ using TestOrder;
 namespace OrleansPim.Tests.Silo.Monitoring.Capacity;
 
 /// <summary>Goal: room is seen wherever people look. Method: a real node with a small quota and a small capacity, which one photo nearly uses up.</summary>
-[Trait("Category", "Integration"), Collection(LoneMeasurementCollection.Name)]
+[Trait("Category", "Slow"), Collection(LoneMeasurementCollection.Name)]
 public sealed class RoomOfNodeTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -12,7 +12,7 @@ namespace OrleansPim.Tests.Silo.Regions.Start;
 /// will not be able to restore the soft-deleted container." Method: a deployment on three accounts, of which containers are deleted; then <c>pim region init</c> with
 /// a data folder that is new each time, as in <c>k8s/base/tasks.yaml</c>.
 /// </summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class RegionInitTests(ThreeAccounts accounts) : IClassFixture<ThreeAccounts>
 {
     private readonly IReadOnlyList<AzuriteProcess> _accounts = accounts.All;

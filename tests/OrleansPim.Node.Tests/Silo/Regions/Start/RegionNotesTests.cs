@@ -28,7 +28,7 @@ public sealed class RegionNotesTests
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Deployment_that_went_back_as_a_whole_comes_up_recovering()
     {
         await using var node = new RunningNode();
@@ -65,7 +65,7 @@ public sealed class RegionNotesTests
 
     /// <summary>The node's own memory says that she lacks a change, which is another reason than that everybody is held.</summary>
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Recovery_goes_on_while_somebody_lacks_a_change_that_was_seen()
     {
         await using var node = new RunningNode();

@@ -59,7 +59,7 @@ public sealed class AuditLogMemoryTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Integration")]
+    [Trait("Category", "Slow")]
     public async Task Damaged_file_fails_the_verification_and_blocks_no_admin_action()
     {
         await using var node = new RunningNode();

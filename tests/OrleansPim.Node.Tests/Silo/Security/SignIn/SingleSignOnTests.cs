@@ -9,7 +9,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Security.SignIn;
 
 /// <summary>Goal: operators use the company's sign-in beside named tokens. Method: <c>pim</c>, a real node, and a real identity provider.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class SingleSignOnTests
 {
     private const string Service = "urn:orleanspim";

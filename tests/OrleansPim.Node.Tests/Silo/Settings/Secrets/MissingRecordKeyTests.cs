@@ -7,7 +7,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Settings.Secrets;
 
 /// <summary>Goal: no new record key is ever made beside regions that another one has sealed. Method: a real node whose file is gone.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class MissingRecordKeyTests : IAsyncDisposable
 {
     private readonly RunningNode _node = new();

@@ -13,7 +13,7 @@ using OrleansPim.TestKit.Regions;
 namespace OrleansPim.Tests.Silo.Subscribers.Scheduling;
 
 /// <summary>Goal: a missing subscriber is no outsider and no forger. Method: the directory of a real node, with subscribers that it cannot know.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class IncompleteDirectoryTests : IAsyncLifetime
 {
     private const string Max = "max@example.org";

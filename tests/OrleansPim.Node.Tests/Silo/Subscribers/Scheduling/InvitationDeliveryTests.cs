@@ -16,7 +16,7 @@ using OrleansPim.Tests.Gateway.Mail;
 namespace OrleansPim.Tests.Silo.Subscribers.Scheduling;
 
 /// <summary>Goal: an invitation reaches the right person once, and only when the operator allows it. Method: a real node and an SMTP sink.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class InvitationDeliveryTests
 {
     private const string Bob = "bob@example.net";

@@ -10,7 +10,7 @@ using OrleansPim.Tests.Gateway.Mail;
 namespace OrleansPim.Tests.Silo.Subscribers.Scheduling;
 
 /// <summary>Goal: invitations, bounces and the operator's test go the whole way. Method: a real node with Debian's Postfix and Dovecot.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class MailServersTests : IAsyncDisposable
 {
     private const string Bob = "bob@example.net", Gone = "gone@example.net";

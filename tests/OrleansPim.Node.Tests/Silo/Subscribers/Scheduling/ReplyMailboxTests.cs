@@ -15,7 +15,7 @@ using OrleansPim.Tests.Gateway.Mail;
 namespace OrleansPim.Tests.Silo.Subscribers.Scheduling;
 
 /// <summary>Goal: a guest's reply reaches the event, and no other mail changes it. Method: a real node, an SMTP sink, and Dovecot.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ReplyMailboxTests : IAsyncLifetime
 {
     private const string Bob = "bob@example.net", Cem = "cem@example.net", Dan = "dan@example.net";

@@ -9,7 +9,7 @@ using OrleansPim.Tests.Gateway.Mail;
 namespace OrleansPim.Tests.Silo.Subscribers.Scheduling;
 
 /// <summary>Goal: the mail server's limits hold for all silos together. Method: two silos with one SMTP server.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class SharedRelayTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -18,7 +18,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Subscribers.Search;
 
 /// <summary>Goal: whoever is there is found, and "nobody" is said only when it is true. Method: a node, changes behind the index's back, and regions that go.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class SubscriberSearchTests : IAsyncLifetime
 {
     private static readonly SubscriberProfile Nora = new() { Name = "Nora Müller", Email = "nora@example.org", Phone = "+49 171 1234567" };
