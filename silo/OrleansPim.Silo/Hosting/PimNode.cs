@@ -49,8 +49,9 @@ internal sealed class PimNode : IAsyncDisposable
     /// <param name="arguments">Settings as <c>--Pim:Section:Name=value</c>, which override the environment and the files.</param>
     /// <param name="console">Receives messages for the operator.</param>
     /// <param name="prepare">Gets the configuration before anything else uses it.</param>
+    /// <param name="replace">Gets the services after all are registered, so that a test can replace one, such as the clock.</param>
     /// <exception cref="StartRefusedException">A setting is wrong.</exception>
-    public static PimNode Build(string[] arguments, TextWriter console, Action<IConfiguration>? prepare = null)
+    public static PimNode Build(string[] arguments, TextWriter console, Action<IConfiguration>? prepare = null, Action<IServiceCollection>? replace = null)
     {
         SettingNames.RequireValues(arguments);
         var builder = NodeBuilder.Create(arguments);
@@ -59,6 +60,7 @@ internal sealed class PimNode : IAsyncDisposable
             console.WriteLine(notice);
         var settings = NodeSettings.Read(builder.Configuration);
         builder.AddNode(settings);
+        replace?.Invoke(builder.Services);
         var application = builder.Build();
         UnknownSettings.Report(settings, application.Services.GetRequiredService<ILogger<NodeSettings>>());
 

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Programs;
@@ -37,6 +38,9 @@ public sealed class RunningNode : IAsyncLifetime
     /// <summary>Whether it runs with <see cref="PatientTimeouts"/>. A test about a timeout turns this off, and gets the product's defaults.</summary>
     public bool IsPatient { get; init; } = true;
 
+    /// <summary>Replaces services of the node at each start.</summary>
+    public Action<IServiceCollection>? ReplaceServices { get; set; }
+
     internal PimNode Node => _node ?? throw new InvalidOperationException("The node does not run.");
 
     /// <inheritdoc/>
@@ -57,7 +61,7 @@ public sealed class RunningNode : IAsyncLifetime
     /// <summary>Starts it, again if it was stopped.</summary>
     public async Task StartAsync()
     {
-        var node = PimNode.Build(Arguments, _console);
+        var node = PimNode.Build(Arguments, _console, replace: ReplaceServices);
         try
         {
             await node.StartAsync(CancellationToken.None);
