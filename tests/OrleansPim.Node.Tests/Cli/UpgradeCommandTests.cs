@@ -1,7 +1,9 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Documents;
+using OrleansPim.Clustering.Hosting;
 using OrleansPim.Clustering.Membership;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Regions;
@@ -9,11 +11,16 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.AdminApi.Keys;
 using OrleansPim.Silo.Cluster;
+using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Vault;
+using OrleansPim.TestKit;
 using OrleansPim.Tests.Silo;
+using OrleansPim.Tests.Stores.Azure;
 
 namespace OrleansPim.Tests.Cli;
 
-/// <summary>Goal: an upgrade is finalized only when an operator asks and no older silo runs. Method: a real node, and the row of an older silo.</summary>
+/// <summary>Goal: an upgrade is finalized only when an operator asks and no older process runs. Method: a real node, and what older ones report.</summary>
 [Trait("Category", "Integration")]
 public sealed class UpgradeCommandTests
 {
@@ -58,6 +65,44 @@ public sealed class UpgradeCommandTests
         await node.StartAsync();
         Assert.True(node.Node.Services.GetRequiredService<RegionSet>().IsUpgradeFinalized);
         Assert.DoesNotContain("finalized", (await CommandLine.RunAsync(node, "status")).Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>A single node has no other processes, so the test runs the check of a cluster's silo on the node's services.</summary>
+    [Fact]
+    public async Task Finalizing_is_refused_while_an_older_gateway_runs_and_while_the_vault_process_is_older_or_silent()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Replication:FormsFinalized=false"] };
+        await node.InitializeAsync();
+        var services = node.Node.Services;
+        var settings = services.GetRequiredService<NodeSettings>() with { Node = new NodeOptions { Role = NodeRole.Silo } };
+        var processes = services.GetRequiredService<IGrainFactory>().GetGrain<IProcessListGrain>(0);
+        var gateway = new ProcessNote("gateway", "old-host", null, "http://old-host", "0.5.0", DateTimeOffset.UnixEpoch)
+        {
+            BlobFormat = RegionSet.EncryptedBlobFormat,
+        };
+        await using var olderVault = new ScriptedServer(ScriptedServer.Answer("200 OK", "", $"pim_blob_format {RegionSet.EncryptedBlobFormat}\n"));
+        await Eventually.HoldsAsync("the list of processes is complete", async () => await processes.GetCompleteAsync(Stop) is not null);
+
+        await processes.NoteAsync(gateway, Stop);
+        await AssertObstacleAsync(node.Administration, "These gateways run an older version: old-host");
+        await processes.LeaveAsync(gateway, Stop);
+        await AssertObstacleAsync(olderVault.Address, "runs an older version");
+        await AssertObstacleAsync(new Uri($"http://127.0.0.1:{FreePort.Take()}"), "does not respond");
+
+        Assert.True((await FinalizeAsync(node.Administration)).Finalized);
+
+        async Task<UpgradeReport> FinalizeAsync(Uri vault)
+        {
+            using var contact = new VaultContact(vault, TimeProvider.System, NullLogger<VaultContact>.Instance);
+            return await ActivatorUtilities.CreateInstance<UpgradeWatch>(services, settings, contact).FinalizeAsync(Stop);
+        }
+
+        async Task AssertObstacleAsync(Uri vault, string reason)
+        {
+            var (isFinalized, obstacles) = await FinalizeAsync(vault);
+            Assert.Contains(reason, Assert.Single(obstacles), StringComparison.Ordinal);
+            Assert.False(isFinalized || services.GetRequiredService<RegionSet>().IsUpgradeFinalized);
+        }
     }
 
     private static async Task AssertRefusedAsync(RunningNode node)
