@@ -11,6 +11,7 @@ public sealed class ClusterStartTests
 {
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task A_silo_and_a_gateway_wait_for_regions_say_why_and_serve_once_they_are_made()
     {
         await using var cluster = new ClusterProcesses();
@@ -45,6 +46,7 @@ public sealed class ClusterStartTests
     [Fact]
     [Trait("Category", "Fault")]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task A_silo_and_a_gateway_outwait_regions_that_do_not_answer_when_they_start()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);

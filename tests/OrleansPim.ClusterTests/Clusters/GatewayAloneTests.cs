@@ -11,6 +11,7 @@ public sealed class GatewayAloneTests
 {
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task Gateway_without_regions_follows_silos_that_come_and_go()
     {
         await using var cluster = new ClusterProcesses();

@@ -13,6 +13,7 @@ namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>Goal: one command starts a real cluster and stops it without a trace. Method: run it, use it, kill a part of it, interrupt it.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class PimClusterTests
 {
     [Fact]

@@ -18,6 +18,8 @@ namespace OrleansPim.ClusterTests.Clusters;
 /// <summary>Goal: an upgrade from the previous release, and a rollback to it, lose nothing. Method: a real build of it beside this one.</summary>
 /// <remarks><c>StoredReleaseTests</c> covers the data and the vaults of all releases.</remarks>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
+[Trait("Category", "Promise")]
 public sealed class PreviousReleaseTests
 {
     internal const string Version = "0.6.0";

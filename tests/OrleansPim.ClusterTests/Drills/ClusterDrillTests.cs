@@ -9,6 +9,7 @@ namespace OrleansPim.ClusterTests.Drills;
 
 /// <summary>Goal: drills that need processes find them, and leave none behind. Method: <c>pim drill run --cluster</c> beside <c>pim cluster up</c>.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class ClusterDrillTests(DrilledCluster cluster) : IClassFixture<DrilledCluster>
 {
     private const int Unavailable = 4;

@@ -6,6 +6,7 @@ namespace OrleansPim.ClusterTests.Drills;
 /// <summary>Goal: the limits protect ordinary phones when all are exceeded at once. Method: the drill, without its latency criterion.</summary>
 /// <remarks>The neighbour keeps both cores busy, so this test runs alone.</remarks>
 [Trait("Category", "Slow"), Collection(nameof(ProcessDrillTests))]
+[Trait("Category", "Heavy")]
 public sealed class NoisyNeighbourTests
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace OrleansPim.ClusterTests.Drills;
 
 /// <summary>Goal: the drills that start a node of their own pass. Method: shortened drills, without a target.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class OwnNodeDrillTests
 {
     /// <remarks>None of its criteria is about a timeout, so its processes get the patient ones.</remarks>

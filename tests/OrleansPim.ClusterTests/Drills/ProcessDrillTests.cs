@@ -8,6 +8,7 @@ namespace OrleansPim.ClusterTests.Drills;
 /// <summary>Goal: the drills that control processes pass. Method: shortened drills, each on a cluster that <c>pim</c> starts for it.</summary>
 /// <remarks>Each has up to ten busy processes, so nothing runs beside them.</remarks>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 [CollectionDefinition(nameof(ProcessDrillTests), DisableParallelization = true), Collection(nameof(ProcessDrillTests))]
 public sealed class ProcessDrillTests
 {

@@ -14,6 +14,7 @@ namespace OrleansPim.ClusterTests.Faults;
 [Collection(AzuriteClusterCollection.Name)]
 [Trait("Category", "Fault")]
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class AccountFaultTests(AzuriteCluster cluster)
 {
     private const int Subscribers = 4;

@@ -64,6 +64,7 @@ public sealed class AzureCredentialTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task Tokens_or_signatures_without_the_right_to_delete_suffice_and_a_region_with_token_trouble_comes_back_by_itself()
     {
         var (phone, contacts) = await StartAsync();

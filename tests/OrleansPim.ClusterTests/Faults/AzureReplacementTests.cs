@@ -43,6 +43,7 @@ public sealed class AzureReplacementTests : IAsyncLifetime
     [Theory, InlineData("Azure"), InlineData("S3")]
     [Trait("Category", "Fault")]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task An_account_is_replaced_under_load_and_the_old_one_is_not_needed_any_more(string standby)
     {
         await StartStandbyAsync(standby);

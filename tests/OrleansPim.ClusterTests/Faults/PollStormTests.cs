@@ -12,6 +12,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// </summary>
 [Trait("Category", "Fault")]
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class PollStormTests
 {
     private const int Subscribers = 120;

@@ -8,6 +8,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <summary>Goal: three regions become five and then three, and no request fails. Method: the operator's procedure, on two silos under load.</summary>
 /// <remarks>The procedure restarts each silo twice, so this is also the test that a rolling restart fails no request.</remarks>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class RegionResizeTests
 {
     private const int Writes = 40;

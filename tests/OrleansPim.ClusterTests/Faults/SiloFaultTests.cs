@@ -22,6 +22,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     [Trait("Category", "Timed")]
     public async Task A_killed_silo_is_replaced_by_the_others_within_seconds()
     {
@@ -40,6 +41,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
     /// <summary>Goal: a hung silo is replaced, and answers nothing from the past when it wakes up. Method: SIGSTOP, and a client that asks it alone.</summary>
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     [Trait("Category", "Timed")]
     public async Task A_silo_that_hangs_is_replaced_and_ends_or_rejoins_when_it_goes_on()
     {

@@ -9,6 +9,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <remarks><see cref="SiloFaultTests"/> asserts how long a failover takes, and <see cref="RegionResizeTests"/> restarts silos in turn.</remarks>
 [Trait("Category", "Fault")]
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderCluster>, IAsyncDisposable
 {
     private const int Subscribers = 9;

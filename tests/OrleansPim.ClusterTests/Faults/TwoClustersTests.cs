@@ -8,6 +8,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <summary>Goal: two clusters on the same regions are one truth. Method: both are written to at once, for the same subscribers; then one is killed.</summary>
 [Trait("Category", "Fault")]
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class TwoClustersTests
 {
     [Fact]

@@ -16,6 +16,7 @@ public sealed class ContainerTests
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task The_image_runs_as_nobody_in_particular_on_a_disk_that_it_cannot_write()
     {
         using var folder = new TemporaryFolder();
@@ -78,6 +79,7 @@ public sealed class ContainerTests
     /// <summary>Goal: the base has no shell. Method: what MSBuild makes of the project.</summary>
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task The_image_is_built_on_a_base_without_a_shell()
     {
         var result = await ExternalProgram.Dotnet.RunAsync(Checkout.Root, new Dictionary<string, string>(),

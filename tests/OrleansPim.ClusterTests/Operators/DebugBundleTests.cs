@@ -14,6 +14,7 @@ namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: a bundle explains an outage, and reveals no secret or subscriber. Method: real processes, and a search for planted values.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class DebugBundleTests : IAsyncDisposable
 {
     // Every planted value contains this word, or is listed in _secrets.

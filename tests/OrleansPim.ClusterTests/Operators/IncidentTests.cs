@@ -14,6 +14,7 @@ namespace OrleansPim.ClusterTests.Operators;
 /// Method: processes on folders, and <c>pim</c> as an operator types it.
 /// </summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class IncidentTests : IAsyncLifetime
 {
     private const string RecordKey = "Pim__Replication__RecordKeys__0";

@@ -9,6 +9,7 @@ namespace OrleansPim.ClusterTests.Packages;
 /// Method: its commands and its first sample, against a node.
 /// </summary>
 [Trait("Category", "Slow"), Collection(nameof(PackedFolder))]
+[Trait("Category", "Heavy")]
 public sealed class FirstContactTests(PackedFolder packed)
 {
     [Fact]

@@ -19,6 +19,7 @@ public sealed class InstalledToolsTests(PackedFolder packed)
     ];
 
     [Fact, Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task Tools_from_a_folder_of_packages_serve_and_tell_the_regions()
     {
         using var folder = new TemporaryFolder();
@@ -28,6 +29,7 @@ public sealed class InstalledToolsTests(PackedFolder packed)
     }
 
     [Fact, Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     public async Task Tools_packed_in_a_clone_from_a_git_URL_serve_and_tell_the_regions()
     {
         using var folder = new TemporaryFolder();

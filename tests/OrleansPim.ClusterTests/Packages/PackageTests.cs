@@ -9,6 +9,7 @@ namespace OrleansPim.ClusterTests.Packages;
 
 /// <summary>Goal: others get whole packages, and none that breaks their code. Method: pack this build, and read what came out.</summary>
 [Trait("Category", "Slow"), Collection(nameof(PackedFolder))]
+[Trait("Category", "Heavy")]
 public sealed class PackageTests(PackedFolder packed)
 {
     private static readonly string[] Libraries =

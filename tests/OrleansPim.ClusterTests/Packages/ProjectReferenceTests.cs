@@ -9,6 +9,7 @@ namespace OrleansPim.ClusterTests.Packages;
 /// Method: build one outside the checkout, against the assemblies of this build, and run it against a node.
 /// </summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class ProjectReferenceTests
 {
     // The runtime loads an assembly only when a method needs it, so the program also loads those that its calls do not reach.

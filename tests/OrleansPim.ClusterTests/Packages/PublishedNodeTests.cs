@@ -5,6 +5,7 @@ namespace OrleansPim.ClusterTests.Packages;
 
 /// <summary>Goal: a node for one platform is published from locked packages, and is small. Method: publish it, weigh it, and start it.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class PublishedNodeTests
 {
     [Fact]

@@ -18,6 +18,7 @@ namespace OrleansPim.ClusterTests.Vault;
 /// operator types it.
 /// </summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class VaultOfClusterTests : IAsyncLifetime
 {
     private const string VaultContainer = "vault";

@@ -14,6 +14,7 @@ namespace OrleansPim.Tests.Kubernetes;
 /// <summary>Goal: what the manifests start serves phones. Method: the same processes with their settings and ports, each pod on an address of its own.</summary>
 /// <remarks>Only the accounts are others: Azurite, which knows no managed identities.</remarks>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class PodTests : IAsyncLifetime
 {
     private const string Silo = "127.0.1.1", Gateway = "127.0.1.2", Collector = "127.0.1.3";

@@ -10,6 +10,7 @@ namespace OrleansPim.Tests.Releases;
 /// <summary>Goal: a program written against a release keeps working. Method: <c>tests/releases/OlderClient.cs</c> with old libraries, and a node.</summary>
 /// <remarks>0.1.0b had the first packages. The library of the previous release runs in the old gateway of <c>PreviousReleaseTests</c>.</remarks>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class OlderClientTests
 {
     [Theory, InlineData("0.1.0b", "0.1.0"), InlineData("0.5.0", "0.5.0")]

@@ -11,14 +11,15 @@ internal sealed class TestsHaveTheirTier : ISourceRule
 
     private static readonly string[] OnlyForSlowTests = ["Heavy", "Promise", "Timed"];
 
-    private static readonly HashSet<string> Heavy = ["AzuriteCluster", "BadBuild", "ClusterProcesses", "MixedCluster", "PackedFolder", "PimClusterProcess"];
+    private static readonly HashSet<string> Heavy =
+        ["AzuriteCluster", "BadBuild", "ClusterProcesses", "DrilledCluster", "FolderCluster", "MixedCluster", "PackedFolder", "PimClusterProcess"];
 
     private static readonly HashSet<string> Expensive =
     [
         Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "DeskNode", "DovecotProcess", "DrillCommand", "ExternalProgram",
         "GuardedHousehold", "Household", "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture",
-        "PostfixProcess", "ProviderHost", "ReleaseUpgradeTests", "RunningNode", "S3Process", "SchedulingNode", "ShortProgram", "SparseDisk", "StoreProcess",
-        "ThreeAccounts", "UnencryptedReleaseTests",
+        "PostfixProcess", "ProviderHost", "RunningNode", "S3Process", "SchedulingNode", "SharedNode", "ShortProgram", "SparseDisk", "StoredRelease",
+        "StoreProcess", "ThreeAccounts",
     ];
 
     public IReadOnlyList<SourceFile> Offenders { get; } =
@@ -27,7 +28,7 @@ internal sealed class TestsHaveTheirTier : ISourceRule
         new(Path, "class One { readonly RunningNode _node = new(); [Fact] void Go() { } }"),
         new(Path, "class One : IClassFixture<AzuriteFixture> { [Theory] void Go() { } }"),
         new(Path, "class OneTests : Contract, IClassFixture<AzuriteFixture>;"),
-        new(Path, "class OneTests() : ReleaseUpgradeTests(version);"),
+        new(Path, "class OneTests() : ThreeAccounts(options);"),
         new(Path, "class One(SharedChromium chromium) { [Fact] void Go() => Open(); void Open() => chromium.OpenAsync(); }"),
         new(Path, """[Trait("Category", "Slow")] class One { [Fact, Trait("Category", "Smoke")] void Go() { } }"""),
         new(Path, """class One { [Fact, Trait("Category", "Promise")] void Go() { } }"""),
