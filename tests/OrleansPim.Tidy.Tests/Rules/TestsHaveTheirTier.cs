@@ -63,7 +63,8 @@ internal sealed class TestsHaveTheirTier : ISourceRule
         var names = NamesUsedBy(test, type);
         if (!isSlow && !isSmoke && names.FirstOrDefault(Expensive.Contains) is { } expensive)
             return $"The test uses {expensive}: give it {Trait("Slow")}.";
-        if (!categories.Contains("Heavy") && names.FirstOrDefault(Heavy.Contains) is { } heavy)
+        var isLight = isSlow && !categories.Contains("Heavy");
+        if (isLight && names.FirstOrDefault(Heavy.Contains) is { } heavy)
             return $"The test uses {heavy}: give it {Trait("Heavy")}.";
         return null;
     }
