@@ -86,13 +86,26 @@ internal sealed class AddressLookup(SchedulingContext context)
 
     /// <summary>Reads the member of a shared calendar.</summary>
     /// <returns><see langword="null"/> if the account is deleted, or has no proved address.</returns>
-    public async Task<MessageAuthor?> FindMemberAsync(SubscriberId member, CancellationToken cancellationToken)
+    public async Task<MessageAuthor?> FindMemberAsync(SubscriberId member, CancellationToken cancellationToken) =>
+        await ReadMemberAsync(member, cancellationToken) is { } info ? MessageAuthor.Of(info) : null;
+
+    /// <summary>Like <see cref="FindMemberAsync"/>, for a caller that drops the member's messages if the result is <see langword="null"/>.</summary>
+    /// <exception cref="UnavailableException">Scheduling is off on the member's silo, which then reports no address.</exception>
+    public async Task<MessageAuthor?> FindSenderAsync(SubscriberId member, CancellationToken cancellationToken)
+    {
+        var info = await ReadMemberAsync(member, cancellationToken);
+        if (info is { Status: not AccountStatus.Deleted, Scheduling: null })
+            throw new UnavailableException("Scheduling is disabled on the silo of a shared calendar's member.");
+        return info is null ? null : MessageAuthor.Of(info);
+    }
+
+    private async Task<SubscriberInfo?> ReadMemberAsync(SubscriberId member, CancellationToken cancellationToken)
     {
         // The member's grain may refuse another subscriber's credential.
         CallContext.DropCredential();
         try
         {
-            return MessageAuthor.Of(await GrainOf(member).GetInfoAsync(ReadConsistency.Bounded, cancellationToken));
+            return await GrainOf(member).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
         {

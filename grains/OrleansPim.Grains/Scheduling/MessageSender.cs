@@ -72,7 +72,7 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
 
     // A member is read for each message, because a suspension must also stop a pass that has begun.
     private async Task<MessageAuthor?> FindAuthorAsync(JobPlan plan, SubscriberState state) =>
-        plan.FindMember() is { } member ? await lookup.FindMemberAsync(member, CancellationToken.None) : MessageAuthor.Of(context, state);
+        plan.FindMember() is { } member ? await lookup.FindSenderAsync(member, CancellationToken.None) : MessageAuthor.Of(context, state);
 
     private async Task<bool> IsOwnAsync(MessageAuthor author, string address, TimeSpan age)
     {

@@ -86,6 +86,23 @@ public sealed class SuspendedMemberTests
         Assert.Equal("ben", Assert.Single(_world.NoticeMails).Subscriber.Value);
     });
 
+    [Fact]
+    public Task Mail_of_a_member_waits_if_scheduling_is_switched_off_during_its_pass() => RunAsync(async () =>
+    {
+        _world.MailServer = _ =>
+        {
+            _world.IsEnabled = false;
+            return Task.FromResult(MailOutcome.Accepted);
+        };
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida]));
+        Assert.Equal([Gus], Recipients);
+
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
+        _world.IsEnabled = true;
+        await RetryAsync();
+        Assert.Equal([Gus, Hal, Ida], Recipients);
+    });
+
     private Task<int> SuspendAsync()
     {
         var suspension = new AccountSuspension(_world.Cluster.Time.GetUtcNow(), "olga", IsByProgram: false);
