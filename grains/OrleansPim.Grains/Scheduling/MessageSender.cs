@@ -19,6 +19,9 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
     private readonly HashSet<string> _mailFailures = new(StringComparer.Ordinal);
     private readonly HashSet<string> _unreachable = new(StringComparer.Ordinal);
 
+    // The members whose messages wait for the next pass, with the reason.
+    private readonly Dictionary<SubscriberId, DeliveryResult> _waitingMembers = [];
+
     // The addresses that this pass has found to identify their senders.
     private readonly HashSet<(SubscriberId, string)> _ownAddresses = [];
     private int _timeouts;
@@ -34,15 +37,22 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         _ => DeliveryStatus.Waiting,
     };
 
+    /// <summary>Returns why all messages of a plan's member wait for the next pass; <see langword="null"/> if they do not.</summary>
+    public DeliveryResult? FindWait(JobPlan plan) => plan.FindMember() is { } member && _waitingMembers.TryGetValue(member, out var reason) ? reason : null;
+
     /// <summary>Delivers a message, and counts it towards the daily limits.</summary>
     /// <returns><see langword="null"/> for a quiet update whose recipient is not a subscriber, and gets none.</returns>
     public async Task<DeliveryResult?> SendAsync(OutgoingMessage message, JobPlan plan, SubscriberState state, OutboxLease lease)
     {
+        if (FindWait(plan) is { } wait)
+            return wait;
         if (_unreachable.Contains(message.Recipient) || _timeouts >= MaximumFailures)
             return DeliveryResult.Deferred;
+        MessageAuthor? author = null;
         try
         {
-            if (await FindAuthorAsync(plan, state) is not { Info.SendsNothing: false } author || author.User.Address != plan.Sender)
+            author = await FindAuthorAsync(plan, state);
+            if (author is not { Info.SendsNothing: false } || author.User.Address != plan.Sender)
                 return DeliveryResult.Dropped;
             if (author.IsSuspendedMember)
                 return DeliveryResult.Paused;
@@ -59,7 +69,10 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
         catch (Exception exception)
         {
             // The boundary to other silos and to the mail server. The message waits, so nothing is lost.
-            _unreachable.Add(message.Recipient);
+            if (author is null && plan.FindMember() is { } unread)
+                _waitingMembers[unread] = DeliveryResult.Deferred;
+            else
+                _unreachable.Add(message.Recipient);
             _timeouts += exception is TimeoutException ? 1 : 0;
             var (logger, ledger) = (context.Subscriber.Settings.Logger, context.Subscriber.Blobs.Keys.Id);
             if (exception is PimException or Replication.Errors.ReplicationException or TimeoutException or OperationCanceledException or OrleansException)

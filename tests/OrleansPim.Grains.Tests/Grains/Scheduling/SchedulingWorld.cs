@@ -88,6 +88,9 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
     /// <summary>The names of the candidates for an address; by default all subscribers.</summary>
     public Func<string, string[]>? Directory { get; set; }
 
+    /// <summary>Runs with the name of the subscriber whom another grain is about to call. Its exception fails that call.</summary>
+    public Action<string>? BeforeCall { get; set; }
+
     public OutboxSweeper Sweeper => _sweeper ??= new OutboxSweeper(NewSettings(Cluster.Regions), id => this[id.Value]);
 
     private SiloShard Shard => field ??= new SiloShard(NewSettings(Cluster.Regions));
@@ -119,7 +122,11 @@ internal sealed class SchedulingWorld : ISchedulingOutlet
         {
             SchedulingOutlet = this,
             OutboxShard = regions is null ? Shard : new SiloShard(NewSettings(regions)),
-            FindSubscriber = other => this[other.Value],
+            FindSubscriber = other =>
+            {
+                BeforeCall?.Invoke(other.Value);
+                return this[other.Value];
+            },
         });
         return _grains[id];
     }

@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
@@ -101,6 +102,24 @@ public sealed class SuspendedMemberTests
         _world.IsEnabled = true;
         await RetryAsync();
         Assert.Equal([Gus, Hal, Ida], Recipients);
+    });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public Task Member_who_cannot_be_read_delays_no_mail_of_the_owner(bool timesOut) => RunAsync(async () =>
+    {
+        _world.Directory = _ => [];
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida]));
+        await _world.PutAsync("ann", Event("ann", [Gus], "other"));
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
+
+        _world.BeforeCall = _ => throw (timesOut ? new TimeoutException() : new UnavailableException("Ben is on hold."));
+        await RetryAsync();
+        Assert.Equal([Gus], Recipients);
+
+        _world.BeforeCall = null;
+        await RetryAsync();
+        Assert.Equal([Gus, Gus, Hal, Ida], Recipients);
     });
 
     private Task<int> SuspendAsync()
