@@ -55,7 +55,11 @@ internal sealed class MessageSender(SchedulingContext context, AddressLookup loo
             if (author is not { Info.SendsNothing: false } || author.User.Address != plan.Sender)
                 return DeliveryResult.Dropped;
             if (author.IsSuspendedMember)
+            {
+                _waitingMembers[author.Id] = DeliveryResult.Paused;
                 return DeliveryResult.Paused;
+            }
+
             var returnsByMail = message.Planned.Method == ItipMethod.Reply && ForwardingRules.CameByMail(state.Scheduling, message.Recipient, message.Job.Uid);
             if (!returnsByMail && await lookup.FindAsync(message.Recipient, context.Time.GetUtcNow() - message.Time, CancellationToken.None) is { } subscriber)
                 return await DeliverAsync(message, author, subscriber, isActor: plan.Actor == subscriber.Value, state);

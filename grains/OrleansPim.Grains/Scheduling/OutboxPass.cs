@@ -82,7 +82,8 @@ internal sealed class OutboxPass(SchedulingContext context, OutboxLease lease, U
         IsVoid(message.Job, state) || (plan.Member.Length == 0 && plan.Sender != OwnAddress.Find(state, context.Subscriber.Id)?.Address)
             ? DeliveryResult.Dropped
         : OutboxRules.IsExpired(message.Job, context.Time.GetUtcNow()) ? DeliveryResult.Expired
-        : _behind.Contains((message.Job.Uid, message.Recipient)) || _behind.Contains((message.Job.Uid, null)) ? DeliveryResult.Deferred
+        : _behind.Contains((message.Job.Uid, message.Recipient)) || _behind.Contains((message.Job.Uid, null))
+            ? sender.FindWait(plan) ?? DeliveryResult.Deferred
         : await sender.SendAsync(message, plan, state, lease);
 
     private void Record(OutgoingMessage message, int position, DeliveryResult? result)

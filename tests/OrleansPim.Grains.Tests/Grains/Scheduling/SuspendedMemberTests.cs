@@ -122,6 +122,21 @@ public sealed class SuspendedMemberTests
         Assert.Equal([Gus, Gus, Hal, Ida], Recipients);
     });
 
+    [Fact]
+    public Task Pass_reads_a_suspended_member_once_and_counts_all_his_messages_as_paused() => RunAsync(async () =>
+    {
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida]));
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida], hour: 20));
+        await SuspendAsync();
+        var calls = 0;
+        _world.BeforeCall = _ => calls++;
+
+        await _world.SweepAsync(TimeSpan.FromHours(1));
+
+        Assert.Multiple(() => Assert.Equal(1, calls), () => Assert.Equal(6, _world.Meters.Read("pim.scheduling.messages", "result=paused")));
+    });
+
     private Task<int> SuspendAsync()
     {
         var suspension = new AccountSuspension(_world.Cluster.Time.GetUtcNow(), "olga", IsByProgram: false);
