@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
@@ -84,6 +85,56 @@ public sealed class SuspendedMemberTests
 
         await ResumeAsync();
         Assert.Equal("ben", Assert.Single(_world.NoticeMails).Subscriber.Value);
+    });
+
+    [Fact]
+    public Task Mail_of_a_member_waits_if_scheduling_is_switched_off_during_its_pass() => RunAsync(async () =>
+    {
+        _world.MailServer = _ =>
+        {
+            _world.IsEnabled = false;
+            return Task.FromResult(MailOutcome.Accepted);
+        };
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida]));
+        Assert.Equal([Gus], Recipients);
+
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
+        _world.IsEnabled = true;
+        await RetryAsync();
+        Assert.Equal([Gus, Hal, Ida], Recipients);
+    });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public Task Member_who_cannot_be_read_delays_no_mail_of_the_owner(bool timesOut) => RunAsync(async () =>
+    {
+        _world.Directory = _ => [];
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida]));
+        await _world.PutAsync("ann", Event("ann", [Gus], "other"));
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
+
+        _world.BeforeCall = _ => throw (timesOut ? new TimeoutException() : new UnavailableException("Ben is on hold."));
+        await RetryAsync();
+        Assert.Equal([Gus], Recipients);
+
+        _world.BeforeCall = null;
+        await RetryAsync();
+        Assert.Equal([Gus, Gus, Hal, Ida], Recipients);
+    });
+
+    [Fact]
+    public Task Pass_reads_a_suspended_member_once_and_counts_all_his_messages_as_paused() => RunAsync(async () =>
+    {
+        _world.MailServer = _ => Task.FromResult(MailOutcome.Unavailable);
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida]));
+        await _world.PutInFamilyAsync("ben", Event("ben", [Gus, Hal, Ida], hour: 20));
+        await SuspendAsync();
+        var calls = 0;
+        _world.BeforeCall = _ => calls++;
+
+        await _world.SweepAsync(TimeSpan.FromHours(1));
+
+        Assert.Multiple(() => Assert.Equal(1, calls), () => Assert.Equal(6, _world.Meters.Read("pim.scheduling.messages", "result=paused")));
     });
 
     private Task<int> SuspendAsync()
