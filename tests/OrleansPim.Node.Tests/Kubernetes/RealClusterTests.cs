@@ -6,21 +6,19 @@ using OrleansPim.Tests.Tidy;
 namespace OrleansPim.Tests.Kubernetes;
 
 /// <summary>Goal: the manifests and the documented steps work on Kubernetes. Method: <c>tests/kubernetes</c> starts one in its own network namespace.</summary>
+[Trait("Category", "Slow"), Trait("Category", "Heavy")]
 public sealed class RealClusterTests
 {
     /// <summary>The script's exit code when a program or a permission is missing; its output names which.</summary>
     private const int Skipped = 77;
 
     [Fact]
-    [Trait("Category", "Slow")]
     public Task Api_server_accepts_the_manifests_and_the_upgrade_and_enforces_the_budgets() => RunAsync("manifests");
 
     [Fact]
-    [Trait("Category", "Slow")]
     public Task Canary_starts_beside_the_running_pods_and_is_aborted_or_replaces_them() => RunAsync("canary");
 
     [Fact]
-    [Trait("Category", "Slow")]
     public Task Deployment_starts_and_survives_pod_deletion_a_rolling_upgrade_and_a_total_loss()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
