@@ -41,11 +41,15 @@ public sealed class SingleNodeRegressionTests : IAsyncLifetime
         var regressions = RegressionCatalog.All.Where(one => one is { Place: RegressionPlace.Silo or RegressionPlace.Gateway, NeedsRollout: false })
             .OrderBy(one => one.Miss is null).ToList();
         await _node.StartAsync();
-        var trials = new List<(Regression Regression, Owner[] Owners, DateTimeOffset Since)>();
+        var prepared = new List<(Regression Regression, Owner[] Owners)>();
         foreach (var regression in regressions)
+            prepared.Add((regression, await AddOwnersAsync(regression)));
+        Assert.Equal(0, await _node.CountViolationsAsync());
+
+        var trials = new List<(Regression Regression, Owner[] Owners, DateTimeOffset Since)>();
+        foreach (var (regression, owners) in prepared)
         {
             TestContext.Current.TestOutputHelper?.WriteLine($"Triggering {regression.Name}.");
-            var owners = await AddOwnersAsync(regression);
             trials.Add((regression, owners, TimeProvider.System.GetUtcNow()));
             await TriggerAsync(regression, owners);
         }
