@@ -14,7 +14,7 @@ internal sealed class CiCommand(bool isFull, bool repeatsFailed, TextWriter outp
     private const string TimesPath = ".ci/times.tsv";
     private const string Folder = "TestResults/ci";
 
-    private readonly UnfinishedList _unfinished = new($"{Folder}/unfinished");
+    private readonly UnfinishedList _unfinished = new(UnfinishedList.DefaultPath);
 
     private string Name => (isFull, repeatsFailed) switch
     {
@@ -30,13 +30,13 @@ internal sealed class CiCommand(bool isFull, bool repeatsFailed, TextWriter outp
         var times = RecordedTimes.Parse(await File.ReadAllLinesAsync(TimesPath, cancellationToken));
         var listings = await Task.WhenAll(checkout.Assemblies.Select(assembly => TestCatalog.ListAsync(assembly, cancellationToken)));
         var planner = new Planner(checkout, [.. listings.SelectMany(classes => classes)], times);
+        var existing = planner.Full().ResultNames.Concat(planner.Gate().ResultNames).ToHashSet();
         var plan = isFull ? PlanFullRun(planner) : planner.Gate();
         var preparation = CostSinceStart();
 
         var run = new PlanRun(checkout.LogFolder, output, Keep);
         await run.RunAsync(plan, cancellationToken);
 
-        var existing = planner.Full(_ => true).ResultNames.Concat(planner.Gate().ResultNames).ToHashSet();
         var newTimesPath = $"{Folder}/{Name}/times.tsv";
         await File.WriteAllLinesAsync(newTimesPath, times.Update(run.Results, existing).Format(), cancellationToken);
         output.WriteLine($"\nThe logs are in {Folder}/{Name}. To record this run's times: cp {newTimesPath} {TimesPath}");
@@ -65,7 +65,7 @@ internal sealed class CiCommand(bool isFull, bool repeatsFailed, TextWriter outp
 
     private Plan PlanFullRun(Planner planner)
     {
-        var plan = repeatsFailed ? planner.Full(_unfinished.Read().Contains) : planner.Full(_ => true);
+        var plan = repeatsFailed ? planner.Repeat(_unfinished.Read()) : planner.Full();
         _unfinished.Write(plan.ResultNames);
         return plan;
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using OrleansPim.Ci;
+using OrleansPim.Ci.Planning;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
 if (args is not ([] or ["full"] or ["full", "--failed"]))
@@ -16,6 +17,11 @@ using var onHangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Interrup
 try
 {
     return await new CiCommand(isFull: args.Contains("full"), repeatsFailed: args.Contains("--failed"), Console.Out).RunAsync(interruption.Token);
+}
+catch (RefusalException refusal)
+{
+    Console.Error.WriteLine(refusal.Message);
+    return 2;
 }
 catch (OperationCanceledException) when (interruption.IsCancellationRequested)
 {

@@ -3,14 +3,14 @@ using OrleansPim.Ci.Results;
 
 namespace OrleansPim.Ci.Jobs;
 
-/// <summary>Runs the process of one job: measures it, writes its log, and ends it with its descendants if it hangs or the run is cancelled.</summary>
+/// <summary>Runs the process of one job: measures it, writes its log, ends it if it hangs or the run is cancelled, and ends what it leaves running.</summary>
 internal sealed class JobProcess(Job job, string logPath) : IDisposable
 {
     private const int QuotedLines = 15;
 
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the output may stay open after the exit. A build server that the job started keeps it open for minutes.</summary>
+    /// <summary>How long the output may stay open after the exit. A daemon that the job started may keep it open for ever.</summary>
     private static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
@@ -36,7 +36,7 @@ internal sealed class JobProcess(Job job, string logPath) : IDisposable
         }
         finally
         {
-            _process.Kill(entireProcessTree: true);
+            await EndAllAsync();
         }
 
         _elapsed.Stop();
@@ -64,8 +64,9 @@ internal sealed class JobProcess(Job job, string logPath) : IDisposable
 
     private void Start(bool hasLowPriority)
     {
+        // Without a limit, timeout only creates a process group. A new session would also do that, but could cancel the effect of nice.
         var niceness = hasLowPriority ? "19" : "0";
-        _process.StartInfo = new ProcessStartInfo("nice", ["-n", niceness, .. job.Command])
+        _process.StartInfo = new ProcessStartInfo("timeout", ["0", "nice", "-n", niceness, .. job.Command])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -97,6 +98,15 @@ internal sealed class JobProcess(Job job, string logPath) : IDisposable
 
         await exit;
         return _process.ExitCode == 0 ? null : $"ended with exit code {_process.ExitCode}";
+    }
+
+    // The nodes of a test process that has crashed are no longer its descendants, but they are still in its process group.
+    private async Task EndAllAsync()
+    {
+        _process.Kill(entireProcessTree: true);
+        var start = new ProcessStartInfo("kill", ["-KILL", "--", $"-{_process.Id}"]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using var kill = Process.Start(start)!;
+        await kill.WaitForExitAsync(CancellationToken.None);
     }
 
     private async Task ReadAsync(StreamReader output, CancellationToken cancellationToken)

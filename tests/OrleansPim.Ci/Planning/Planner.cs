@@ -14,13 +14,26 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
     {
         var promises = classes.Where(one => one.Selection == Selection.Promise);
         var rotation = Rotation.Select(classes, times, checkout.CommitCount);
-        Job[] checks = [Simulation("1,000 seeds and the regression seeds", "--seeds", "1000", "--regressions"), .. CommonChecks()];
-        return Arrange([.. promises, .. rotation], checks, _ => true);
+        return Arrange([.. promises, .. rotation], CommonChecks(), _ => true);
     }
 
     /// <summary>Every test and check.</summary>
-    /// <param name="isWanted">Limits the run to the results of these names.</param>
-    public Plan Full(Func<string, bool> isWanted)
+    public Plan Full() => Full(_ => true);
+
+    /// <summary>Those tests and checks of the full run that have these names.</summary>
+    /// <exception cref="RefusalException">There is no name, or one of them no longer exists.</exception>
+    public Plan Repeat(IReadOnlySet<string> names)
+    {
+        if (names.Count == 0)
+            throw new RefusalException("Everything of the last full run has passed, so there is nothing to repeat.");
+        var plan = Full(names.Contains);
+        var unknown = names.Except(plan.ResultNames).ToList();
+        if (unknown.Count > 0)
+            throw new RefusalException($"These no longer exist: {string.Join(", ", unknown)}. Correct their names in {UnfinishedList.DefaultPath}.");
+        return plan;
+    }
+
+    private Plan Full(Func<string, bool> isWanted)
     {
         // A promise test is also a slow test.
         var all = classes.Where(one => one.Selection != Selection.Promise);
@@ -29,7 +42,6 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
             // The mutants come first, because their build needs the compiler server, which is still warm.
             Simulation("mutants", "--mutants", "--seeds", "400"),
             Simulation("4,000 new seeds", "--first-seed", $"{checkout.FirstNewSeed}", "--seeds", "4000"),
-            Simulation("2,000 seeds and the regression seeds", "--seeds", "2000", "--regressions"),
             Simulation("determinism", "--identity"),
             .. CommonChecks(),
         ];
@@ -38,6 +50,8 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
 
     private static Job[] CommonChecks() =>
     [
+        // Fewer seeds would not check that the simulation reaches every kind of fault.
+        Simulation("2,000 seeds and the regression seeds", "--seeds", "2000", "--regressions"),
         new Check("fuzzer", "dotnet", Program("Fuzz"), "--inputs", "150000") { MaximumSilence = LongSilence },
 
         // Only white space: the build has checked the code style, and the Tidy tests check the order of usings.
@@ -67,7 +81,9 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
         Stage[] stages =
         [
             new("dotnet test", Width: 1, [.. defaultTests.Where(job => isWanted(job.Name))]),
-            new("slow classes, two at a time", Width: 2, JobsOf(light)),
+
+            // These tests wait for more than half of their time.
+            new("slow classes, three at a time", Width: 3, JobsOf(light)),
             new("heavy classes, one at a time", Width: 1, JobsOf(heavy)),
         ];
         var background = new Stage("rest of the background jobs", Width: 2, [.. checks.Where(job => isWanted(job.Name))]);

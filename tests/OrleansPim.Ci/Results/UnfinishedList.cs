@@ -4,6 +4,9 @@ namespace OrleansPim.Ci.Results;
 /// <remarks>A name leaves the file only when it passes, so the file also covers an interrupted run. Not thread-safe.</remarks>
 internal sealed class UnfinishedList(string path)
 {
+    /// <summary>Where a run keeps the file. <c>.ci/run</c> deletes it before the build of a new full run.</summary>
+    public const string DefaultPath = "TestResults/ci/unfinished";
+
     /// <exception cref="FileNotFoundException">No full run has begun.</exception>
     public HashSet<string> Read() => [.. File.ReadAllLines(path)];
 

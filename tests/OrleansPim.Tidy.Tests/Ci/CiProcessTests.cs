@@ -56,6 +56,15 @@ public sealed class CiProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task Children_of_a_crashed_job_are_ended()
+    {
+        var result = Assert.Single(await RunAsync([Shell("crashes", $"sleep 600 & echo $! >{PathOf("child")}; kill -KILL $$")]));
+
+        Assert.Contains("exit code 137", Assert.Single(result.Failures), StringComparison.Ordinal);
+        await AwaitEndOfChildAsync();
+    }
+
+    [Fact]
     public async Task Interruption_ends_the_background_jobs_too()
     {
         using var interruption = new CancellationTokenSource();

@@ -27,7 +27,7 @@ public sealed class PlannerTests
     [Fact]
     public void Full_run_has_each_class_once_and_keeps_heavy_and_timed_classes_apart()
     {
-        var plan = PlannerAt(commitCount: 1).Full(_ => true);
+        var plan = PlannerAt(commitCount: 1).Full();
 
         Assert.Equal(["dotnet test"], NamesOf(plan.Stages[0]));
         Assert.Equal([.. Light, "Node.Tests F.Huge"], NamesOf(plan.Stages[1]).Order(StringComparer.Ordinal));
@@ -40,7 +40,7 @@ public sealed class PlannerTests
     [Fact]
     public void Only_timed_tests_assert_times_and_they_run_nowhere_else()
     {
-        var plan = PlannerAt(commitCount: 1).Full(_ => true);
+        var plan = PlannerAt(commitCount: 1).Full();
 
         Assert.Equal("1", Assert.Single(plan.Timed.Jobs).Variables["PIM_FULL_FAULTS"]);
         Assert.All(plan.Stages.Skip(1).SelectMany(stage => stage.Jobs), job =>
@@ -53,7 +53,7 @@ public sealed class PlannerTests
     [Fact]
     public void Longest_batch_starts_first_and_a_namespace_stays_in_one_process()
     {
-        var jobs = PlannerAt(commitCount: 1).Full(_ => true).Stages[1].Jobs;
+        var jobs = PlannerAt(commitCount: 1).Full().Stages[1].Jobs;
 
         Assert.Equal(2, jobs.Count);
         Assert.Contains("Node.Tests F.Huge", jobs[0].ResultNames);
@@ -78,15 +78,23 @@ public sealed class PlannerTests
     {
         var folder = Directory.CreateTempSubdirectory("pim-ci-");
         var unfinished = new UnfinishedList(Path.Combine(folder.FullName, "unfinished"));
-        var names = PlannerAt(commitCount: 1).Full(_ => true).ResultNames.ToList();
+        var names = PlannerAt(commitCount: 1).Full().ResultNames.ToList();
         var reached = names.Except(["fuzzer"]).Select(name => new Result(name, default, Passed: 1, name == "Node.Tests A.Two" ? ["failed"] : []));
 
         unfinished.Write(names);
         unfinished.RemovePassed(reached);
-        var repeated = PlannerAt(commitCount: 2).Full(unfinished.Read().Contains);
+        var repeated = PlannerAt(commitCount: 2).Repeat(unfinished.Read());
         folder.Delete(recursive: true);
 
         Assert.Equal(["Node.Tests A.Two", "fuzzer"], repeated.ResultNames);
+    }
+
+    [Theory, InlineData("nothing to repeat"), InlineData("no longer exist: Node.Tests A.Renamed.", "fuzzer", "Node.Tests A.Renamed")]
+    public void Repeated_run_is_refused_if_it_would_pass_without_running_what_failed(string message, params string[] names)
+    {
+        var refusal = Assert.Throws<RefusalException>(() => PlannerAt(commitCount: 1).Repeat(names.ToHashSet()));
+
+        Assert.Contains(message, refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory, InlineData("00000000", 1_000_001), InlineData("000026ab", 99_990_001), InlineData("ffffffff", 8_950_001)]
