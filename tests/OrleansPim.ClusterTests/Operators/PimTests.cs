@@ -99,13 +99,16 @@ public sealed partial class PimTests
     [Fact]
     public async Task Scrub_and_rebuild_draw_on_a_terminal_how_far_they_are()
     {
-        await using var node = new NodeProcess { IsPatient = false };
+        await using var node = new NodeProcess(("Pim__Faults__Allowed", "true")) { IsPatient = false };
         await node.StartAsync();
         await node.AllRegionsVoteAsync();
 
         Assert.Matches("done, [0-9]+ per second ━+ 100%", await RunOnTerminalAsync(node, "scrub"));
 
         await RunAsync(node, Ok, "region", "quarantine", "beta");
+
+        // Without a delay, each attempt of the rebuild may begin and end between two of the command's polls.
+        await node.Administration.InjectFaultAsync("beta", new FaultRequest("latency", 300, LatencyMilliseconds: 200), TestContext.Current.CancellationToken);
         Task<string> rebuilding;
         using (RegionLock.Take(node.RegionFolder("gamma")))
         {

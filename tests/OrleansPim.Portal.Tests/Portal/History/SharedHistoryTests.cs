@@ -179,7 +179,7 @@ public sealed class SharedHistoryTests(GatewayHost host, SharedChromium chromium
         var person = await host.SignInAsync(family.Other, chromium);
 
         await person.FollowAsync("History");
-        await person.ToggleAsync("Meeting a on 5 January was moved from");
+        await person.ToggleAsync("Meeting a on 5 January 2026 was moved from");
         await person.InspectAsync("shared-history");
         await person.FollowAsync("Undo this change");
 
