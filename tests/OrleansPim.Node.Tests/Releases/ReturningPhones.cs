@@ -68,12 +68,6 @@ internal sealed class ReturningPhones(StoredRelease release)
 
     private static string HashOf(byte[] body) => Convert.ToHexStringLower(SHA256.HashData(body));
 
-    private static async Task AssertSyncAsync(Phone phone, string path, string token, IEnumerable<string> expected)
-    {
-        var answer = (await phone.SyncAsync(path, token)).EnsureSuccess();
-        Assert.Equal(expected.Order(StringComparer.Ordinal), answer.Hrefs.Order(StringComparer.Ordinal));
-    }
-
     // A later version may add properties to a response.
     private static void AssertIncludes(JsonElement expected, JsonElement actual)
     {
@@ -96,6 +90,16 @@ internal sealed class ReturningPhones(StoredRelease release)
 
     private void Remember(string href, Answer answer, byte[] body) => _changed[href] = new SeenItem(href, answer.ETag!, HashOf(body));
 
+    private async Task AssertSyncAsync(Phone phone, string path, string token, IEnumerable<string> expected)
+    {
+        var answer = (await phone.SyncAsync(path, token)).EnsureSuccess();
+        Assert.Equal(expected.Order(StringComparer.Ordinal), ItemsIn(answer).Order(StringComparer.Ordinal));
+    }
+
+    // Soon after the first request to a restored account, the service adds an event that tells the owner about the restore.
+    private IEnumerable<string> ItemsIn(Answer answer) =>
+        IsRestored ? answer.Hrefs.Where(href => !href.Contains("/calendar/restored-", StringComparison.Ordinal)) : answer.Hrefs;
+
     private async Task AssertCollectionAsync(Phone phone, SeenCollection collection)
     {
         if (collection.IsShare && IsRestored)
@@ -112,7 +116,7 @@ internal sealed class ReturningPhones(StoredRelease release)
             await AssertSyncAsync(phone, collection.Path, earlier.Token, earlier.Changed.Union(changedHrefs));
 
         var listing = (await phone.SyncAsync(collection.Path, string.Empty)).EnsureSuccess();
-        Assert.Equal(items.Count, listing.Hrefs.Count);
+        Assert.Equal(items.Count, ItemsIn(listing).Count());
         foreach (var item in items)
         {
             var answer = (await phone.GetAsync(item.Href)).EnsureSuccess();
