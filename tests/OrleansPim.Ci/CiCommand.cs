@@ -34,15 +34,24 @@ internal sealed class CiCommand(bool isFull, bool repeatsFailed, TextWriter outp
         var plan = isFull ? PlanFullRun(planner) : planner.Gate();
         var preparation = CostSinceStart();
 
+        var newTimes = times;
+        var newTimesPath = $"{Folder}/{Name}/times.tsv";
         var run = new PlanRun(checkout.LogFolder, output, Keep);
         await run.RunAsync(plan, cancellationToken);
 
-        var newTimesPath = $"{Folder}/{Name}/times.tsv";
-        await File.WriteAllLinesAsync(newTimesPath, times.Update(run.Results, existing).Format(), cancellationToken);
         output.WriteLine($"\nThe logs are in {Folder}/{Name}. To record this run's times: cp {newTimesPath} {TimesPath}");
 
         new Summary(output, times).Print(TitleOf(checkout), [("install and build", preparation), .. run.Stages], run.Results);
         return run.Results.All(result => result.HasPassed) ? 0 : 1;
+
+        // After each job, so that an interrupted run keeps what it has found.
+        void Keep(IReadOnlyList<Result> results)
+        {
+            newTimes = newTimes.Update(results, existing);
+            File.WriteAllLines(newTimesPath, newTimes.Format());
+            if (isFull)
+                _unfinished.RemovePassed(results);
+        }
     }
 
     // The script replaces itself with this program, so the process has the script's start time.
@@ -68,12 +77,6 @@ internal sealed class CiCommand(bool isFull, bool repeatsFailed, TextWriter outp
         var plan = repeatsFailed ? planner.Repeat(_unfinished.Read()) : planner.Full();
         _unfinished.Write(plan.ResultNames);
         return plan;
-    }
-
-    private void Keep(IReadOnlyList<Result> results)
-    {
-        if (isFull)
-            _unfinished.RemovePassed(results);
     }
 
     private string TitleOf(Checkout checkout)
