@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Text;
-using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Faults;
 using OrleansPim.ClusterTests.Nodes;
@@ -13,7 +10,7 @@ namespace OrleansPim.ClusterTests.Hostile;
 /// Method: over a hundred hostile requests as raw bytes at a node of its own; the system counts what each one costs it.
 /// </summary>
 [Trait("Category", "Slow")]
-public sealed class HostileCorpusTests
+public sealed class HostileCorpusTests : IAsyncDisposable
 {
     /// <summary>The processor time up to which a request is cheap on any machine.</summary>
     private static readonly TimeSpan Cheap = TimeSpan.FromMilliseconds(100);
@@ -41,108 +38,103 @@ public sealed class HostileCorpusTests
 
     private static readonly IReadOnlyList<HostileRequest> Corpus = [.. HostileXml.All(), .. HostileBodies.All(), .. HostileFiles.All(), .. HostileHttp.All()];
 
+    private readonly NodeProcess _node = new(Optimised);
+    private readonly NodeProcess _previousRelease = new(Optimised);
+    private readonly List<string> _findings = [];
+
     [Fact]
     [Trait("Category", "Timed")]
     public async Task Hostile_requests_are_answered_rightly_and_cheaply_and_nobody_else_notices()
     {
         Assert.True(Corpus.Count >= 60);
-        var costs = new Dictionary<string, TimeSpan>();
-        var findings = await SendCorpusAsync(command: null, costs);
-        Assert.True(findings.Count == 0, string.Join('\n', findings));
-
-        var costly = costs.Where(cost => cost.Value > Cheap).ToList();
-        if (!FaultTestSettings.IsFull || costly.Count == 0)
-            return;
-
-        // What the previous release answers wrongly has no cost there, and so must be cheap here.
-        var previous = new Dictionary<string, TimeSpan>();
-        await SendCorpusAsync(["dotnet", Checkout.RequireRelease(PreviousReleaseTests.Version)], previous);
-        Assert.All(costly, cost => Assert.InRange(cost.Value, TimeSpan.Zero, Min(MaximumRatio * previous.GetValueOrDefault(cost.Key), MaximumProcessor)));
-    }
-
-    /// <summary>Sends every request to a new node, adds the processor time of each to <paramref name="costs"/>, and returns what was wrong.</summary>
-    private static async Task<IReadOnlyList<string>> SendCorpusAsync(string[]? command, Dictionary<string, TimeSpan> costs)
-    {
-        await using var node = new NodeProcess(Optimised) { Command = command };
-        await node.StartAsync();
-        var mallory = await AddAsync(node, "mallory");
-        var victim = await AddAsync(node, "victim");
-        var bystander = PhoneSteps.NewPhone(node.Gateway, victim);
+        var nodes = await StartNodesAsync();
+        var mallory = await Task.WhenAll(nodes.Select(node => HostileAccount.AddAsync(node, "mallory")));
+        var victim = await _node.Administration.AddSubscriberAsync("victim", "phone", TestContext.Current.CancellationToken);
+        var bystander = PhoneSteps.NewPhone(_node.Gateway, victim);
         var stored = await bystander.TryPutContactAsync("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Victim\r\nEND:VCARD\r\n");
         Assert.True(stored is { IsSuccess: true });
-        var sequence = await node.SequenceAsync("victim");
-        var connection = new RawConnection(node.Gateway, mallory.Id, mallory.Password);
-        var findings = new List<string>();
+        var sequence = await _node.SequenceAsync("victim");
 
         foreach (var request in Corpus)
         {
-            findings.AddRange(await TryAsync(node, connection, request, costs));
+            await TryAsync(mallory, request);
             Assert.True(await bystander.ReadAsync("contacts", "a.vcf") is { Length: > 0 }, $"After '{request}' others are not served any more.");
         }
-        findings.AddRange(await TryForestAsync(node, costs));
+        await TryForestAsync(nodes);
 
-        Assert.Equal(sequence, await node.SequenceAsync("victim"));
-        Assert.True(!node.Log.Contains("unhandled exception"), node.Log.ToString());
-        return findings;
+        Assert.True(_findings.Count == 0, string.Join('\n', _findings));
+        Assert.Equal(sequence, await _node.SequenceAsync("victim"));
+        Assert.True(!_node.Log.Contains("unhandled exception"), _node.Log.ToString());
     }
 
-    private static async Task<IReadOnlyList<string>> TryAsync(
-        NodeProcess node, RawConnection connection, HostileRequest request, Dictionary<string, TimeSpan> costs)
+    public async ValueTask DisposeAsync()
     {
-        await ForgetAsync(connection, request);
-        if (request.Before is var (path, body))
-        {
-            var type = path.EndsWith(".ics", StringComparison.Ordinal) ? "text/calendar" : path.EndsWith(".vcf", StringComparison.Ordinal) ? "text/vcard" : "image/jpeg";
-            var (stored, text) = await connection.SendAsync(HostileRequest.Of("before", 201, "PUT", path, body, $"Content-Type: {type}"));
-            if (stored != 201)
-                return [$"{request}: what it needs was refused: {stored} {text}"];
-        }
-        var (processor, memory) = (TimeSpan.MaxValue, long.MaxValue);
-        var attempt = 0;
-        for (; attempt < Tries && (processor > Cheap || memory > MaximumMemory); attempt++)
-        {
-            // The previous attempt may have moved the source away.
-            if (attempt > 0 && request.Head.AsSpan().StartsWith("MOVE "u8) && request.Before is var (source, content))
-                await connection.SendAsync(HostileRequest.Of("before", 201, "PUT", source, content));
-            ProcessCost.ResetPeak(node.Id);
-            var before = ProcessCost.Read(node.Id);
-            var beganAt = Stopwatch.GetTimestamp();
-            var (status, text) = await connection.SendAsync(request);
-            var after = ProcessCost.Read(node.Id);
-            var idle = request.Waits ? await IdleAsync(node, Stopwatch.GetElapsedTime(beganAt)) : TimeSpan.Zero;
-            if (!request.Statuses.Contains(status) && !(attempt > 0 && status is 204 or 405))
-                return [$"{request}: {status}, not {string.Join(" or ", request.Statuses)}: {text[..Math.Min(text.Length, 400)]}"];
-            if (attempt == 0 && !text.Contains(request.Contains, StringComparison.Ordinal))
-                return [$"{request}: no {request.Contains} in {text[..Math.Min(text.Length, 800)]}"];
-            if (text.Contains("Exception", StringComparison.Ordinal) || text.Contains("Set-Cookie", StringComparison.Ordinal))
-                return [$"{request}: {text[..Math.Min(text.Length, 800)]}"];
-            processor = Min(processor, after.Processor - before.Processor - idle);
-            memory = Math.Min(memory, after.PeakBytes - before.PeakBytes);
-        }
-        TestContext.Current.TestOutputHelper!.WriteLine($"{processor.TotalMilliseconds:0} ms, {memory / 1_000_000} MB, {attempt} tries: {request}");
-        costs.Add(request.Name, processor);
-        return memory <= MaximumMemory ? [] : [$"{request}: {memory / 1_000_000} MB"];
+        await _node.DisposeAsync();
+        await _previousRelease.DisposeAsync();
     }
 
-    /// <summary>What the node does for itself in a time in which nobody asks it anything.</summary>
-    private static async Task<TimeSpan> IdleAsync(NodeProcess node, TimeSpan time)
+    /// <summary>Starts this build and, if the run asserts times, the previous release.</summary>
+    private async Task<IReadOnlyList<NodeProcess>> StartNodesAsync()
     {
-        var before = ProcessCost.Read(node.Id);
-        await Task.Delay(time, TestContext.Current.CancellationToken);
-        return ProcessCost.Read(node.Id).Processor - before.Processor;
+        List<NodeProcess> nodes = [_node];
+        if (FaultTestSettings.IsFull)
+        {
+            _previousRelease.Command = ["dotnet", Checkout.RequireRelease(PreviousReleaseTests.Version)];
+            nodes.Add(_previousRelease);
+        }
+
+        await Task.WhenAll(nodes.Select(node => node.StartAsync()));
+        return nodes;
+    }
+
+    /// <remarks>A machine's speed can change by more than the allowed ratio within a minute. So the nodes take turns, and most pairs decide.</remarks>
+    private async Task TryAsync(HostileAccount[] accounts, HostileRequest request)
+    {
+        var trial = new RequestTrial(accounts[0], request);
+        var reference = accounts is [_, var ofPreviousRelease] ? new RequestTrial(ofPreviousRelease, request) : null;
+        var slowerPairs = 0;
+        while (NeedsAnotherAttempt(trial))
+        {
+            var processor = await trial.SendAsync();
+
+            // Both nodes must store the same. A request that waits for a timeout stores nothing, and takes a minute.
+            var needsNoReference = request.Waits && processor <= Cheap;
+            if (reference is null || needsNoReference)
+                continue;
+
+            // What the previous release answers wrongly has no cost there, and so must be cheap here.
+            var previous = await reference.SendAsync();
+            if (reference.Problem is not null || processor > MaximumRatio * previous)
+                slowerPairs++;
+        }
+
+        var figures = $"{trial.Processor.TotalMilliseconds:0} ms, {trial.Memory / 1_000_000} MB, "
+            + $"{trial.Attempts} tries, {slowerPairs} of them too slow beside the previous release";
+        TestContext.Current.TestOutputHelper!.WriteLine($"{figures}: {request}");
+        var hasRegressed = trial.Processor > Cheap && slowerPairs > trial.Attempts / 2;
+        var isTooSlow = FaultTestSettings.IsFull && (hasRegressed || trial.Processor > MaximumProcessor);
+        if (trial.Problem is not null)
+            _findings.Add($"{request}: {trial.Problem}");
+        else if (isTooSlow || trial.Memory > MaximumMemory)
+            _findings.Add($"{request}: {figures}");
+    }
+
+    private static bool NeedsAnotherAttempt(RequestTrial trial)
+    {
+        var isCostly = trial.Processor > Cheap || trial.Memory > MaximumMemory;
+        return isCostly && trial is { Problem: null, Attempts: < Tries };
     }
 
     /// <summary>A tree as large as a subscriber may have one, asked for in one go: refused, level by level served, copied within its limits.</summary>
-    private static async Task<IReadOnlyList<string>> TryForestAsync(NodeProcess node, Dictionary<string, TimeSpan> costs)
+    private async Task TryForestAsync(IReadOnlyList<NodeProcess> nodes)
     {
         const string Root = "/dav/photos/forester/";
-        var forester = await AddAsync(node, "forester");
-        var connection = new RawConnection(node.Gateway, forester.Id, forester.Password);
+        var foresters = await Task.WhenAll(nodes.Select(node => HostileAccount.AddAsync(node, "forester")));
         for (var folder = 0; folder < Folders; folder++)
         {
-            var (status, text) = await connection.SendAsync(HostileRequest.Of("a folder", 201, "MKCOL", $"{Root}{folder}/", ""));
-            if (status != 201)
-                return [$"Folder {folder}: {status} {text}"];
+            var creation = HostileRequest.Of("a folder", 201, "MKCOL", $"{Root}{folder}/", "");
+            foreach (var (status, text) in await Task.WhenAll(foresters.Select(forester => forester.Connection.SendAsync(creation))))
+                Assert.True(status == 201, $"Folder {folder}: {status} {text}");
         }
         HostileRequest[] requests =
         [
@@ -151,23 +143,7 @@ public sealed class HostileCorpusTests
             HostileRequest.Of("forest: one level", 207, "PROPFIND", Root, "", "Depth: 1"),
             HostileRequest.Of("forest: into itself", 403, "COPY", Root, "", "Depth: infinity", $"Destination: {Root}0/a/"),
         ];
-        var findings = new List<string>();
         foreach (var request in requests)
-            findings.AddRange(await TryAsync(node, connection, request, costs));
-        return findings;
+            await TryAsync(foresters, request);
     }
-
-    /// <summary>Deletes what the request, or one before it, may have stored where it goes.</summary>
-    private static async Task ForgetAsync(RawConnection connection, HostileRequest request)
-    {
-        string[] words = Encoding.Latin1.GetString(request.Head).Split(' ');
-        var stored = words is ["PUT", var target, ..] ? target : null;
-        foreach (var path in new[] { stored, request.Before?.Path }.OfType<string>())
-            await connection.SendAsync(HostileRequest.Of("forget", 204, "DELETE", path, ""));
-    }
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
-
-    private static Task<SubscriberAdded> AddAsync(NodeProcess node, string id) =>
-        node.Administration.AddSubscriberAsync(id, "phone", TestContext.Current.CancellationToken);
 }
