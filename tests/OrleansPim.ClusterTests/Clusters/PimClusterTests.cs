@@ -48,7 +48,7 @@ public sealed class PimClusterTests
     }
 
     [Fact]
-    public async Task A_mixed_cluster_has_one_region_each_in_Azurite_SeaweedFS_and_a_folder()
+    public async Task A_mixed_cluster_has_one_region_each_in_Azurite_SeaweedFS_and_a_folder_and_drains_when_its_terminal_is_closed()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
@@ -64,19 +64,7 @@ public sealed class PimClusterTests
         await Eventually.HoldsAsync(
             "every region votes", async () => (await silo.GetRegionsAsync(TestContext.Current.CancellationToken)).Healthy, cluster.Log.ToString);
 
-        Assert.Equal(0, await cluster.InterruptAsync());
-        Assert.All(processes, process => Assert.False(Directory.Exists($"/proc/{process.Id}"), $"{process.Name} still runs."));
-    }
-
-    [Fact]
-    public async Task A_cluster_whose_terminal_is_closed_drains_and_leaves_no_process_behind()
-    {
-        await using var cluster = new PimClusterProcess("--silos", "1", "--gateways", "1");
-        await cluster.IsReadyAsync();
-        var processes = cluster.Processes();
-
         Assert.Equal(0, await cluster.HangUpAsync());
-
         Assert.All(processes, process => Assert.False(Directory.Exists($"/proc/{process.Id}"), $"{process.Name} still runs."));
     }
 

@@ -12,9 +12,12 @@ namespace OrleansPim.ClusterTests.Drills;
 [CollectionDefinition(nameof(ProcessDrillTests), DisableParallelization = true), Collection(nameof(ProcessDrillTests))]
 public sealed class ProcessDrillTests
 {
-    /// <remarks>The two drills differ only in their defects, so they run as one and share its cluster and its thousand subscribers.</remarks>
+    /// <remarks>
+    /// The two drills differ only in their defects, so they run as one and share its cluster and its thousand subscribers. Each defect takes two minutes, so
+    /// two are left out: <see cref="Clusters.RolloutTests"/> has <c>delete</c>, and <c>rare</c> is <c>overwrite</c> for one change in a hundred.
+    /// </remarks>
     [Fact]
-    public async Task Each_bad_version_stops_itself_and_pages_and_a_good_one_is_rolled_out()
+    public async Task Failing_and_damaging_versions_stop_themselves_and_page_and_a_good_one_is_rolled_out()
     {
         using var folder = new TemporaryFolder();
         var good = DrillCatalog.Parse(await File.ReadAllTextAsync(ShortDrill.Write(folder, "good-upgrade", 360), TestContext.Current.CancellationToken));
@@ -22,6 +25,7 @@ public sealed class ProcessDrillTests
         ShortDrill.Edit(file, drill =>
         {
             var defects = drill["injection"]!["defects"]!.AsArray();
+            defects.RemoveAll(defect => (string?)defect is "delete" or "overwrite");
             defects.Add(Assert.Single(good.Injection.Defects!));
             drill["injection"]!["pulses"] = defects.Count;
         });

@@ -107,8 +107,10 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
         if (floor == 0)
             return;
         var contact = _contacts.Single(candidate => candidate.Uid == uid);
-        Assert.True(
-            stored is not null && Enumerable.Range(floor, _sent[uid] - floor + 1).Any(version => TextOf(contact, version) == stored),
+        var newestFirst = Enumerable.Range(floor, _sent[uid] - floor + 1).Reverse();
+        if (newestFirst.Any(version => TextOf(contact, version) == stored))
+            return;
+        Assert.Fail(
             $"{uid} was acknowledged at version {floor} over {Staleness.TotalSeconds:0} s before it was read as {(stored is null ? "missing" : NoteOf(stored))}. "
             + $"Acknowledged versions: {string.Join(", ", _history.Where(written => written.Uid == uid).Select(written => written.Version))}.");
     }

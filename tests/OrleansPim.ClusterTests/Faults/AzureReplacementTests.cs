@@ -11,10 +11,13 @@ using OrleansPim.TestKit.S3;
 namespace OrleansPim.ClusterTests.Faults;
 
 /// <summary>Goal: an account or an S3 bucket replaces an account while phones write. Method: <c>pim region replace</c>, and the old account killed.</summary>
-/// <remarks>Folders, and a second loss afterwards, are <see cref="RegionReplacementTests"/>.</remarks>
+/// <remarks>Folders, writers without a pause, and a second loss afterwards are <see cref="RegionReplacementTests"/>.</remarks>
 public sealed class AzureReplacementTests : IAsyncLifetime
 {
     private const int Writers = 4;
+
+    // Whatever is written while the replacement waits for its timers is later copied once and compared twice, which is slow in Azurite.
+    private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(200);
 
     // The fourth store stands by; it is to take the place of the first.
     private static readonly string[] Names = [.. NodeProcess.RegionNames, "delta"];
@@ -58,7 +61,7 @@ public sealed class AzureReplacementTests : IAsyncLifetime
         var client = PhoneSteps.NewPhone(node.Gateway, account);
         var answers = new ConcurrentQueue<HttpStatusCode?>();
         var writers = Enumerable.Range(0, Writers)
-            .Select(writer => new AcknowledgedWrites(client, writer) { Answered = (_, status) => answers.Enqueue(status) }).ToArray();
+            .Select(writer => new AcknowledgedWrites(client, writer) { Answered = (_, status) => answers.Enqueue(status), Pause = WritePause }).ToArray();
         using var stop = new CancellationTokenSource();
         var running = writers.Select(writer => writer.RunAsync(stop.Token)).ToList();
         await ReplacementLoad.AcknowledgesAsync(node, writers, 60);

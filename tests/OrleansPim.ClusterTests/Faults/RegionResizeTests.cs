@@ -2,6 +2,7 @@ using System.Diagnostics;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -9,62 +10,93 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <remarks>The procedure restarts each silo twice, so this is also the test that a rolling restart fails no request.</remarks>
 [Trait("Category", "Slow")]
 [Trait("Category", "Heavy")]
-public sealed class RegionResizeTests
+public sealed class RegionResizeTests : IAsyncDisposable
 {
     private const int Writes = 40;
     private static readonly string[] Five = [.. NodeProcess.RegionNames, "delta", "epsilon"];
 
+    private readonly ClusterProcesses _cluster = new();
+    private readonly TemporaryFolder _folder = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
     [Fact]
     public async Task Three_regions_become_five_and_three_again_without_a_failed_request()
     {
-        await using var cluster = new ClusterProcesses();
-        await cluster.InitializeRegionsAsync();
+        await _cluster.InitializeRegionsAsync();
 
         // Each step first waits for about four replica timeouts.
-        NodeProcess[] silos = [cluster.NewSilo("east", ("Pim__Replication__ReplicaTimeout", "00:00:04")), cluster.NewSilo()];
-        await Task.WhenAll(silos.Select(silo => silo.StartAsync()));
+        NodeProcess[] silos = [_cluster.NewSilo("east", ("Pim__Replication__ReplicaTimeout", "00:00:04")), _cluster.NewSilo()];
+        var vault = _cluster.NewVault(("Pim__Vault__Path", Path.Combine(_folder.Path, "vault")));
+        await Task.WhenAll(silos.Append(vault).Select(process => process.StartAsync()));
 
         // The phones have one address, so this gateway is not restarted. It lists five regions from the start.
-        var gateway = cluster.NewGateway();
+        var gateway = _cluster.NewGateway();
         List(gateway, Five);
         await gateway.StartAsync();
         await using var load = await ClusterLoad.StartAsync(subscribers: 4, gateway);
         var began = Stopwatch.GetTimestamp();
-        await RestartAsync(silos[0], Five);
+        await AssertBackupAsync(vault);
+        await RestartAsync(vault, Five, load);
+        await RestartAsync(silos[0], Five, load);
 
-        var refused = await ResizeAsync(silos[0], Five);
+        var refused = await PimAsync(silos[0], ["region", "resize", .. Five]);
         Assert.NotEqual(0, refused.ExitCode);
         Assert.Contains("list only three regions", refused.Output, StringComparison.Ordinal);
 
-        await RestartAsync(silos[1], Five);
-        await ResizeUnderLoadAsync(Five);
+        await RestartAsync(silos[1], Five, load);
+        await AwaitResizeAdviceAsync(silos[0]);
+        await ResizeAsync(silos[0], Five, load);
         await silos[1].AllRegionsVoteAsync();
-        await ResizeUnderLoadAsync(Five[2..]);
+        await Eventually.HoldsAsync(
+            "five regions vote", async () => await silos[1].Administration.GetRegionsAsync(Stop) is { Voting: 5, Quorum: 3 }, _cluster.ToString);
+        await AssertBackupAsync(vault);
+        await vault.StopAsync();
+
+        await ResizeAsync(silos[0], Five[2..], load);
         foreach (var silo in silos)
-            await RestartAsync(silo, Five[2..]);
-        Array.ForEach(Five[..2], region => Directory.Delete(cluster.RegionFolder(region), recursive: true));
-        await load.AcknowledgesAsync(Writes, cluster);
+            await RestartAsync(silo, Five[2..], load);
+        Array.ForEach(Five[..2], region => Directory.Delete(_cluster.RegionFolder(region), recursive: true));
+        await load.AcknowledgesAsync(Writes, _cluster);
         await silos[0].AllRegionsVoteAsync();
         await load.EndAsync();
 
         TestContext.Current.TestOutputHelper?.WriteLine($"{load.Meter.FailedSince(began)} of {load.Meter.CountSince(began)} requests failed.");
-        Assert.True(load.Meter.FailedSince(began) == 0, $"{load.Meter.BySecond(began)}\n{cluster}");
+        Assert.True(load.Meter.FailedSince(began) == 0, $"{load.Meter.BySecond(began)}\n{_cluster}");
+    }
 
-        async Task RestartAsync(NodeProcess silo, string[] regions)
-        {
-            Assert.Equal(0, await silo.StopAsync());
-            List(silo, regions);
-            await silo.StartAsync();
-            await load.AcknowledgesAsync(Writes, cluster);
-        }
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _folder.Dispose();
+    }
 
-        async Task ResizeUnderLoadAsync(string[] regions)
-        {
-            var resized = await ResizeAsync(silos[0], regions);
-            Assert.True(resized.ExitCode == 0, $"{resized.Output}\n{cluster}");
-            Assert.Contains($"{regions.Length} of {regions.Length} regions have a vote", resized.Output, StringComparison.Ordinal);
-            await load.AcknowledgesAsync(Writes, cluster);
-        }
+    private async Task RestartAsync(NodeProcess process, string[] regions, ClusterLoad load)
+    {
+        Assert.Equal(0, await process.StopAsync());
+        List(process, regions);
+        await process.StartAsync();
+        await load.AcknowledgesAsync(Writes, _cluster);
+    }
+
+    private async Task ResizeAsync(NodeProcess silo, string[] regions, ClusterLoad load)
+    {
+        var resized = await PimAsync(silo, ["region", "resize", .. regions]);
+        Assert.True(resized.ExitCode == 0, $"{resized.Output}\n{_cluster}");
+        Assert.Contains($"{regions.Length} of {regions.Length} regions have a vote", resized.Output, StringComparison.Ordinal);
+        await load.AcknowledgesAsync(Writes, _cluster);
+    }
+
+    private static Task AwaitResizeAdviceAsync(NodeProcess silo) => Eventually.HoldsAsync("the status names the next command", async () =>
+    {
+        var status = await PimAsync(silo, ["status"]);
+        return status.Output.Contains("pim region resize", StringComparison.Ordinal);
+    }, silo.Log.ToString);
+
+    private static async Task AssertBackupAsync(NodeProcess vault)
+    {
+        var report = await vault.Administration.RunVaultAsync(Stop);
+        Assert.True(report.Healthy, $"{report}\n{vault.Log}");
     }
 
     private static void List(NodeProcess process, string[] regions)
@@ -77,8 +109,8 @@ public sealed class RegionResizeTests
         }
     }
 
-    private static Task<ProgramResult> ResizeAsync(NodeProcess silo, string[] regions) => ExternalProgram.Dotnet.RunAsync(
+    private static Task<ProgramResult> PimAsync(NodeProcess silo, string[] arguments) => ExternalProgram.Dotnet.RunAsync(
         AppContext.BaseDirectory,
         new Dictionary<string, string> { ["PIM_ADMIN_URL"] = silo.AdministrationAddress.ToString(), ["PIM_ADMIN_TOKEN"] = NodeProcess.Token },
-        [Path.Combine(AppContext.BaseDirectory, "pim.dll"), "region", "resize", .. regions]);
+        [Path.Combine(AppContext.BaseDirectory, "pim.dll"), .. arguments]);
 }

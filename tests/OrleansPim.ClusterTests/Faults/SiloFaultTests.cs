@@ -78,9 +78,11 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
         var answers = await reading;
         var afterWaking = load.Meter.After(woken);
         var recovery = await load.StopAsync(fault, $"a silo that hangs for {Stopwatch.GetElapsedTime(fault, woken).TotalSeconds:0} s", woken);
-        FaultTestSettings.AssertPromise(recovery, FaultTestSettings.AfterHang);
-        FaultTestSettings.AssertPromise(afterWaking, FaultTestSettings.AfterHang);
         await Eventually.HoldsAsync("the silo has ended, or serves again", async () => victim.HasExited || await victim.IsReadyAsync(), victim.Log.ToString);
         TestContext.Current.TestOutputHelper?.WriteLine($"After it went on: 99 % after {afterWaking.TotalSeconds:0.0} s; asked alone it answered {answers} times, never from the past; the silo {(victim.HasExited ? $"ended with {victim.ExitCode}" : "serves again")}.");
+
+        // The limits come last, so that a slow failover hides no other failure.
+        FaultTestSettings.AssertPromise(recovery, FaultTestSettings.AfterHang);
+        FaultTestSettings.AssertPromise(afterWaking, FaultTestSettings.AfterHang);
     }
 }

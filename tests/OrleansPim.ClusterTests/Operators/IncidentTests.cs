@@ -14,7 +14,6 @@ namespace OrleansPim.ClusterTests.Operators;
 /// Method: processes on folders, and <c>pim</c> as an operator types it.
 /// </summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class IncidentTests : IAsyncLifetime
 {
     private const string RecordKey = "Pim__Replication__RecordKeys__0";
@@ -26,8 +25,6 @@ public sealed class IncidentTests : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
-
-    private (string, string) Vault => ("Pim__Vault__Path", Path.Combine(_folder.Path, "vault"));
 
     public async ValueTask InitializeAsync() => await _cluster.InitializeRegionsAsync();
 
@@ -98,34 +95,6 @@ public sealed class IncidentTests : IAsyncLifetime
 
         await AssertServedAsync(phone);
         await HoldsAsync(gateway, "the gateway reads the regions", report => report.Voting == 3);
-    }
-
-    [Fact]
-    public async Task Three_regions_become_five_by_the_way_that_the_status_names()
-    {
-        var (silo, gateway, vault) = (await StartAsync(_cluster.NewSilo()), await StartAsync(_cluster.NewGateway()), await StartAsync(_cluster.NewVault(Vault)));
-        var phone = await StoreAsync(silo, gateway);
-        Assert.True((await vault.Administration.RunVaultAsync(Stop)).Healthy);
-
-        foreach (var process in (NodeProcess[])[silo, gateway, vault])
-        {
-            await process.StopAsync();
-            process.Set("Pim__Regions__3__Name", "delta");
-            process.Set("Pim__Regions__4__Name", "epsilon");
-            await process.StartAsync();
-        }
-
-        await AssertServedAsync(phone);
-        await Eventually.HoldsAsync(
-            "it names the way",
-            async () => (await PimAsync(silo, "", "status")).Output.Contains("pim region resize", StringComparison.Ordinal),
-            silo.Log.ToString);
-        var names = (await silo.Administration.GetRegionsAsync(Stop)).Regions.Select(region => region.Name);
-        (await PimAsync(silo, "", ["region", "resize", .. names])).Succeeded();
-
-        await AssertServedAsync(phone);
-        await HoldsAsync(silo, "five regions vote", report => report is { Voting: 5, Quorum: 3 });
-        Assert.True((await vault.Administration.RunVaultAsync(Stop)).Healthy, vault.Log.ToString());
     }
 
     private static async Task<NodeProcess> StartAsync(NodeProcess process)

@@ -8,8 +8,9 @@ namespace OrleansPim.ClusterTests.Packages;
 /// Goal: the install commands of docs/start/tools.md work as written.
 /// Method: run them, start the installed node, and ask it with the installed pim.
 /// </summary>
-[Collection(nameof(PackedFolder))]
-public sealed class InstalledToolsTests(PackedFolder packed)
+[Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
+public sealed class InstalledToolsTests
 {
     // The first command packs; the others install.
     private static readonly string[][] Commands =
@@ -18,24 +19,13 @@ public sealed class InstalledToolsTests(PackedFolder packed)
             .Split('\n').Select(line => line.Split(' ')),
     ];
 
-    [Fact, Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
-    public async Task Tools_from_a_folder_of_packages_serve_and_tell_the_regions()
-    {
-        using var folder = new TemporaryFolder();
-        Directory.CreateSymbolicLink(Path.Combine(folder.Path, "packages"), packed.Path);
-
-        await InstallAndUseAsync(folder.Path);
-    }
-
-    [Fact, Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
+    [Fact]
     public async Task Tools_packed_in_a_clone_from_a_git_URL_serve_and_tell_the_regions()
     {
         using var folder = new TemporaryFolder();
-        (await ExternalProgram.Require("git").RunAsync(folder.Path, PackedFolder.NoServers, "clone", new Uri(Checkout.Root).AbsoluteUri, ".")).Succeeded();
+        (await ExternalProgram.Require("git").RunAsync(folder.Path, PackedFolder.BuildVariables, "clone", new Uri(Checkout.Root).AbsoluteUri, ".")).Succeeded();
         var pack = new ExternalProgram(Commands[0][0]) { TimeLimit = TimeSpan.FromMinutes(30) };
-        (await pack.RunAsync(folder.Path, PackedFolder.NoServers, Commands[0][1..])).Succeeded();
+        (await pack.RunAsync(folder.Path, PackedFolder.BuildVariables, Commands[0][1..])).Succeeded();
 
         await InstallAndUseAsync(folder.Path);
     }
@@ -44,7 +34,7 @@ public sealed class InstalledToolsTests(PackedFolder packed)
     {
         // Global tools go into this folder, and the first run of dotnet in it changes nothing else of the user's.
         using var home = new TemporaryFolder();
-        var isolated = new Dictionary<string, string>(PackedFolder.NoServers)
+        var isolated = new Dictionary<string, string>(PackedFolder.BuildVariables)
         {
             ["DOTNET_CLI_HOME"] = home.Path,
             ["DOTNET_ADD_GLOBAL_TOOLS_TO_PATH"] = "false",

@@ -7,9 +7,10 @@ namespace OrleansPim.ClusterTests.Packages;
 /// <summary>What <c>dotnet pack</c> makes of the build that these tests belong to. Nothing is compiled again.</summary>
 public sealed class PackedFolder : IAsyncLifetime
 {
-    /// <summary>Has <c>dotnet</c> leave no process behind that would keep what it writes to open.</summary>
-    public static readonly IReadOnlyDictionary<string, string> NoServers =
-        new Dictionary<string, string> { ["MSBUILDDISABLENODEREUSE"] = "1", ["UseSharedCompilation"] = "false" };
+    /// <summary>The environment of a build in a test.</summary>
+    /// <remarks>A reused MSBuild node would keep the build's output open. The analyzers have already checked the same sources in the main build.</remarks>
+    public static readonly IReadOnlyDictionary<string, string> BuildVariables =
+        new Dictionary<string, string> { ["MSBUILDDISABLENODEREUSE"] = "1", ["RunAnalyzers"] = "false" };
 
     private readonly TemporaryFolder _folder = new();
 
@@ -26,7 +27,7 @@ public sealed class PackedFolder : IAsyncLifetime
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
         var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = Checkout.Root, RedirectStandardOutput = true };
-        foreach (var (name, value) in NoServers)
+        foreach (var (name, value) in BuildVariables)
             start.Environment[name] = value;
         return await ShortProgram.RunAsync(start, limit.Token);
     }

@@ -71,5 +71,5 @@ public sealed class ProjectReferenceTests
     }
 
     private static async Task<ProgramResult> RunAsync(string folder, params string[] arguments) =>
-        (await ExternalProgram.Dotnet.RunAsync(folder, PackedFolder.NoServers, arguments)).Succeeded();
+        (await ExternalProgram.Dotnet.RunAsync(folder, PackedFolder.BuildVariables, arguments)).Succeeded();
 }

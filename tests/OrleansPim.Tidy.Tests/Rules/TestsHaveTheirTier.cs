@@ -3,7 +3,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace OrleansPim.Tests.Tidy.Rules;
 
-/// <summary>A test that starts its own node, a browser or another program is Slow or Smoke, and one that starts a cluster or a build is also Heavy.</summary>
+/// <summary>A test that starts its own node, a browser or another program is Slow or Smoke.</summary>
+/// <remarks>It is also Heavy if it uses one of the clusters that run under load or with the product's timeouts, or if it packs the solution.</remarks>
 internal sealed class TestsHaveTheirTier : ISourceRule
 {
     private const string Path = "tests/OrleansPim.Node.Tests/One.cs";
@@ -11,15 +12,14 @@ internal sealed class TestsHaveTheirTier : ISourceRule
 
     private static readonly string[] OnlyForSlowTests = ["Heavy", "Promise", "Timed"];
 
-    private static readonly HashSet<string> Heavy =
-        ["AzuriteCluster", "BadBuild", "ClusterProcesses", "DrilledCluster", "FolderCluster", "MixedCluster", "PackedFolder", "PimClusterProcess"];
+    private static readonly HashSet<string> Heavy = ["AzuriteCluster", "DrilledCluster", "FolderCluster", "PackedFolder", "PimClusterProcess"];
 
     private static readonly HashSet<string> Expensive =
     [
         Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "DeskNode", "DovecotProcess", "DrillCommand", "ExternalProgram",
         "GuardedHousehold", "Household", "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture",
         "PostfixProcess", "ProviderHost", "RunningNode", "S3Process", "SchedulingNode", "SharedNode", "ShortProgram", "SparseDisk", "StoredRelease",
-        "StoreProcess", "ThreeAccounts",
+        "StoreProcess", "ThreeAccounts", "ClusterProcesses", "MixedCluster",
     ];
 
     public IReadOnlyList<SourceFile> Offenders { get; } =
@@ -32,7 +32,8 @@ internal sealed class TestsHaveTheirTier : ISourceRule
         new(Path, "class One(SharedChromium chromium) { [Fact] void Go() => Open(); void Open() => chromium.OpenAsync(); }"),
         new(Path, """[Trait("Category", "Slow")] class One { [Fact, Trait("Category", "Smoke")] void Go() { } }"""),
         new(Path, """class One { [Fact, Trait("Category", "Promise")] void Go() { } }"""),
-        new(Path, """[Trait("Category", "Slow")] class One { [Fact] void Go() { var cluster = new ClusterProcesses(); } }"""),
+        new(Path, """[Trait("Category", "Slow")] class One { [Fact] void Go() { var cluster = new PimClusterProcess(); } }"""),
+        new(Path, """[Trait("Category", "Slow")] class One { [Fact] void Go() => ClusterLoad.StartAsync(3, new ClusterProcesses().NewGateway()); }"""),
     ];
 
     public bool Covers(SourceFile file) => !file.IsProduct;
@@ -66,6 +67,9 @@ internal sealed class TestsHaveTheirTier : ISourceRule
         var isLight = isSlow && !categories.Contains("Heavy");
         if (isLight && names.FirstOrDefault(Heavy.Contains) is { } heavy)
             return $"The test uses {heavy}: give it {Trait("Heavy")}.";
+        var strainsCluster = names.Contains("ClusterProcesses") && names.Overlaps(["ClusterLoad", "IsPatient"]);
+        if (isLight && strainsCluster)
+            return $"The test runs a cluster under load or with the default timeouts: give it {Trait("Heavy")}.";
         return null;
     }
 
