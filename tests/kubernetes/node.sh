@@ -63,6 +63,11 @@ copy_build() {
     tar -C "$REPO/$1/$BUILD" --exclude '*.xml' --exclude 'runtimes/win*' --exclude 'runtimes/osx*' --exclude 'runtimes/*arm*' -c . | tar -C "$2" -x
 }
 
+# Prints the variables that all other processes of the tests have, as JSON strings with commas. Without them, each pod optimizes its code for a long life.
+test_variables() {
+    sed -nE 's|^ *<(DOTNET_\w+)>(.*)</.*|"\1=\2"|p' "$REPO/tests/.runsettings" | paste --serial --delimiters ,
+}
+
 # Like the published image: the build, this machine's .NET runtime and its libraries, no shell, and the user 1654. It trusts only the test's CA.
 build_images() (
     mkdir -p images/{pause,node/{app/pim,usr/share/dotnet,usr/bin,etc/ssl/certs,tmp}}
@@ -88,7 +93,7 @@ END
     import_image pause localhost/pause:1 '{"Entrypoint": ["/pause"]}'
     import_image node localhost/orleanspim/node:first '{"User": "1654", "WorkingDir": "/app", "Entrypoint": ["dotnet", "/app/OrleansPim.Silo.dll"],
         "Env": ["PATH=/usr/bin", "DOTNET_RUNNING_IN_CONTAINER=true", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=true", "ASPNETCORE_HTTP_PORTS=8080",
-                "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt"]}'
+                "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt", '"$(test_variables)"']}'
     ctr --namespace k8s.io images tag localhost/orleanspim/node:{first,second}
 )
 
