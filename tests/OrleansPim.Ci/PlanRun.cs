@@ -11,6 +11,9 @@ namespace OrleansPim.Ci;
 /// <param name="onResults">Gets the results of each job when it ends, from one thread at a time.</param>
 internal sealed class PlanRun(string logFolder, TextWriter output, Action<IReadOnlyList<Result>> onResults)
 {
+    /// <summary>The most jobs of a stage at a time, whatever their weights. In a crowded run, a starved job would be recorded as one that waits.</summary>
+    private const int MaximumJobs = 4;
+
     private readonly Lock _gate = new();
     private readonly List<Result> _results = [];
     private readonly List<(string Name, Cost Cost)> _stages = [];
@@ -52,14 +55,32 @@ internal sealed class PlanRun(string logFolder, TextWriter output, Action<IReadO
         _stages.Add((stage.Name, new Cost(elapsed.Elapsed.TotalSeconds, CpuTime.OfMachine() - cpuBefore)));
     }
 
-    private Task RunJobsAsync(Stage stage, bool hasLowPriority, CancellationToken cancellationToken)
+    private async Task RunJobsAsync(Stage stage, bool hasLowPriority, CancellationToken cancellationToken)
     {
-        var options = new ParallelOptions { MaxDegreeOfParallelism = stage.Width, CancellationToken = cancellationToken };
-        return Parallel.ForEachAsync(stage.Jobs, options, async (job, token) =>
+        var started = new List<(Job Job, Task Run)>();
+        foreach (var job in stage.Jobs)
         {
-            using var process = new JobProcess(job, LogPathOf(job));
-            Report(job, await process.RunAsync(hasLowPriority, token));
-        });
+            var running = started.FindAll(one => !one.Run.IsCompleted);
+            while (running.Count >= MaximumJobs || running.Sum(one => one.Job.Weight) + job.Weight > stage.Width)
+            {
+                await Task.WhenAny(running.Select(one => one.Run));
+                running.RemoveAll(one => one.Run.IsCompleted);
+            }
+
+            // A failed test is a result. An exception is a fault of this program, and ends the run.
+            if (started.Exists(one => one.Run.IsFaulted))
+                break;
+            started.Add((job, RunJobAsync(job, hasLowPriority, cancellationToken)));
+        }
+
+        await Task.WhenAll(started.Select(one => one.Run));
+    }
+
+    private async Task RunJobAsync(Job job, bool hasLowPriority, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        using var process = new JobProcess(job, LogPathOf(job));
+        Report(job, await process.RunAsync(hasLowPriority, cancellationToken));
     }
 
     private string LogPathOf(Job job)

@@ -20,6 +20,9 @@ internal abstract class Job(string name, IReadOnlyList<string> command)
     /// <summary>The process counts as hung, and is ended, if it prints nothing for so long.</summary>
     public TimeSpan MaximumSilence { get; init; } = TimeSpan.FromMinutes(15);
 
+    /// <summary>How much of its stage's width it takes, at most 1.</summary>
+    public double Weight { get; init; } = 1;
+
     /// <summary>Takes one line of the process's output.</summary>
     /// <param name="line">The line.</param>
     /// <param name="measure">Returns the cost of the process so far.</param>

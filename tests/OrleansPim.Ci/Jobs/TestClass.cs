@@ -4,7 +4,7 @@ namespace OrleansPim.Ci.Jobs;
 /// <param name="Assembly">The path of the test program.</param>
 /// <param name="FullName">The name of the class, with its namespace.</param>
 /// <param name="Selection">Which of its tests.</param>
-/// <param name="IsHeavy">Whether one of them needs both cores, as a cluster or a build does.</param>
+/// <param name="IsHeavy">Whether one of them needs both cores, as a cluster under load does.</param>
 internal sealed record TestClass(string Assembly, string FullName, Selection Selection, bool IsHeavy)
 {
     /// <summary>The option without which xunit would miss a trait that only some rows of a theory have.</summary>

@@ -14,6 +14,6 @@ internal sealed record Plan(IReadOnlyList<Stage> Stages, Stage Background, Stage
 
 /// <summary>A queue of jobs.</summary>
 /// <param name="Name">Its name in the summary.</param>
-/// <param name="Width">How many of them run at a time.</param>
+/// <param name="Width">The most that the weights of the running jobs may add up to.</param>
 /// <param name="Jobs">The jobs, in the order in which they start.</param>
 internal sealed record Stage(string Name, int Width, IReadOnlyList<Job> Jobs);

@@ -82,9 +82,9 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
         [
             new("dotnet test", Width: 1, [.. defaultTests.Where(job => isWanted(job.Name))]),
 
-            // These tests wait for more than half of their time.
-            new("slow classes, three at a time", Width: 3, JobsOf(light)),
+            // The heavy classes come first, while there are background jobs to fill their gaps. The light ones fill each other's.
             new("heavy classes, one at a time", Width: 1, JobsOf(heavy)),
+            new("light classes, side by side", Width: 3, JobsOf(light)),
         ];
         var background = new Stage("rest of the background jobs", Width: 2, [.. checks.Where(job => isWanted(job.Name))]);
         return new Plan(stages, background, new Stage("timed classes, alone", Width: 1, JobsOf(timed)));
@@ -95,10 +95,18 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
     private Job JobOf(IReadOnlyList<TestClass> batch)
     {
         var variables = checkout.TestVariables.ToDictionary();
-        if (batch[0].Selection == Selection.Timed)
+        var isTimed = batch[0].Selection == Selection.Timed;
+        if (isTimed)
             variables["PIM_FULL_FAULTS"] = "1";
-        if (batch.Any(one => one.IsHeavy))
+        if (isTimed || batch.Any(one => one.IsHeavy))
             return new ClassBatch(batch) { Variables = variables, MaximumSilence = LongSilence };
-        return new ClassBatch(batch) { Variables = variables };
+        return new ClassBatch(batch) { Variables = variables, Weight = WeightOf(batch) };
+    }
+
+    private double WeightOf(IReadOnlyList<TestClass> batch)
+    {
+        var cost = batch.Aggregate(default(Cost), (sum, one) => sum + times.Expect(one.Name));
+        var mostlyWaits = cost.Cpu < cost.Elapsed / 3;
+        return mostlyWaits ? 0.5 : 1;
     }
 }

@@ -69,6 +69,23 @@ public sealed class ClusterProcesses : IAsyncDisposable
     internal NodeProcess NewRestore(IReadOnlyList<string>? command, params IEnumerable<(string Name, string Value)> settings) =>
         New(command ?? Command, "restore", "none", [("Pim__DataPath", Path.Combine(_folder.Path, Path.GetRandomFileName())), .. settings]);
 
+    /// <summary>Suspends a process whose regions are folders, as a hang does.</summary>
+    /// <remarks>In the middle of a write, it would keep the regions' file locks and block all other processes. So the test holds them meanwhile.</remarks>
+    internal async Task SuspendAsync(NodeProcess process)
+    {
+        var locks = new List<RegionLock>();
+        try
+        {
+            foreach (var region in NodeProcess.RegionNames)
+                locks.Add(RegionLock.Take(RegionFolder(region)));
+            await process.SignalAsync("STOP");
+        }
+        finally
+        {
+            locks.ForEach(held => held.Dispose());
+        }
+    }
+
     /// <summary>One region's container, reached as an operator reaches it.</summary>
     internal BlobContainerClient ContainerOf(int region) => new(_accounts[region].ConnectionString, Container);
 

@@ -10,7 +10,6 @@ public sealed class ClusterTlsTests
 {
     [Fact]
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     public async Task Only_whoever_has_a_certificate_of_the_authority_is_let_in()
     {
         using var ours = new TestAuthority();

@@ -1,4 +1,4 @@
 namespace OrleansPim.ClusterTests.Clusters;
 
-/// <summary>A running cluster whose regions are folders. None of its silos may be suspended, because it would keep its file locks.</summary>
+/// <summary>A running cluster whose regions are folders. Suspend a silo only with <see cref="ClusterProcesses.SuspendAsync"/>.</summary>
 public sealed class FolderCluster : RunningCluster;

@@ -11,7 +11,6 @@ public sealed class GatewayAloneTests
 {
     [Fact]
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     public async Task Gateway_without_regions_follows_silos_that_come_and_go()
     {
         await using var cluster = new ClusterProcesses();
@@ -42,7 +41,7 @@ public sealed class GatewayAloneTests
             gateway.Log.ToString);
 
         // It still answers whoever only connects; that it is gone, the gateway hears from the other one.
-        await first.SignalAsync("STOP");
+        await cluster.SuspendAsync(first);
         await StoreAsync(phone, contacts[1], cluster);
         await Eventually.HoldsAsync(
             "the silo that hangs is left out",

@@ -6,7 +6,6 @@ namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>Goal: a silo that joins gets its share. Method: all calls arrive at the first silo, as those of a gateway that was connected before.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class PlacementTests
 {
     [Fact]

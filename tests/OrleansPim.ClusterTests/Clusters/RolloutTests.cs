@@ -10,7 +10,6 @@ namespace OrleansPim.ClusterTests.Clusters;
 
 /// <summary>Goal: a bad version stops itself, and the printed command repairs its damage. Method: real processes and <c>pim</c>.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class RolloutTests
 {
     private const string Victim = "drill-rollout-listed", Bystander = "drill-rollout-other";

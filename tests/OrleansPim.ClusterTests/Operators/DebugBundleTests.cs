@@ -68,7 +68,7 @@ public sealed class DebugBundleTests : IAsyncDisposable
         (await PimAsync(silo, "log-level", "reset")).Succeeded();
 
         await CollectWithoutQuorumAsync(silo, phone);
-        await other.SignalAsync("STOP");
+        await _cluster.SuspendAsync(other);
         await vault.KillAsync();
         var files = await CollectAsync(silo, exitCode: 1);
         Assert.Matches($@"silo-.*-{other.AdministrationAddress.Port} .*NOT REACHED", files["summary.txt"]);

@@ -7,7 +7,6 @@ namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: a gateway that holds no data tells what phones asked for and what became of it. Method: a silo and a gateway, and what Prometheus reads of both.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class GatewayFiguresTests
 {
     private const int MaximumSeries = 1_500;

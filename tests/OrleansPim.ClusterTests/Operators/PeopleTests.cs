@@ -7,7 +7,6 @@ namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: one list of people and one list of orders for all processes. Method: somebody is named at a silo, helps through a gateway, and is revoked there.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class PeopleTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -8,7 +8,6 @@ namespace OrleansPim.ClusterTests.Regressions;
 /// processes of the bad version keep running during the repair, with the regression switched on.
 /// </summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture<MixedCluster>
 {
     /// <summary>The requests or calls after which the judge has had its chance, if it is not expected to stop the rollout.</summary>

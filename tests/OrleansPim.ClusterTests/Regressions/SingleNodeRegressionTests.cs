@@ -9,7 +9,6 @@ namespace OrleansPim.ClusterTests.Regressions;
 /// which is then rolled back and repaired as the alert's runbook says.
 /// </summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class SingleNodeRegressionTests : IAsyncLifetime
 {
     private readonly RegressionSwitches _switches = new();

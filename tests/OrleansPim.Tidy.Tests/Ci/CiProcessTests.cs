@@ -44,6 +44,19 @@ public sealed class CiProcessTests : IDisposable
         Assert.True(results[1].HasPassed);
     }
 
+    /// <summary>The first job can end only after the second has run, and the third passes only after the first has ended.</summary>
+    [Fact]
+    public async Task Two_jobs_of_half_weight_run_side_by_side_and_the_next_waits_for_both()
+    {
+        var script = $"until [ -e {PathOf("second")} ]; do sleep 0.1; done; sleep 1; touch {PathOf("first")}";
+        var first = new Check("first", "bash", "-c", script) { Weight = 0.5, MaximumSilence = Eventually.Deadline };
+        var second = new Check("second", "touch", PathOf("second")) { Weight = 0.5 };
+
+        var results = await RunAsync([first, second, Shell("third", $"[ -e {PathOf("first")} ]")]);
+
+        Assert.Equal([true, true, true], results.Select(result => result.HasPassed));
+    }
+
     [Fact]
     public async Task Silent_job_is_ended_with_its_children()
     {

@@ -30,9 +30,9 @@ public sealed class PlannerTests
         var plan = PlannerAt(commitCount: 1).Full();
 
         Assert.Equal(["dotnet test"], NamesOf(plan.Stages[0]));
-        Assert.Equal([.. Light, "Node.Tests F.Huge"], NamesOf(plan.Stages[1]).Order(StringComparer.Ordinal));
-        Assert.Equal(["Node.Tests E.Cluster"], NamesOf(plan.Stages[2]));
-        Assert.Equal(1, plan.Stages[2].Width);
+        Assert.Equal([.. Light, "Node.Tests F.Huge"], NamesOf(plan.Stages[2]).Order(StringComparer.Ordinal));
+        Assert.Equal(["Node.Tests E.Cluster"], NamesOf(plan.Stages[1]));
+        Assert.Equal(1, plan.Stages[1].Width);
         Assert.Equal(["Node.Tests D.Failover (timed)"], NamesOf(plan.Timed));
         Assert.Distinct(plan.ResultNames);
     }
@@ -53,11 +53,23 @@ public sealed class PlannerTests
     [Fact]
     public void Longest_batch_starts_first_and_a_namespace_stays_in_one_process()
     {
-        var jobs = PlannerAt(commitCount: 1).Full().Stages[1].Jobs;
+        var jobs = PlannerAt(commitCount: 1).Full().Stages[2].Jobs;
 
         Assert.Equal(2, jobs.Count);
         Assert.Contains("Node.Tests F.Huge", jobs[0].ResultNames);
         Assert.Equal(["Node.Tests A.One", "Node.Tests A.Two"], jobs[1].ResultNames);
+    }
+
+    [Theory, InlineData(10, 0.5), InlineData(50, 1)]
+    public void Light_batch_that_mostly_waits_counts_half_but_heavy_and_timed_ones_still_run_alone(int cpuSeconds, double weight)
+    {
+        var classes = Classes.Append(new TestClass("bin/OrleansPim.Vault.Tests.dll", "G.Light", Selection.Timed, IsHeavy: false)).ToList();
+        var times = RecordedTimes.Parse(classes.Select(one => $"100\t{cpuSeconds}\t{one.Name}"));
+
+        var plan = new Planner(CheckoutAt(commitCount: 1), classes, times).Full();
+
+        Assert.All(plan.Stages[2].Jobs, job => Assert.Equal(weight, job.Weight));
+        Assert.Equal([1, 1, 1], plan.Stages[1].Jobs.Concat(plan.Timed.Jobs).Select(job => job.Weight));
     }
 
     [Fact]
