@@ -47,7 +47,7 @@ public sealed class HostileCorpusTests : IAsyncDisposable
     public async Task Hostile_requests_are_answered_rightly_and_cheaply_and_nobody_else_notices()
     {
         Assert.True(Corpus.Count >= 60);
-        var nodes = await StartNodesAsync();
+        var nodes = await StartNodesAsync(assertsTimes: FaultTestSettings.IsFull);
         var mallory = await Task.WhenAll(nodes.Select(node => HostileAccount.AddAsync(node, "mallory")));
         var victim = await _node.Administration.AddSubscriberAsync("victim", "phone", TestContext.Current.CancellationToken);
         var bystander = PhoneSteps.NewPhone(_node.Gateway, victim);
@@ -74,10 +74,10 @@ public sealed class HostileCorpusTests : IAsyncDisposable
     }
 
     /// <summary>Starts this build and, if the run asserts times, the previous release.</summary>
-    private async Task<IReadOnlyList<NodeProcess>> StartNodesAsync()
+    private async Task<IReadOnlyList<NodeProcess>> StartNodesAsync(bool assertsTimes)
     {
         List<NodeProcess> nodes = [_node];
-        if (FaultTestSettings.IsFull)
+        if (assertsTimes)
         {
             _previousRelease.Command = ["dotnet", Checkout.RequireRelease(PreviousReleaseTests.Version)];
             nodes.Add(_previousRelease);
@@ -112,7 +112,7 @@ public sealed class HostileCorpusTests : IAsyncDisposable
             + $"{trial.Attempts} tries, {slowerPairs} of them too slow beside the previous release";
         TestContext.Current.TestOutputHelper!.WriteLine($"{figures}: {request}");
         var hasRegressed = trial.Processor > Cheap && slowerPairs > trial.Attempts / 2;
-        var isTooSlow = FaultTestSettings.IsFull && (hasRegressed || trial.Processor > MaximumProcessor);
+        var isTooSlow = reference is not null && (hasRegressed || trial.Processor > MaximumProcessor);
         if (trial.Problem is not null)
             _findings.Add($"{request}: {trial.Problem}");
         else if (isTooSlow || trial.Memory > MaximumMemory)
