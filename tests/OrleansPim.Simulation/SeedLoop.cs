@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using OrleansPim.Simulation.Background;
-using OrleansPim.Simulation.Backups;
-using OrleansPim.Simulation.Crowded;
 
 namespace OrleansPim.Simulation;
 
@@ -10,37 +7,17 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
 {
     private const int ReportedFailures = 5;
 
-    /// <summary>The first seed of each kind of added run, and for how many ordinary seeds one such run is added.</summary>
-    private static readonly (ulong FirstSeed, int Interval)[] AddedRuns =
-    [
-        (BackgroundScenario.FirstSeed, 100), (BusyRebuildScenario.FirstSeed, 200), (BusyGarbageScenario.FirstSeed, 200),
-        (ResumedUploadScenario.FirstSeed, 250), (CrowdedScenario.FirstSeed, 125), (BackupScenario.FirstSeed, 50),
-        (SharedRebuildScenario.FirstSeed, 500), (Resizing.ResizeScenario.FirstSeed, 500), (Encryption.EncryptionScenario.FirstSeed, 125),
-        (LateDeleteScenario.FirstSeed, 500), (Encryption.RingLossScenario.FirstSeed, 500), (Invitations.InvitationScenario.FirstSeed, 125),
-        (EarlyRetryScenario.FirstSeed, 500), (Subscribers.SubscriberScenario.FirstSeedWithResyncs, 100), (Encryption.RotationScenario.FirstSeed, 250),
-        (Homes.BallotScenario.FirstSeed, 100), (Homes.TermScenario.FirstSeed, 50), (Homes.HeadKeeping.FirstSeed, 20),
-    ];
-
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
+    private readonly IReadOnlyList<ulong> _seeds = SeedSelection.Of(settings.FirstSeed, settings.Seeds);
     private readonly Lock _gate = new();
     private readonly Coverage _coverage = new();
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly List<SeedResult> _failures = [];
     private TimeSpan _reportAt = ReportInterval;
-    private long _next = -1;
+    private int _next = -1;
     private int _passed;
 
-    // A range that starts among the added runs plays only that kind.
-    private bool IsOfOneKind => settings.FirstSeed >= BackgroundScenario.FirstSeed;
-
-    // The distance of each run's seed from the first seed.
-    private ulong[] Offsets { get; } =
-    [
-        .. AddedRuns.Where(_ => settings.FirstSeed < BackgroundScenario.FirstSeed).Prepend((FirstSeed: 0UL, Interval: 1))
-            .SelectMany(kind => Enumerable.Range(0, settings.Seeds / kind.Interval).Select(index => kind.FirstSeed + (ulong)index)),
-    ];
-
-    private int Runs => Offsets.Length;
+    private int Runs => _seeds.Count;
 
     /// <summary>Runs all seeds.</summary>
     /// <returns>How many passed and how many failed.</returns>
@@ -59,7 +36,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     // A fault that is never injected any more, or a schedule that never comes about, proves nothing, and nobody would notice.
     private bool MeetsAll()
     {
-        List<string> unmet = IsOfOneKind || settings.Seeds < RunSettings.SeedsThatMeetAll ? [] :
+        List<string> unmet = SeedSelection.IsOfOneKind(settings.FirstSeed) || settings.Seeds < RunSettings.SeedsThatMeetAll ? [] :
         [
             .. _coverage.Unmet.Select(kind => $"met no fault of the kind {kind}"),
             .. _coverage.Unplayed.Select(name => $"never went as the transcript of '{name}' says"),
@@ -73,7 +50,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     private void Work()
     {
         while (Interlocked.Increment(ref _next) is var index && index < Runs)
-            Take(SeedResult.Run(settings.FirstSeed + Offsets[index], isTraced: false, settings.Limits));
+            Take(SeedResult.Run(_seeds[index], isTraced: false, settings.Limits));
     }
 
     private void Take(SeedResult result)
