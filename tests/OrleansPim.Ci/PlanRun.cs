@@ -57,6 +57,7 @@ internal sealed class PlanRun(string logFolder, TextWriter output, Action<IReadO
 
     private async Task RunJobsAsync(Stage stage, bool hasLowPriority, CancellationToken cancellationToken)
     {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var started = new List<(Job Job, Task Run)>();
         foreach (var job in stage.Jobs)
         {
@@ -67,13 +68,24 @@ internal sealed class PlanRun(string logFolder, TextWriter output, Action<IReadO
                 running.RemoveAll(one => one.Run.IsCompleted);
             }
 
-            // A failed test is a result. An exception is a fault of this program, and ends the run.
-            if (started.Exists(one => one.Run.IsFaulted))
-                break;
-            started.Add((job, RunJobAsync(job, hasLowPriority, cancellationToken)));
+            started.Add((job, RunOrStopAsync(job)));
         }
 
         await Task.WhenAll(started.Select(one => one.Run));
+
+        // A failed test is a result. An exception is a fault of this program, and ends the other jobs.
+        async Task RunOrStopAsync(Job job)
+        {
+            try
+            {
+                await RunJobAsync(job, hasLowPriority, stop.Token);
+            }
+            catch
+            {
+                await stop.CancelAsync();
+                throw;
+            }
+        }
     }
 
     private async Task RunJobAsync(Job job, bool hasLowPriority, CancellationToken cancellationToken)

@@ -26,11 +26,13 @@ public sealed class CiProcessTests : IDisposable
         Assert.Equal((1, true), (result.Passed, result.HasPassed));
     }
 
-    /// <summary>The limit ends each child after one second of CPU time, however busy the machine is.</summary>
+    /// <summary>Each child ends after one second of CPU time. It reads that itself, because <c>ulimit -t</c> can end it early on a busy machine.</summary>
     [Fact]
     public async Task Cpu_time_includes_children_that_have_ended()
     {
-        var result = Assert.Single(await RunAsync([Shell("busy", "for n in 1 2; do (ulimit -t 1; while :; do :; done); done; sleep 3")]));
+        const string Child = "while read -ra stat </proc/self/stat && ((stat[13] + stat[14] < 100)); do :; done";
+
+        var result = Assert.Single(await RunAsync([Shell("busy", $"for n in 1 2; do ({Child}); done; sleep 3")]));
 
         Assert.InRange(result.Cost.Cpu, 1.5, 3);
     }
@@ -89,6 +91,18 @@ public sealed class CiProcessTests : IDisposable
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
         await AwaitEndOfChildAsync();
+    }
+
+    [Fact]
+    public async Task Log_that_cannot_be_written_ends_the_running_jobs()
+    {
+        var running = new Check("running", "sleep", "600") { Weight = 0.5 };
+        var unlogged = new Check("unlogged", "true") { Weight = 0.5 };
+        Directory.CreateDirectory(PathOf("unlogged.log"));
+
+        var run = RunAsync([running, unlogged]).WaitAsync(Eventually.Deadline, Stop);
+
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => run);
     }
 
     /// <summary>The background job can end only after the test has run, and the timed job passes only after the background job.</summary>
