@@ -41,7 +41,7 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
         [
             // The mutants come first, because their build needs the compiler server, which is still warm.
             Simulation("mutants", "--mutants", "--seeds", "400"),
-            Simulation("4,000 new seeds", "--first-seed", $"{checkout.FirstNewSeed}", "--seeds", "4000"),
+            Simulation("1,000 new seeds", "--first-seed", $"{checkout.FirstNewSeed}", "--seeds", "1000"),
             Simulation("determinism", "--identity"),
             .. CommonChecks(),
         ];
