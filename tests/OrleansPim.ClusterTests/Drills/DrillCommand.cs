@@ -51,7 +51,8 @@ internal static class DrillCommand
         var files = Directory.GetFiles(folder.Path, "*.json");
         Assert.True(files.Length == 1, output);
         var report = Assert.Single(ReportFile.Read(files[0]));
-        Assert.True(report.Outcome == expected, output);
+        if (report.Outcome != expected)
+            Assert.Fail($"{report.Outcome}. {report.Reason}\nThe report and the logs are in {folder.Keep()}.\n{output}");
         Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, output);
         return report;
     }
