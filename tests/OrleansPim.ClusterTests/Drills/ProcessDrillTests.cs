@@ -14,7 +14,7 @@ public sealed class ProcessDrillTests
 {
     /// <remarks>
     /// The two drills differ only in their defects, so they run as one and share its cluster and its thousand subscribers. Each defect takes two minutes, so
-    /// two are left out: <see cref="Clusters.RolloutTests"/> has <c>delete</c>, and <c>rare</c> is <c>overwrite</c> for one change in a hundred.
+    /// <c>overwrite</c> is left out: <c>rare</c> does the same to one change in a hundred, and <c>delete</c> has as many victims.
     /// </remarks>
     [Fact]
     public async Task Failing_and_damaging_versions_stop_themselves_and_page_and_a_good_one_is_rolled_out()
@@ -25,7 +25,7 @@ public sealed class ProcessDrillTests
         ShortDrill.Edit(file, drill =>
         {
             var defects = drill["injection"]!["defects"]!.AsArray();
-            defects.RemoveAll(defect => (string?)defect is "delete" or "overwrite");
+            defects.RemoveAll(defect => (string?)defect is "overwrite");
             defects.Add(Assert.Single(good.Injection.Defects!));
             drill["injection"]!["pulses"] = defects.Count;
         });

@@ -33,11 +33,13 @@ public sealed class RegionResizeTests : IAsyncDisposable
         // The phones have one address, so this gateway is not restarted. It lists five regions from the start.
         var gateway = _cluster.NewGateway();
         List(gateway, Five);
-        await gateway.StartAsync();
+        var restartedGateway = _cluster.NewGateway();
+        await Task.WhenAll(gateway.StartAsync(), restartedGateway.StartAsync());
         await using var load = await ClusterLoad.StartAsync(subscribers: 4, gateway);
         var began = Stopwatch.GetTimestamp();
         await AssertBackupAsync(vault);
         await RestartAsync(vault, Five, load);
+        await RestartAsync(restartedGateway, Five, load);
         await RestartAsync(silos[0], Five, load);
 
         var refused = await PimAsync(silos[0], ["region", "resize", .. Five]);
@@ -52,6 +54,7 @@ public sealed class RegionResizeTests : IAsyncDisposable
             "five regions vote", async () => await silos[1].Administration.GetRegionsAsync(Stop) is { Voting: 5, Quorum: 3 }, _cluster.ToString);
         await AssertBackupAsync(vault);
         await vault.StopAsync();
+        await restartedGateway.StopAsync();
 
         await ResizeAsync(silos[0], Five[2..], load);
         foreach (var silo in silos)
