@@ -27,6 +27,9 @@ public sealed class HostileCorpusTests : IAsyncDisposable
     /// <summary>How often a request is sent again if it cost too much: the node also has other things to do, and compiles what it runs first.</summary>
     private const int Tries = 12;
 
+    /// <summary>The tries that are not compared with the previous release, because both nodes spend most of them compiling.</summary>
+    private const int WarmUps = 1;
+
     /// <summary>Nearly all that one subscriber may have.</summary>
     private const int Folders = 950;
 
@@ -96,27 +99,29 @@ public sealed class HostileCorpusTests : IAsyncDisposable
         while (NeedsAnotherAttempt(trial))
         {
             var processor = await trial.SendAsync();
+            var isWarmUp = trial.Attempts <= WarmUps;
 
             // Both nodes must store the same. A request that waits for a timeout stores nothing, and takes a minute.
-            var needsNoReference = request.Waits && processor <= Cheap;
+            var needsNoReference = request.Waits && (isWarmUp || processor <= Cheap);
             if (reference is null || needsNoReference)
                 continue;
 
             // What the previous release answers wrongly has no cost there, and so must be cheap here.
             var previous = await reference.SendAsync();
-            if (reference.Problem is not null || processor > MaximumRatio * previous)
+            var isSlower = reference.Problem is not null || processor > MaximumRatio * previous;
+            if (isSlower && !isWarmUp)
                 slowerPairs++;
         }
 
         var figures = $"{trial.Processor.TotalMilliseconds:0} ms, {trial.Memory / 1_000_000} MB, "
             + $"{trial.Attempts} tries, {slowerPairs} of them too slow beside the previous release";
         TestContext.Current.TestOutputHelper!.WriteLine($"{figures}: {request}");
-        var hasRegressed = trial.Processor > Cheap && slowerPairs > trial.Attempts / 2;
+        var hasRegressed = trial.Processor > Cheap && slowerPairs > (trial.Attempts - WarmUps) / 2;
         var isTooSlow = reference is not null && (hasRegressed || trial.Processor > MaximumProcessor);
         if (trial.Problem is not null)
             _findings.Add($"{request}: {trial.Problem}");
         else if (isTooSlow || trial.Memory > MaximumMemory)
-            _findings.Add($"{request}: {figures}");
+            _findings.Add($"{request}: {figures}. Previous release: {reference?.Processor.TotalMilliseconds:0} ms. {reference?.Problem}");
     }
 
     private static bool NeedsAnotherAttempt(RequestTrial trial)
