@@ -50,6 +50,14 @@ public sealed class PackageTests(PackedFolder packed)
         Assert.DoesNotContain(package.Entries, entry => entry.Name.StartsWith("Microsoft.CodeAnalysis", StringComparison.Ordinal) || entry.Name == "libSkiaSharp.pdb");
     }
 
+    [Theory, InlineData("OrleansPim.Node", "OrleansPim.Silo.pdb"), InlineData("OrleansPim.Cli", "pim.pdb")]
+    public void Tool_has_the_symbols_for_line_numbers_in_stack_traces(string id, string symbols)
+    {
+        using var package = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(packed.Path, $"{id}.?.*.nupkg")));
+
+        Assert.Contains(package.Entries, entry => entry.Name == symbols);
+    }
+
     [Theory, InlineData("OrleansPim.Node", "silo/OrleansPim.Silo"), InlineData("OrleansPim.Cli", "client/OrleansPim.Cli")]
     public void Tool_has_a_notice_for_every_locked_package_whose_files_it_contains(string id, string project)
     {
