@@ -246,20 +246,29 @@ public sealed class RegionSupervisor
     /// <exception cref="ReplicationException">The outcome is unknown: call it again.</exception>
     internal async Task FinalizeUpgradeAsync(CancellationToken cancellationToken)
     {
-        await _configurationRegister.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is missing.")
-                : before.RequiresReader6 ? before : before with { IsUpgradeFinalized = true, RequiresReader6 = true },
-            cancellationToken);
+        await ChangeAsync(before => before.RequiresReader6 ? before : before with { IsUpgradeFinalized = true, RequiresReader6 = true }, cancellationToken);
         (_regions.IsUpgradeFinalized, _regions.RequiresReader6) = (true, true);
     }
 
     /// <summary>Has the regions encrypted as soon as they are sealed, permanently. The caller has checked that no process older than 0.5.0 runs.</summary>
     /// <inheritdoc cref="FinalizeUpgradeAsync"/>
-    internal Task RequestEncryptionAsync(CancellationToken cancellationToken) => _configurationRegister.ChangeAsync(
-        before => KeyRingKeeper.Request(before ?? throw new CorruptReplicasException("The configuration is missing.")), cancellationToken);
+    internal Task RequestEncryptionAsync(CancellationToken cancellationToken) => ChangeAsync(KeyRingKeeper.Request, cancellationToken);
 
     /// <summary>Returns a task that completes when no rebuild is running.</summary>
     public Task WaitForRebuildAsync() => _rebuilds.Running;
+
+    // Sealing, the key ring and rebuilds write the configuration too, so a change may lose a race. It must be idempotent.
+    private Task<ClusterConfiguration> ChangeAsync(Func<ClusterConfiguration, ClusterConfiguration> change, CancellationToken cancellationToken)
+    {
+        // The pause lets the winner finish.
+        var loop = new UpdateLoop(attempts: 6)
+        {
+            BeforeRetryAsync = (attempt, _, stop) => _context.Clock.DelayAsync(TimeSpan.FromMilliseconds(200 * attempt), stop),
+        };
+        return loop.RunAsync(_ => _configurationRegister.ChangeAsync(Apply, cancellationToken), cancellationToken);
+
+        ClusterConfiguration Apply(ClusterConfiguration? before) => change(before ?? throw new CorruptReplicasException("The configuration is missing."));
+    }
 
     // The markers must be read after the configuration: only then has a named incarnation that is not found really ended. With older markers, an incarnation
     // that was admitted in between would look like one that lost its data.

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Regions.Wire;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Replication.Repair;
@@ -43,6 +44,29 @@ public sealed class UpgradeFinalizingTests
         Assert.True(upgraded.IsUpgradeFinalized);
         Assert.True(_cluster.Regions.IsUpgradeFinalized);
         Assert.Equal((true, true, 6u), (upgraded.RequiresReader6, _cluster.Regions.RequiresReader6, ReaderOf(first)));
+    }
+
+    [Fact]
+    public async Task Finalization_that_loses_a_race_is_repeated_and_keeps_the_other_change()
+    {
+        var rival = NewSupervisor(_cluster.Regions, formsFinalized: false);
+        await _cluster.DriveAsync(rival.FormAsync(Cancellation));
+        var stores = _cluster.Faults.Select(store => new HookedRegionStore(store)).ToList();
+        var supervisor = NewSupervisor(_cluster.NewProcess(_cluster.NewSeals(), index => stores[index]), formsFinalized: false);
+        await _cluster.DriveAsync(supervisor.FormAsync(Cancellation));
+
+        // The first write to a store is the promise. The rival comes before the second.
+        var otherChange = new Lazy<Task>(() => Task.Run(() => rival.RequestEncryptionAsync(Cancellation), Cancellation));
+        foreach (var store in stores)
+        {
+            var writes = 0;
+            store.Way = key => $"{key}" == $"{ConfigurationRegister.Name}" && ++writes > 1 ? otherChange.Value : Task.CompletedTask;
+        }
+
+        await _cluster.DriveAsync(supervisor.FinalizeUpgradeAsync(Cancellation));
+
+        await _cluster.DriveAsync(rival.InspectAsync(Cancellation));
+        Assert.True(rival.Configuration is { IsUpgradeFinalized: true, KeyRing: not null }, $"{rival.Configuration}");
     }
 
     [Fact]
