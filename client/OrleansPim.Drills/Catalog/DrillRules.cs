@@ -10,6 +10,7 @@ internal static class DrillRules
     private const int MaximumShards = 8;
     private const int MaximumColdSubscribers = 10;
     private const int MaximumDelay = 1_500;
+    private const int MaximumDevicePause = 1_000;
 
     /// <summary>With a shorter delay of the quorum, a cold request cannot be told from one that is served from memory.</summary>
     private const int MinimumQuorumDelay = 20;
@@ -36,6 +37,8 @@ internal static class DrillRules
             return $"Unknown fault '{injection.Fault}'. Available faults: {string.Join(", ", Faults)}.";
         if (injection.Seconds is < 1 or > MaximumSeconds || drill.SteadyState.Seconds is < 1 or > MaximumSeconds)
             return $"The steady state and the fault must each last 1 to {MaximumSeconds} s.";
+        if (drill.SteadyState.PauseMilliseconds is < 1 or > MaximumDevicePause)
+            return $"The steady state's pauseMilliseconds must be 1 to {MaximumDevicePause}.";
         if (injection.Pulses is < 1 or > MaximumPulses || injection.PauseSeconds is < 0 or > MaximumSeconds)
             return $"A fault must have 1 to {MaximumPulses} pulses, at most {MaximumSeconds} s apart.";
         if (injection.Regions is not (1 or 2))

@@ -74,6 +74,8 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         using var alerts = await WatchAlertsAsync(drill, cancellationToken).ConfigureAwait(false);
         progress($"{drill.Name}: provisioning {settings.Workload.Subscribers} subscribers");
         var options = settings.Workload with { HasRival = drill.Injection.Fault == "rival" };
+        if (drill.SteadyState.PauseMilliseconds is { } pause)
+            options = options with { Pause = TimeSpan.FromMilliseconds(pause) };
         var workload = await DrillWorkload.StartAsync(target, options, history, time, cancellationToken).ConfigureAwait(false);
         await using (workload.ConfigureAwait(false))
         {

@@ -83,7 +83,7 @@ internal sealed class WorkloadDevice(
             for (var attempt = 1; attempt <= MaximumReplayAttempts && answer.IsUnknown; attempt++)
             {
                 if (attempt > 1)
-                    await Task.Delay(options.Pause * (1 << attempt), time, cancellationToken).ConfigureAwait(false);
+                    await Task.Delay(options.RetryPause * (1 << attempt), time, cancellationToken).ConfigureAwait(false);
                 answer = await door.WriteAsync(write.Item, write.Mark.ToCard(write.Item), write.Before, write.Mark.WriteId, cancellationToken).ConfigureAwait(false);
             }
 
@@ -133,7 +133,7 @@ internal sealed class WorkloadDevice(
                 return;
             }
 
-            await PauseAsync(options.Pause * (1 << attempt), stop).ConfigureAwait(false);
+            await PauseAsync(options.RetryPause * (1 << attempt), stop).ConfigureAwait(false);
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed record WorkloadOptions
     /// <summary>How long a device rests between two operations; default 30 ms.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(30);
 
+    /// <summary>The base of the pause before a retry, which doubles with each attempt.</summary>
+    public TimeSpan RetryPause { get; } = TimeSpan.FromMilliseconds(30);
+
     /// <summary>How long a device waits for an answer; default 15 s.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(15);
 
