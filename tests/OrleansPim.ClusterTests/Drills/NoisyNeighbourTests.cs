@@ -16,8 +16,12 @@ public sealed class NoisyNeighbourTests
         var original = Path.Combine(Checkout.Root, "client", "OrleansPim.Drills", "noisy-neighbour.json");
         var drill = JsonNode.Parse(await File.ReadAllTextAsync(original, TestContext.Current.CancellationToken))!;
         drill["criteria"]!.AsObject().Remove("phoneP99Factor");
+
+        // Only the p99 needs fifty phones, and each takes seconds to fill.
+        drill["injection"]!["subscribers"] = 12;
         var file = Path.Combine(folder.Path, "untimed.drill");
         await File.WriteAllTextAsync(file, drill.ToJsonString(), TestContext.Current.CancellationToken);
+        ShortDrill.Pace(file);
 
         var report = await DrillCommand.RunAsProcessAsync(folder, file, [], new Dictionary<string, string>());
 

@@ -27,8 +27,10 @@ public sealed class OwnNodeDrillTests
     public async Task What_a_vault_is_for_passes_under_load(string drill, int seconds)
     {
         using var folder = new TemporaryFolder();
+        var file = ShortDrill.Write(folder, drill, seconds);
+        ShortDrill.Pace(file);
 
-        await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, drill, seconds), []);
+        await DrillCommand.RunAsync(folder, file, []);
     }
 
     /// <remarks>Forty subscribers nearly fit into the default budget of a small heap, 32 MiB. So the budget shrinks with the crowd.</remarks>
@@ -39,8 +41,12 @@ public sealed class OwnNodeDrillTests
         var variables = new Dictionary<string, string>();
         if (budgetMebibytes is not null)
             variables["Pim__Silo__MemoryBudgetBytes"] = $"{budgetMebibytes * 1024 * 1024}";
+        var file = ShortDrill.Write(folder, drill, seconds, subscribers);
 
-        var report = await DrillCommand.RunAsProcessAsync(folder, ShortDrill.Write(folder, drill, seconds, subscribers), [], variables);
+        // The crowd is this drill's load, and is not slowed down.
+        ShortDrill.Pace(file);
+
+        var report = await DrillCommand.RunAsProcessAsync(folder, file, [], variables);
 
         Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "the crowd gets no error except 503 with Retry-After" });
     }

@@ -13,7 +13,7 @@ namespace OrleansPim.ClusterTests.Drills;
 public sealed class ProcessDrillTests
 {
     /// <remarks>
-    /// The two drills differ only in their defects, so they run as one and share its cluster and its thousand subscribers. Each defect takes two minutes, so
+    /// The two drills differ only in their defects, so they run as one and share its cluster and its subscribers. Each defect takes over a minute, so
     /// <c>overwrite</c> is left out: <c>rare</c> does the same to one change in a hundred, and <c>delete</c> has as many victims.
     /// </remarks>
     [Fact]
@@ -21,7 +21,8 @@ public sealed class ProcessDrillTests
     {
         using var folder = new TemporaryFolder();
         var good = DrillCatalog.Parse(await File.ReadAllTextAsync(ShortDrill.Write(folder, "good-upgrade", 360), TestContext.Current.CancellationToken));
-        var file = ShortDrill.Write(folder, "bad-upgrade", 360);
+        var file = ShortDrill.Write(folder, "bad-upgrade", 360, subscribers: 80);
+        ShortDrill.Pace(file);
         ShortDrill.Edit(file, drill =>
         {
             var defects = drill["injection"]!["defects"]!.AsArray();
@@ -53,8 +54,10 @@ public sealed class ProcessDrillTests
     {
         using var folder = new TemporaryFolder();
         var previous = Checkout.RequireRelease(Clusters.PreviousReleaseTests.Version);
+        var file = ShortDrill.Write(folder, "rolling-upgrade", 300);
+        ShortDrill.Pace(file);
 
-        await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, "rolling-upgrade", 300), ["--start", "--previous-program", previous]);
+        await DrillCommand.RunAsync(folder, file, ["--start", "--previous-program", previous]);
     }
 
     [Fact]
@@ -63,8 +66,10 @@ public sealed class ProcessDrillTests
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         using var folder = new TemporaryFolder();
+        var file = ShortDrill.Write(folder, "provider-loss", 5);
+        ShortDrill.Pace(file);
 
-        var report = await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, "provider-loss", 5), []);
+        var report = await DrillCommand.RunAsync(folder, file, []);
 
         Assert.Contains(report.Checks, check => check.Passed == true && check.Criterion.Contains("at another provider", StringComparison.Ordinal));
     }

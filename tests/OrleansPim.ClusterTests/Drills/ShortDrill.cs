@@ -9,6 +9,7 @@ internal static class ShortDrill
 {
     private const int Leeway = 4;
     private const int EnoughWrites = 20;
+    private const int PauseMilliseconds = 600;
 
     /// <summary>Writes it.</summary>
     /// <param name="folder">Where.</param>
@@ -47,6 +48,9 @@ internal static class ShortDrill
 
     /// <summary>Lets the fault end as soon as the drill has its evidence. Its duration is then only the limit.</summary>
     public static void EndOnEvidence(string file) => Edit(file, drill => drill["injection"]!["enoughWrites"] = EnoughWrites);
+
+    /// <summary>Slows the devices down, for a drill that mostly waits for timers and process starts. Drills of sudden faults keep the full load.</summary>
+    public static void Pace(string file) => Edit(file, drill => drill["steadyState"]!["pauseMilliseconds"] = PauseMilliseconds);
 
     /// <summary>Requires only that the expressions of the drill's alerts become true. <c>alerts.test.yaml</c> checks their <c>for</c> clauses.</summary>
     public static void AcceptPendingAlerts(string file) => Edit(file, drill =>

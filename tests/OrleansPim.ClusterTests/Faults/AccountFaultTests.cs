@@ -79,7 +79,7 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
         await cluster.IsWholeAsync();
         var name = NodeProcess.RegionNames[region];
         var incarnations = await IncarnationsAsync(name);
-        await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways[0]);
+        await using var load = await ClusterLoad.StartAsync(Subscribers, ClusterLoad.LongPause, cluster.Gateways[0]);
         await load.AcknowledgesAsync(Warm, cluster.Processes);
 
         var fault = Stopwatch.GetTimestamp();

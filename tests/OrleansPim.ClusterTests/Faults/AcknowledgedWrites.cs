@@ -32,7 +32,7 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
     /// <summary>Is told of every answer how long it took, and what it was; <see langword="null"/> if the connection broke.</summary>
     public Action<TimeSpan, HttpStatusCode?>? Answered { get; init; }
 
-    /// <summary>The pause after each acknowledged write; none by default.</summary>
+    /// <summary>The pause after each acknowledged write; none by default. Reads pause as long, and at least 100 ms.</summary>
     public TimeSpan Pause { get; init; }
 
     /// <summary>How many writes were acknowledged so far.</summary>
@@ -92,7 +92,7 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
                 // Refused, or cut off.
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(100), CancellationToken.None);
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(100, Pause.TotalMilliseconds)), CancellationToken.None);
         }
     }
 

@@ -13,6 +13,9 @@ internal sealed class ClusterLoad : IAsyncDisposable
     /// <summary>A pause between a phone's writes, for a test that mostly waits for a timer and would keep every processor busy meanwhile.</summary>
     public static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The same for many phones, or for regions in Azurite, where a write costs several times as much.</summary>
+    public static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(400);
+
     private static int _loads;
 
     private readonly List<Phone> _clients = [];

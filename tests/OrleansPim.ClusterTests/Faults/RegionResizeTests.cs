@@ -35,7 +35,7 @@ public sealed class RegionResizeTests : IAsyncDisposable
         List(gateway, Five);
         var restartedGateway = _cluster.NewGateway();
         await Task.WhenAll(gateway.StartAsync(), restartedGateway.StartAsync());
-        await using var load = await ClusterLoad.StartAsync(subscribers: 4, gateway);
+        await using var load = await ClusterLoad.StartAsync(subscribers: 4, ClusterLoad.ShortPause, gateway);
         var began = Stopwatch.GetTimestamp();
         await AssertBackupAsync(vault);
         await RestartAsync(vault, Five, load);

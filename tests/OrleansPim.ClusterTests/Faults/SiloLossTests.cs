@@ -51,7 +51,7 @@ public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderC
     {
         using var clock = FakeClock.Require("+1h");
         await cluster.IsWholeAsync();
-        await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
+        await using var load = await ClusterLoad.StartAsync(Subscribers, ClusterLoad.LongPause, cluster.Gateways);
         await load.AcknowledgesAsync(Warm, cluster.Processes);
 
         var begun = Stopwatch.GetTimestamp();
@@ -64,7 +64,7 @@ public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderC
         // Back by an hour: what waited for a time of day would wait so long, and nobody else could find out that a silo is dead.
         await cluster.Silos[0].StartAsync();
         clock.Set("+0");
-        await using var later = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
+        await using var later = await ClusterLoad.StartAsync(Subscribers, ClusterLoad.LongPause, cluster.Gateways);
         await later.AcknowledgesAsync(Warm, cluster.Processes);
         await cluster.Silos[0].KillAsync();
         await later.EachAcknowledgesAsync(cluster.Processes);
