@@ -10,7 +10,7 @@ using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Goal: an account or an S3 bucket replaces an account while phones write. Method: <c>pim region replace</c>, and the old account killed.</summary>
+/// <summary>Goal: an S3 bucket replaces an account while phones write. Method: <c>pim region replace</c>, and the old account killed.</summary>
 /// <remarks>Folders, writers without a pause, and a second loss afterwards are <see cref="RegionReplacementTests"/>.</remarks>
 public sealed class AzureReplacementTests : IAsyncLifetime
 {
@@ -43,13 +43,12 @@ public sealed class AzureReplacementTests : IAsyncLifetime
         _folder.Dispose();
     }
 
-    [Theory, InlineData("Azure"), InlineData("S3")]
+    [Fact]
     [Trait("Category", "Fault")]
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
-    public async Task An_account_is_replaced_under_load_and_the_old_one_is_not_needed_any_more(string standby)
+    public async Task An_account_is_replaced_under_load_and_the_old_one_is_not_needed_any_more()
     {
-        await StartStandbyAsync(standby);
+        await StartStandbyAsync();
         await using (var init = new NodeProcess([.. Before(), ("Pim__Role", "init")]))
         {
             init.Launch();
@@ -94,14 +93,8 @@ public sealed class AzureReplacementTests : IAsyncLifetime
 
     private string DataFolder => Path.Combine(_folder.Path, "data");
 
-    private async Task StartStandbyAsync(string provider)
+    private async Task StartStandbyAsync()
     {
-        if (provider == "Azure")
-        {
-            _accounts.Add(await AzuriteProcess.StartNewAsync(Stop));
-            return;
-        }
-
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         _s3 = await S3Process.StartNewAsync(Stop);
         await _s3.CreateWritableBucketAsync(S3Settings.Bucket, Stop);

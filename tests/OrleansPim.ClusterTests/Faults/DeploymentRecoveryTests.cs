@@ -10,7 +10,6 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <summary>Goal: a cluster that lost more than a quorum survives comes back with all that was left, and tells nobody anything empty. Method: real processes on folders.</summary>
 [Trait("Category", "Fault")]
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class DeploymentRecoveryTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -3,7 +3,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <summary>Whether the fault tests also assert how long a fault affects requests.</summary>
 /// <remarks>
 /// By default they use patient timeouts and assert only the order of events, so they pass on a busy machine. With <c>PIM_FULL_FAULTS=1</c> they use the
-/// product's defaults, let a silo hang for a minute, and assert the promised limits. That needs an otherwise idle machine.
+/// product's defaults, let a silo hang for twice its limit, and assert the promised limits. That needs an otherwise idle machine.
 /// </remarks>
 internal static class FaultTestSettings
 {
@@ -14,7 +14,7 @@ internal static class FaultTestSettings
     public static int WarmUp => IsFull ? 2_000 : 60;
 
     /// <summary>The minimum time that a silo hangs.</summary>
-    public static TimeSpan Hang { get; } = TimeSpan.FromSeconds(IsFull ? 60 : 0);
+    public static TimeSpan Hang { get; } = TimeSpan.FromSeconds(IsFull ? 20 : 0);
 
     /// <summary>The minimum time that the load continues after a kill.</summary>
     public static TimeSpan Watch { get; } = TimeSpan.FromSeconds(IsFull ? 15 : 0);

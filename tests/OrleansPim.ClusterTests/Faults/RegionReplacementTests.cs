@@ -13,7 +13,8 @@ public sealed class RegionReplacementTests
     [Fact]
     public async Task A_region_is_replaced_under_load_and_the_old_one_is_not_needed_any_more()
     {
-        await using var node = await NodeProcess.StartNewAsync(("Pim__Standby__Name", "delta"));
+        // The replacement first waits for about four replica timeouts.
+        await using var node = await NodeProcess.StartNewAsync(("Pim__Standby__Name", "delta"), ("Pim__Replication__ReplicaTimeout", "00:00:05"));
         var account = await node.Administration.AddSubscriberAsync("erin", "phone", TestContext.Current.CancellationToken);
         var client = PhoneSteps.NewPhone(node.Gateway, account);
         AcknowledgedWrites[] writers = [.. Enumerable.Range(0, Writers).Select(writer => new AcknowledgedWrites(client, writer))];
