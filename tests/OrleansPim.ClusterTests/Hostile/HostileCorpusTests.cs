@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Faults;
 using OrleansPim.ClusterTests.Nodes;
@@ -41,9 +42,8 @@ public sealed class HostileCorpusTests : IAsyncDisposable
 
     private static readonly IReadOnlyList<HostileRequest> Corpus = [.. HostileXml.All(), .. HostileBodies.All(), .. HostileFiles.All(), .. HostileHttp.All()];
 
-    private readonly NodeProcess _node = new(Optimised);
-    private readonly NodeProcess _previousRelease = new(Optimised);
-    private readonly List<string> _findings = [];
+    private readonly List<NodeProcess> _nodes = [];
+    private readonly ConcurrentQueue<string> _findings = [];
 
     [Fact]
     [Trait("Category", "Timed")]
@@ -51,43 +51,56 @@ public sealed class HostileCorpusTests : IAsyncDisposable
     {
         Assert.True(Corpus.Count >= 60);
         var nodes = await StartNodesAsync(assertsTimes: FaultTestSettings.IsFull);
-        var mallory = await Task.WhenAll(nodes.Select(node => HostileAccount.AddAsync(node, "mallory")));
-        var victim = await _node.Administration.AddSubscriberAsync("victim", "phone", TestContext.Current.CancellationToken);
-        var bystander = PhoneSteps.NewPhone(_node.Gateway, victim);
-        var stored = await bystander.TryPutContactAsync("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Victim\r\nEND:VCARD\r\n");
-        Assert.True(stored is { IsSuccess: true });
-        var sequence = await _node.SequenceAsync("victim");
 
-        foreach (var request in Corpus)
+        // A stalled request takes minutes to measure, and leaves the processors idle. So these requests have their own nodes, and run beside the others.
+        var idleNodes = await StartNodesAsync(assertsTimes: FaultTestSettings.IsFull);
+        var stalled = TryAllAsync(idleNodes, Corpus.Where(request => request.Waits));
+        await Task.WhenAll(stalled, TryOthersAsync());
+
+        Assert.True(_findings.IsEmpty, string.Join('\n', _findings));
+        Assert.All([nodes[0], idleNodes[0]], node => Assert.False(node.Log.Contains("unhandled exception"), node.Log.ToString()));
+
+        async Task TryOthersAsync()
         {
-            await TryAsync(mallory, request);
-            Assert.True(await bystander.ReadAsync("contacts", "a.vcf") is { Length: > 0 }, $"After '{request}' others are not served any more.");
+            await TryAllAsync(nodes, Corpus.Where(request => !request.Waits));
+            await TryForestAsync(nodes);
         }
-        await TryForestAsync(nodes);
-
-        Assert.True(_findings.Count == 0, string.Join('\n', _findings));
-        Assert.Equal(sequence, await _node.SequenceAsync("victim"));
-        Assert.True(!_node.Log.Contains("unhandled exception"), _node.Log.ToString());
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _node.DisposeAsync();
-        await _previousRelease.DisposeAsync();
+        foreach (var node in _nodes)
+            await node.DisposeAsync();
     }
 
     /// <summary>Starts this build and, if the run asserts times, the previous release.</summary>
     private async Task<IReadOnlyList<NodeProcess>> StartNodesAsync(bool assertsTimes)
     {
-        List<NodeProcess> nodes = [_node];
+        List<NodeProcess> nodes = [new(Optimised)];
         if (assertsTimes)
-        {
-            _previousRelease.Command = ["dotnet", Checkout.RequireRelease(PreviousReleaseTests.Version)];
-            nodes.Add(_previousRelease);
-        }
-
+            nodes.Add(new NodeProcess(Optimised) { Command = ["dotnet", Checkout.RequireRelease(PreviousReleaseTests.Version)] });
+        _nodes.AddRange(nodes);
         await Task.WhenAll(nodes.Select(node => node.StartAsync()));
         return nodes;
+    }
+
+    /// <summary>Sends requests in turn, and asserts that another subscriber of the first node is still served and unchanged.</summary>
+    private async Task TryAllAsync(IReadOnlyList<NodeProcess> nodes, IEnumerable<HostileRequest> requests)
+    {
+        var mallory = await Task.WhenAll(nodes.Select(node => HostileAccount.AddAsync(node, "mallory")));
+        var victim = await nodes[0].Administration.AddSubscriberAsync("victim", "phone", TestContext.Current.CancellationToken);
+        var bystander = PhoneSteps.NewPhone(nodes[0].Gateway, victim);
+        var stored = await bystander.TryPutContactAsync("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Victim\r\nEND:VCARD\r\n");
+        Assert.True(stored is { IsSuccess: true });
+        var sequence = await nodes[0].SequenceAsync("victim");
+
+        foreach (var request in requests)
+        {
+            await TryAsync(mallory, request);
+            Assert.True(await bystander.ReadAsync("contacts", "a.vcf") is { Length: > 0 }, $"After '{request}' others are not served any more.");
+        }
+
+        Assert.Equal(sequence, await nodes[0].SequenceAsync("victim"));
     }
 
     /// <remarks>A machine's speed can change by more than the allowed ratio within a minute. So the nodes take turns, and most pairs decide.</remarks>
@@ -119,9 +132,9 @@ public sealed class HostileCorpusTests : IAsyncDisposable
         var hasRegressed = trial.Processor > Cheap && slowerPairs > (trial.Attempts - WarmUps) / 2;
         var isTooSlow = reference is not null && (hasRegressed || trial.Processor > MaximumProcessor);
         if (trial.Problem is not null)
-            _findings.Add($"{request}: {trial.Problem}");
+            _findings.Enqueue($"{request}: {trial.Problem}");
         else if (isTooSlow || trial.Memory > MaximumMemory)
-            _findings.Add($"{request}: {figures}. Previous release: {reference?.Processor.TotalMilliseconds:0} ms. {reference?.Problem}");
+            _findings.Enqueue($"{request}: {figures}. Previous release: {reference?.Processor.TotalMilliseconds:0} ms. {reference?.Problem}");
     }
 
     private static bool NeedsAnotherAttempt(RequestTrial trial)
