@@ -15,6 +15,9 @@ phones() { python3 "$HERE/phones.py" "$1" "$(service gateway)" passwords.csv ack
 fit_one_machine() {
     local index
     sed -i 's/ephemeral-storage: .*/ephemeral-storage: 100Mi/' k8s/base/tasks.yaml k8s/vault/vault.yaml
+
+    # Each shard is a process, and the restore runs three times. Of three shards, one still has to wait for a machine.
+    sed -i 's/completions: 8/completions: 3/; s|(SHARD_INDEX)/8|(SHARD_INDEX)/3|' k8s/base/tasks.yaml
     cat >>k8s/overlays/region-east/kustomization.yaml <<END
   - target: {kind: Deployment}
     patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'

@@ -142,9 +142,11 @@ public sealed class AccountSafeguardTests
     }
 
     [Fact, Trait("Category", "Slow")]
-    public async Task Ten_thousand_suspensions_need_no_person_and_the_last_costs_no_more_than_the_first()
+    public async Task Thousands_of_suspensions_need_no_person_and_the_last_costs_no_more_than_the_first()
     {
-        const int Count = 10_000, Part = 1_000;
+        // Twice as many as the shared list could hold.
+        const int Count = 2 * SuspensionStore.MaximumCount;
+        const int Part = Count / 10;
         await using var node = new RunningNode();
         await node.InitializeAsync();
         using var billing = await Billing.AddAsync(node, "billing", Count);
