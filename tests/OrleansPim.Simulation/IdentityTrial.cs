@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using OrleansPim.Simulation.Backups;
+using OrleansPim.Simulation.Registers;
 
 namespace OrleansPim.Simulation;
 
@@ -37,9 +39,13 @@ internal static class IdentityTrial
             ? [Encryption.EncryptionScenario.FirstSeed + settings.FirstSeed, BackupScenario.FirstSeed + settings.FirstSeed,
                 Invitations.InvitationScenario.FirstSeed + settings.FirstSeed]
             : [];
-        foreach (var seed in Enumerable.Range(0, settings.Seeds).Select(index => settings.FirstSeed + (ulong)index).Concat(added))
+        List<ulong> seeds = [.. Enumerable.Range(0, settings.Seeds).Select(index => settings.FirstSeed + (ulong)index), .. added];
+
+        // One process runs the seeds backwards, so that a trace also must not depend on what its process ran before.
+        var processes = Surroundings.Select((surroundings, index) => Trace(index == 0 ? Enumerable.Reverse(seeds) : seeds, surroundings)).ToList();
+        foreach (var seed in seeds)
         {
-            var traces = Surroundings.Select(surroundings => Trace(seed, surroundings)).ToList();
+            var traces = processes.ConvertAll(process => process[seed]);
             var isEqual = traces.TrueForAll(trace => trace.Hash == traces[0].Hash && trace.Length > 0);
             (equal, different) = isEqual ? (equal + 1, different) : (equal, different + 1);
             output.WriteLine($"seed {seed}: {string.Join(", ", traces.Select(trace => $"{trace.Hash[..16]} of {trace.Length} characters"))}{(isEqual ? string.Empty : " DIFFERENT")}");
@@ -48,20 +54,40 @@ internal static class IdentityTrial
         return (equal, different);
     }
 
-    private static (string Hash, int Length) Trace(ulong seed, (string Name, string Value)[] surroundings)
+    /// <summary>Prints each seed with the hash and the length of its trace. The length is 0 if the seed fails.</summary>
+    public static void PrintHashes(IEnumerable<ulong> seeds, TextWriter output)
+    {
+        foreach (var seed in seeds)
+        {
+            var result = SeedResult.Run(seed, isTraced: true, RunLimits.None);
+            var trace = $"{string.Join('\n', result.World.Trace)}\n{result.Digest} {result.Steps}";
+            var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(trace)));
+            output.WriteLine($"{seed} {hash} {(result.Violation is null ? trace.Length : 0)}");
+        }
+    }
+
+    private static Dictionary<ulong, (string Hash, int Length)> Trace(IEnumerable<ulong> seeds, (string Name, string Value)[] surroundings)
     {
         var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardOutput = true, UseShellExecute = false };
 
         // Started by "dotnet NAME.dll" or by a launcher of its own.
         if (Path.GetFileNameWithoutExtension(start.FileName) == "dotnet")
             start.ArgumentList.Add(Environment.GetCommandLineArgs()[0]);
-        foreach (var argument in (string[])["--seed", seed.ToString(CultureInfo.InvariantCulture), "--trace"])
-            start.ArgumentList.Add(argument);
+        foreach (var seed in seeds)
+        {
+            start.ArgumentList.Add("--hash");
+            start.ArgumentList.Add(seed.ToString(CultureInfo.InvariantCulture));
+        }
+
         foreach (var (name, value) in surroundings)
             start.Environment[name] = value;
         using var process = Process.Start(start)!;
-        var trace = process.StandardOutput.ReadToEnd();
+        var lines = process.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         process.WaitForExit();
-        return (Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(trace))), process.ExitCode == 0 ? trace.Length : 0);
+        if (process.ExitCode != 0)
+            throw new InvalidOperationException($"The process that traces the seeds ended with exit code {process.ExitCode}.");
+        return lines.Select(line => line.Split(' ')).ToDictionary(
+            words => ulong.Parse(words[0], CultureInfo.InvariantCulture),
+            words => (words[1], int.Parse(words[2], CultureInfo.InvariantCulture)));
     }
 }

@@ -25,6 +25,12 @@ if (settings.IsTraced && !settings.TriesMutants)
     return result.Violation is null ? 0 : 1;
 }
 
+if (settings.HashedSeeds.Count > 0)
+{
+    IdentityTrial.PrintHashes(settings.HashedSeeds, Console.Out);
+    return 0;
+}
+
 if (settings.ComparesProcesses)
 {
     var (equal, different) = IdentityTrial.Run(settings, Console.Out);

@@ -11,6 +11,9 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
     /// <summary>Whether seeds are run in processes of different surroundings, which must not matter.</summary>
     public bool ComparesProcesses { get; init; }
 
+    /// <summary>The seeds whose traces are only hashed, for the process that compares them.</summary>
+    public IReadOnlyList<ulong> HashedSeeds { get; init; } = [];
+
     /// <summary>Whether the <see cref="RegressionSeeds"/> run too.</summary>
     public bool RunsRegressions { get; init; }
 
@@ -43,6 +46,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
         --without A,B    leave out faults of these kinds
         --until N        let all heal after so many seconds
         --identity       run seeds (12) in processes of different culture, time zone, processors, memory management: traces have to be equal
+        --hash N         print the hash of a seed's trace; may be repeated
         --mutants        try the checkers on known faults of the protocol; PIM_REGENERATE=1 stores the seeds that catch them
         --only TEXT      only those with this in their names
         --check-mutants  only check that every mutant applies to the source
@@ -113,6 +117,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
         "--backups" => this with { FirstSeed = Backups.BackupScenario.FirstSeed + 1, Seeds = checked((int)value) },
         "--first-seed" => this with { FirstSeed = value },
         "--seed" => this with { FirstSeed = value, Seeds = 1 },
+        "--hash" => this with { HashedSeeds = [.. HashedSeeds, value] },
         "--until" => this with { Limits = Limits with { Seconds = value } },
         "--workers" => this with { Workers = checked((int)value) },
         _ => null,
