@@ -5,9 +5,9 @@
 # The build needs some of these packages, so they come first.
 install_debian_packages() {
     local package missing=()
-    local packages=(bsdutils ca-certificates cadaver chromium curl dbus dovecot-imapd evolution-data-server gcc gir1.2-ebook-1.2 gir1.2-ecal-2.0 git
-        iproute2 jq khal khard libc6-dev libfaketime libheif1 litmus nextcloud-desktop-cmd openssl postfix procps prometheus python3 python3-gi sqlite3
-        thunderbird vdirsyncer)
+    local packages=(bsdutils ca-certificates cadaver chromium chromium-headless-shell curl dbus dovecot-imapd evolution-data-server gcc gir1.2-ebook-1.2
+        gir1.2-ecal-2.0 git iproute2 jq khal khard libc6-dev libfaketime libheif1 litmus nextcloud-desktop-cmd openssl postfix procps prometheus python3
+        python3-gi sqlite3 thunderbird vdirsyncer)
     for package in "${packages[@]}"; do
         dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
     done

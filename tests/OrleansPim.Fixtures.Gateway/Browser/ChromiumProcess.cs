@@ -8,8 +8,8 @@ public sealed class ChromiumProcess : IAsyncDisposable
     /// <summary>The timeout of every browser operation, in milliseconds. It is long because other tests share the processors.</summary>
     internal const int Timeout = 120_000;
 
-    private static readonly string? Executable = (Environment.GetEnvironmentVariable("PATH") ?? string.Empty)
-        .Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists);
+    // The headless shell has the same engine without the browser's own user interface, and needs a third less processor time.
+    private static readonly string? Executable = Find("chromium-headless-shell") ?? Find("chromium");
 
     private readonly Lazy<Task<IBrowser>> _browser;
     private IPlaywright? _playwright;
@@ -30,6 +30,9 @@ public sealed class ChromiumProcess : IAsyncDisposable
         Assert.SkipWhen(Executable is null, "The program chromium is not installed (Debian package chromium).");
         return _browser.Value;
     }
+
+    private static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? string.Empty)
+        .Split(Path.PathSeparator).Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 
     private async Task<IBrowser> LaunchAsync()
     {
