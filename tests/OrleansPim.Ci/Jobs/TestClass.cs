@@ -10,6 +10,9 @@ internal sealed record TestClass(string Assembly, string FullName, Selection Sel
     /// <summary>The option without which xunit would miss a trait that only some rows of a theory have.</summary>
     public const string WithTheoryRows = "-preEnumerateTheories";
 
+    /// <summary>Whether its tests only compute, with no timeout, so that they can wait for a processor indefinitely.</summary>
+    public bool IsBackground { get; init; }
+
     /// <summary>The project's name without the prefix that all have, such as <c>Node.Tests</c>.</summary>
     public string Project => Path.GetFileNameWithoutExtension(Assembly)["OrleansPim.".Length..];
 

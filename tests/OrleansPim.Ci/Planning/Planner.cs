@@ -75,7 +75,8 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
         var wanted = selected.Where(one => isWanted(one.Name)).ToList();
         var timed = wanted.Where(one => one.Selection == Selection.Timed).ToList();
         var heavy = wanted.Except(timed).Where(one => one.IsHeavy).ToList();
-        var light = wanted.Except(timed).Except(heavy);
+        var fillers = wanted.Except(timed).Except(heavy).Where(one => one.IsBackground).ToList();
+        var light = wanted.Except(timed).Except(heavy).Except(fillers);
         Job[] defaultTests = [new DefaultTests(Path.Combine(checkout.LogFolder, "dotnet-test"), checkout.Assemblies.Count)];
 
         Stage[] stages =
@@ -86,7 +87,7 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
             new("heavy classes, one at a time", Width: 1, JobsOf(heavy)),
             new("light classes, side by side", Width: 3, JobsOf(light)),
         ];
-        var background = new Stage("rest of the background jobs", Width: 2, [.. checks.Where(job => isWanted(job.Name))]);
+        var background = new Stage("rest of the background jobs", Width: 2, [.. checks.Where(job => isWanted(job.Name)), .. JobsOf(fillers)]);
         return new Plan(stages, background, new Stage("timed classes, alone", Width: 1, JobsOf(timed)));
     }
 
@@ -98,7 +99,7 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
         var isTimed = batch[0].Selection == Selection.Timed;
         if (isTimed)
             variables["PIM_FULL_FAULTS"] = "1";
-        if (isTimed || batch.Any(one => one.IsHeavy))
+        if (isTimed || batch.Any(one => one.IsHeavy || one.IsBackground))
             return new ClassBatch(batch) { Variables = variables, MaximumSilence = LongSilence };
         return new ClassBatch(batch) { Variables = variables, Weight = WeightOf(batch) };
     }

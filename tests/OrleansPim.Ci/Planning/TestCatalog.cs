@@ -8,6 +8,7 @@ namespace OrleansPim.Ci.Planning;
 internal static class TestCatalog
 {
     private const string Heavy = "Heavy";
+    private const string Background = "Background";
 
     private static readonly Selection[] Selections = [Selection.Slow, Selection.Promise, Selection.Timed];
 
@@ -42,7 +43,11 @@ internal static class TestCatalog
         foreach (var selection in Selections)
         {
             foreach (var ofClass in tests.Where(test => selection.Takes(test.Categories)).GroupBy(test => test.Class))
-                classes.Add(new TestClass(assembly, ofClass.Key, selection, IsHeavy: ofClass.Any(test => test.Categories.Contains(Heavy))));
+            {
+                var isHeavy = ofClass.Any(test => test.Categories.Contains(Heavy));
+                var isBackground = ofClass.All(test => test.Categories.Contains(Background));
+                classes.Add(new TestClass(assembly, ofClass.Key, selection, isHeavy) { IsBackground = isBackground });
+            }
         }
 
         return classes;

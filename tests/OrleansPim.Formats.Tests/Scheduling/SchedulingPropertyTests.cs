@@ -6,6 +6,7 @@ using static OrleansPim.Tests.Formats.Scheduling.Meetings;
 namespace OrleansPim.Tests.Formats.Scheduling;
 
 /// <summary>Goal: copies converge, and no input throws. Method: seeded histories (<see cref="SchedulingTrial"/>) and seeded mutations of lines.</summary>
+[Trait("Category", "Background")]
 public sealed class SchedulingPropertyTests
 {
     private const string Stored = $"{Weekly} SEQUENCE:1 EXDATE:20310324T180000Z {BobAccepts} {ToCat} {Alarm}|{ThirdMoved} {ToBob}";

@@ -11,6 +11,7 @@ namespace OrleansPim.Tests.Formats.Scheduling;
 /// <summary>
 /// Goal: a merge stores what the writer changed in the copy that it read, or refuses, and erases no reply. Method: replies arrive before and after the read.
 /// </summary>
+[Trait("Category", "Background")]
 public sealed partial class WritersEditTests
 {
     private const string Series = $"{Weekly} LOCATION:Hall {ToBob} {ToCat} ATTENDEE:mailto:dan@x.org";

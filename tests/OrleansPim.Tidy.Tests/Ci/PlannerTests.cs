@@ -38,6 +38,23 @@ public sealed class PlannerTests
     }
 
     [Fact]
+    public void Class_is_a_background_job_only_if_all_its_tests_say_so_and_it_is_neither_heavy_nor_timed()
+    {
+        object[] tests =
+        [
+            Test("A.Computes", "Slow", "Background"), Test("B.Mixed", "Slow", "Background"), Test("B.Mixed", "Slow"),
+            Test("C.Cluster", "Slow", "Heavy", "Background"), Test("D.Failover", "Slow", "Timed", "Background"),
+        ];
+        var classes = TestCatalog.Parse(Assembly, JsonSerializer.Serialize(tests));
+
+        var plan = new Planner(CheckoutAt(commitCount: 1), classes, Times).Full();
+
+        Assert.Equal(["Node.Tests A.Computes"], plan.Background.Jobs.OfType<ClassBatch>().SelectMany(job => job.ResultNames));
+        Assert.Equal(["Node.Tests B.Mixed"], NamesOf(plan.Stages[2]));
+        Assert.Distinct(plan.ResultNames);
+    }
+
+    [Fact]
     public void Only_timed_tests_assert_times_and_they_run_nowhere_else()
     {
         var plan = PlannerAt(commitCount: 1).Full();

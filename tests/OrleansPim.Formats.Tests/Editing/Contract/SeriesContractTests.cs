@@ -11,6 +11,7 @@ namespace OrleansPim.Tests.Formats.Editing.Contract;
 /// Goal: the contract of <see cref="SeriesEdit"/>. Method: edit seeded random series as the form does, and read them before and after with Ical.Net.
 /// <see cref="SeriesTrial.Save"/> has the checks for all edits; each edit adds what it must do to the instances that it concerns.
 /// </summary>
+[Trait("Category", "Background")]
 public sealed class SeriesContractTests
 {
     private const int Morning = 9 * 60;

@@ -78,13 +78,21 @@ internal sealed class AccessPlay(int seed)
             ? provider
             : AppPassword.Find(state.Devices.Values, secret);
 
-    private static Issued Password(CredentialKind kind, string text, List<Issued> sources) =>
-        new(kind, state => FindDevice(state, text) is { } found ? RightsOf(state.Describe(found)) : null)
+    private static Issued Password(CredentialKind kind, string text, List<Issued> sources)
+    {
+        object? searchedDevices = null;
+        StoredDevice? found = null;
+        return new Issued(kind, Probe) { Secret = text, Sources = sources, IsOfStaff = kind == StaffPassword };
+
+        // A search hashes the password for every device, and most steps leave the immutable list of devices as it is.
+        Rights? Probe(SubscriberState state)
         {
-            Secret = text,
-            Sources = sources,
-            IsOfStaff = kind == StaffPassword,
-        };
+            if (!ReferenceEquals(searchedDevices, state.Devices))
+                found = FindDevice(state, text);
+            searchedDevices = state.Devices;
+            return found is null ? null : RightsOf(state.Describe(found));
+        }
+    }
 
     private static Issued Derived(CredentialKind kind, Issued parent, Func<SubscriberState, Rights?> probe, string secret, CallerCredential? caller = null) =>
         new(kind, probe) { Secret = secret, Caller = caller, Sources = [.. parent.Sources], IsByMail = parent.IsByMail, IsOfStaff = parent.IsOfStaff };

@@ -6,6 +6,7 @@ using OrleansPim.Tests.Tidy;
 namespace OrleansPim.Tests.Grains.Access;
 
 /// <summary>Goal: the grain and the docs agree with the access table. Method: seeded random plays, which try every credential after each step.</summary>
+[Trait("Category", "Background")]
 public sealed partial class AccessPropertyTests
 {
     private const int PlaysPerSeed = 80, Steps = 120;
