@@ -5,10 +5,14 @@ using OrleansPim.Drills.Targets;
 namespace OrleansPim.Drills.Workload.Phones;
 
 /// <summary>The subscribers of a rollout drill. Each phone keeps editing one contact, so a change of any other item is damage.</summary>
-/// <remarks>Most accounts are small and edit every 20 s. The "listed" ones, which are in every cohort, have a typical size and edit every second.</remarks>
+/// <remarks>Most accounts are small and edit every 20 s. The "listed" ones, which are in every cohort, edit every second.</remarks>
 internal sealed class RolloutCrowd(DrillTarget target, TimeProvider time) : IDisposable
 {
-    private const int ListedCount = 3;
+    /// <summary>The judge ignores the two worst of 64 groups of subscribers. Three subscribers would be in only two groups in one rollout of twenty.</summary>
+    private const int ListedCount = 5;
+
+    /// <summary>So many of the listed subscribers have a typical size.</summary>
+    private const int TypicalCount = 3;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(20), ListedPause = TimeSpan.FromSeconds(1);
     private static readonly ParallelOptions Parallelism = new() { MaxDegreeOfParallelism = 8 };
@@ -43,7 +47,7 @@ internal sealed class RolloutCrowd(DrillTarget target, TimeProvider time) : IDis
         _members = new Member[count];
         await Parallel.ForAsync(0, count, Parallelism, async (index, _) =>
         {
-            var shape = index < ListedCount ? new SubscriberShape(Changes: 365) : new SubscriberShape(Contacts: 20, Events: 5, Changes: 0);
+            var shape = index < TypicalCount ? new SubscriberShape(Changes: 365) : new SubscriberShape(Contacts: 20, Events: 5, Changes: 0);
             try
             {
                 var phone = await AddAsync($"{index}", shape, cancellationToken).ConfigureAwait(false);
