@@ -30,7 +30,9 @@ internal static class Rotation
         double Seconds(TestClass one)
         {
             var cost = times.Expect(one.Name);
-            return Math.Max(cost.Elapsed, cost.Cpu);
+
+            // The elapsed time of a background class is mostly its wait for a processor.
+            return one.IsBackground ? cost.Cpu : Math.Max(cost.Elapsed, cost.Cpu);
         }
     }
 }
