@@ -43,17 +43,18 @@ internal static class DrillCommand
         var result = await dotnet.RunAsync(
             folder.Path, variables, [Checkout.Pim, "drill", "run", "--file", file, .. options, "--json", "--folder", folder.Path]);
 
-        return ReadReport(folder, DrillOutcome.Passed, result.Succeeded().Output);
+        var report = ReadReport(folder, DrillOutcome.Passed, result.Output);
+        result.Succeeded();
+        return report;
     }
 
     private static DrillReport ReadReport(TemporaryFolder folder, DrillOutcome expected, string output)
     {
         var files = Directory.GetFiles(folder.Path, "*.json");
-        Assert.True(files.Length == 1, output);
-        var report = Assert.Single(ReportFile.Read(files[0]));
-        if (report.Outcome != expected)
-            Assert.Fail($"{report.Outcome}. {report.Reason}\nThe report and the logs are in {folder.Keep()}.\n{output}");
-        Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, output);
+        var report = files is [var file] ? Assert.Single(ReportFile.Read(file)) : null;
+        var hasLostNothing = report?.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 };
+        if (report is null || report.Outcome != expected || !hasLostNothing)
+            Assert.Fail($"{report?.Outcome}. {report?.Reason}\nThe report and the logs are in {folder.Keep()}.\n{output}");
         return report;
     }
 }

@@ -27,10 +27,8 @@ public sealed class OwnNodeDrillTests
     public async Task What_a_vault_is_for_passes_under_load(string drill, int seconds)
     {
         using var folder = new TemporaryFolder();
-        var file = ShortDrill.Write(folder, drill, seconds);
-        ShortDrill.Pace(file);
 
-        await DrillCommand.RunAsync(folder, file, []);
+        await DrillCommand.RunAsync(folder, ShortDrill.Write(folder, drill, seconds), []);
     }
 
     /// <remarks>Forty subscribers nearly fit into the default budget of a small heap, 32 MiB. So the budget shrinks with the crowd.</remarks>

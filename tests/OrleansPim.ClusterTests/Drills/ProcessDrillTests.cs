@@ -15,6 +15,7 @@ public sealed class ProcessDrillTests
     /// <remarks>
     /// The two drills differ only in their defects, so they run as one and share its cluster and its subscribers. Each defect takes over a minute, so
     /// <c>overwrite</c> is left out: <c>rare</c> does the same to one change in a hundred, and <c>delete</c> has as many victims.
+    /// With 80 subscribers, the drill notices only a cohort that is far too large. <see cref="Regressions.RolloutRegressionTests"/> counts it exactly.
     /// </remarks>
     [Fact]
     public async Task Failing_and_damaging_versions_stop_themselves_and_page_and_a_good_one_is_rolled_out()
@@ -57,7 +58,11 @@ public sealed class ProcessDrillTests
         var file = ShortDrill.Write(folder, "rolling-upgrade", 300);
         ShortDrill.Pace(file);
 
-        await DrillCommand.RunAsync(folder, file, ["--start", "--previous-program", previous]);
+        var report = await DrillCommand.RunAsync(folder, file, ["--start", "--previous-program", previous]);
+
+        // Eight subscribers have three devices each, and no device can write more often than its pause allows.
+        var mostPerSecond = 8 * 3 * 1_000 / report.Drill.SteadyState.PauseMilliseconds!.Value;
+        Assert.InRange(report.Figures!.Acknowledged, 1, mostPerSecond * report.Seconds.Count);
     }
 
     [Fact]

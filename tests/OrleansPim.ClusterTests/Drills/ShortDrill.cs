@@ -49,7 +49,7 @@ internal static class ShortDrill
     /// <summary>Lets the fault end as soon as the drill has its evidence. Its duration is then only the limit.</summary>
     public static void EndOnEvidence(string file) => Edit(file, drill => drill["injection"]!["enoughWrites"] = EnoughWrites);
 
-    /// <summary>Slows the devices down, for a drill that mostly waits for timers and process starts. Drills of sudden faults keep the full load.</summary>
+    /// <summary>Slows the devices down, for a drill that mostly waits for timers and process starts.</summary>
     public static void Pace(string file) => Edit(file, drill => drill["steadyState"]!["pauseMilliseconds"] = PauseMilliseconds);
 
     /// <summary>Requires only that the expressions of the drill's alerts become true. <c>alerts.test.yaml</c> checks their <c>for</c> clauses.</summary>
