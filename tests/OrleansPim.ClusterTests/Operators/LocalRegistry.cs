@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 using OrleansPim.Clustering.Hosting;
+using OrleansPim.TestKit.Network;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -66,7 +67,7 @@ internal sealed class LocalRegistry : IAsyncDisposable
         {
             try
             {
-                var context = await _listener.GetContextAsync();
+                var context = await _listener.AcceptAsync();
                 await AnswerAsync(context.Request.Url!.AbsolutePath, context.Request.HttpMethod == "HEAD", context.Response);
             }
             catch (Exception exception) when (exception is HttpListenerException or ObjectDisposedException)

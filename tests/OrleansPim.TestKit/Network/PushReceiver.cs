@@ -67,7 +67,7 @@ internal sealed class PushReceiver : IAsyncDisposable
         try
         {
             while (true)
-                await AnswerAsync(await _listener.GetContextAsync());
+                await AnswerAsync(await _listener.AcceptAsync());
         }
         catch (Exception exception) when (exception is HttpListenerException or InvalidOperationException)
         {

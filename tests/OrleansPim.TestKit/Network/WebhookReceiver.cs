@@ -64,7 +64,7 @@ internal sealed class WebhookReceiver : IAsyncDisposable
         {
             try
             {
-                await AnswerAsync(await _listener.GetContextAsync());
+                await AnswerAsync(await _listener.AcceptAsync());
             }
             catch (Exception exception) when (exception is HttpListenerException or InvalidOperationException or IOException)
             {
