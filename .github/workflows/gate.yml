@@ -11,7 +11,7 @@ permissions:
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     container:
       # Debian 12 with Node. Some slow tests mount disks and create namespaces.
       image: node:20-bookworm
