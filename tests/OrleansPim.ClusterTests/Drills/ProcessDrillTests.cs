@@ -15,7 +15,7 @@ public sealed class ProcessDrillTests
     /// <remarks>
     /// The two drills differ only in their defects, so they run as one and share its cluster and its subscribers. Each defect takes over a minute, so
     /// <c>overwrite</c> is left out: <c>rare</c> does the same to one change in a hundred, and <c>delete</c> has as many victims.
-    /// With 80 subscribers, the drill notices only a cohort that is far too large. <see cref="Regressions.RolloutRegressionTests"/> counts it exactly.
+    /// With 80 subscribers, the drill notices only a cohort that is far too large. <c>RolloutPlanTests</c> bounds its share.
     /// </remarks>
     [Fact]
     public async Task Failing_and_damaging_versions_stop_themselves_and_page_and_a_good_one_is_rolled_out()
