@@ -12,6 +12,9 @@ namespace OrleansPim.Silo.Subscribers;
 /// <summary>Lists the subscribers from the existence records of enough regions to miss none.</summary>
 internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
 {
+    /// <summary>How long a region may take for one page.</summary>
+    public TimeSpan Timeout { get; init; } = StoreProbe.Timeout;
+
     /// <summary>One page, for the query parameters of the admin API.</summary>
     /// <exception cref="InvalidException">A parameter is invalid.</exception>
     /// <exception cref="UnavailableException">Too few regions answered.</exception>
@@ -59,7 +62,7 @@ internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
     {
         if (!region.Standing.HasVote)
             return null;
-        using var timeout = new CancellationTokenSource(StoreProbe.Timeout, time);
+        using var timeout = new CancellationTokenSource(Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {

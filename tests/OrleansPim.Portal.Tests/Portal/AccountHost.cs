@@ -59,7 +59,7 @@ public sealed class AccountHost : IAsyncLifetime
             Scheduling = Schedules ? new() { Mail = Mail, Wait = SchedulingWait, Configure = HasMailbox ? NameMailbox : null } : new() { IsEnabled = false },
             Configure = services => services
                 .AddSingleton(new PageSupplies(new Vocabulary(typeof(PageSupplies).Assembly), new Envelope(new byte[32]), _clock))
-                .AddSingleton(node => new EmailDirectory(ActivatorUtilities.CreateInstance<SubscriberIndex>(node, (TimeProvider)_clock), _clock))
+                .AddSingleton(node => GatewayHost.NewDirectory(ActivatorUtilities.CreateInstance<SubscriberIndex>(node, (TimeProvider)_clock), _clock))
                 .AddSingleton<IStartupFilter>(_proxy)
                 .AddSingleton<IIncomingGrainCallFilter>(new CallFilter(this))
                 .Configure<MailOptions>(Mail.Configure)

@@ -34,6 +34,9 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     /// <summary>The pause that a round needs for each subscriber.</summary>
     public TimeSpan PausePerSubscriber { get; init; } = TimeSpan.FromSeconds(1) / SubscribersPerSecond;
 
+    /// <summary>How long a lookup waits for a round. A message whose lookup gives up waits for the next sweep.</summary>
+    public TimeSpan Patience { get; init; } = SubscriberSearch.Patience;
+
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     public async Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken)
     {
@@ -86,10 +89,10 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
         var began = time.GetTimestamp();
         try
         {
-            await RefreshIfDueAsync(since).WaitAsync(SubscriberSearch.Patience, time, cancellationToken);
+            await RefreshIfDueAsync(since).WaitAsync(Patience, time, cancellationToken);
             while (_last is var last && last.BeganAt < since)
             {
-                var (pause, left) = (last.Pause - time.GetElapsedTime(last.EndedAt), SubscriberSearch.Patience - time.GetElapsedTime(began));
+                var (pause, left) = (last.Pause - time.GetElapsedTime(last.EndedAt), Patience - time.GetElapsedTime(began));
                 if (left <= TimeSpan.Zero || pause >= left)
                     break;
                 await (pause > TimeSpan.Zero

@@ -98,8 +98,10 @@ public sealed class GatewayHost : IAsyncLifetime
             .AddIncomingGrainCallFilter(CountAsync));
         UsePatientTimeouts(builder.Services);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Services.AddSingleton<SubscriberListing>().AddSingleton<SubscriberRound>().AddSingleton<ProfileSource>()
-            .AddSingleton<SubscriberIndex>().AddSingleton<EmailDirectory>();
+        builder.Services.AddSingleton(new SubscriberListing(Cluster.Regions, TimeProvider.System) { Timeout = PimClientOptions.LongestPatience });
+        builder.Services.AddSingleton<SubscriberRound>().AddSingleton<ProfileSource>()
+            .AddSingleton<SubscriberIndex>()
+            .AddSingleton(services => NewDirectory(services.GetRequiredService<SubscriberIndex>(), TimeProvider.System));
         Scheduling?.AddTo(builder.Services);
         Configure?.Invoke(builder.Services);
         _application = builder.Build();
@@ -144,6 +146,9 @@ public sealed class GatewayHost : IAsyncLifetime
         var management = _application!.Services.GetRequiredService<IGrainFactory>().GetGrain<IManagementGrain>(0);
         await management.ForceActivationCollection(TimeSpan.Zero);
     }
+
+    /// <summary>Creates a directory whose lookups outlast a busy machine. No sweep runs here, so nothing would repeat a deferred message.</summary>
+    internal static EmailDirectory NewDirectory(SubscriberIndex index, TimeProvider time) => new(index, time) { Patience = PimClientOptions.LongestPatience };
 
     // The regions are in memory and fail at once, so only a busy machine could reach a timeout or cause a hedged call.
     private void UsePatientTimeouts(IServiceCollection services)
