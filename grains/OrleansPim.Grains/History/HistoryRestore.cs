@@ -57,6 +57,17 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         return await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
     }
 
+    /// <summary>Refuses a deleted account's state as the source of a restore. It has no items, so the restore would wipe the phones.</summary>
+    /// <exception cref="InvalidException">The account was deleted in that state.</exception>
+    public static void RefuseDeleted(SubscriberState past)
+    {
+        if (past.Stored.Deletion is not { } deletion)
+            return;
+        throw new InvalidException(
+            InvalidReason.NotFound,
+            $"The account was deleted at that point, so there is no data to restore. Entry {deletion.BeforeSequence} is the last before the deletion.");
+    }
+
     private static async Task<(SubscriberState Past, RestoreScope Scope)?> FindAsync(
         Ledger<SubscriberState> ledger, RestoreRequest request, CancellationToken cancellationToken)
     {
@@ -71,6 +82,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
 
         var past = await ledger.ReplayAsync(request.Sequence, cancellationToken);
+        RefuseDeleted(past);
         if (request.Item is { } item)
             return ItemPast.Of(ledger.Committed, past, request.Collection ?? default, item);
         var scope = RestoreScope.Of(request);

@@ -68,7 +68,10 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
 
         // The ledger of a deleted account can be repaired, but its items return only when the account's deletion is undone.
-        var state = past.IsDeleted ? ledger.Committed : subscriber.StateOf(ledger);
+        if (past.IsDeleted && ledger.Committed is { IsDeleted: true, Sequence: var sequence })
+            return (past.Sequence, new RestoreResult(sequence, sequence, Restored: 0, Removed: 0));
+        HistoryRestore.RefuseDeleted(past);
+        var state = subscriber.StateOf(ledger);
         var scope = new RestoreScope(null, Overwrites: !onlyMissing, Removes: !onlyMissing) { LastSeen = onlyMissing ? long.MaxValue : state.Sequence };
         if (isDryRun)
             return (past.Sequence, await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken));

@@ -3,6 +3,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
@@ -47,6 +48,25 @@ public sealed class VaultRestoreTests : IDisposable
         Assert.Equal(names, await NamesAsync());
         await new SubscriberWorld(_ann.World.Cluster).HistoryRestore.RunAsync(new RestoreRequest { Sequence = result.Before }, Stop);
         Assert.Equal(later, await NamesAsync());
+    });
+
+    [Fact]
+    public Task The_backup_of_a_deleted_account_does_not_empty_it_after_its_return() => GrainScheduler.RunAsync(async () =>
+    {
+        var world = _ann.World;
+        var removal = new AccountRemoval(world.Ledger, world.Changes, world.HistoryRestore);
+        await world.ProvisionAsync();
+        await _ann.ChangeAsync("bob");
+        await world.Cluster.DriveAsync(removal.DeleteAsync(Stop));
+        await _ann.KeepAsync();
+        var (_, whileDeleted) = await RestoreAsync(default);
+        await world.Cluster.DriveAsync(removal.ReturnAsync(Stop));
+
+        var refusal = await Assert.ThrowsAsync<InvalidException>(() => RestoreAsync(default));
+
+        Assert.Equal(whileDeleted.Before, whileDeleted.Sequence);
+        Assert.Contains("Entry 2 is the last before the deletion", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(["bob"], await NamesAsync());
     });
 
     /// <summary>The backup under the wrong clock begins the vault, or continues it.</summary>
