@@ -42,11 +42,13 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
         if (SpanText.ReadEntry(visit.Route("entry")) is not { } entry || entry > last)
             return visit.NotFound();
         var whole = new ChangeSpan(entry, last, AuthorOf(visit));
-        var undo = new UndoRequest { Order = new RequestIdSource().Next(), Spans = [whole], WithContents = true };
+        var keepsPhotos = visit.Query("photos") != "delete";
+        var undo = new UndoRequest { Order = new RequestIdSource().Next(), Spans = [whole], WithContents = true, KeepsNewerPhotos = keepsPhotos };
         var result = await visit.HistoryOf(whole.Author).PreviewUndoAsync(undo, visit.Cancellation);
         var rows = await UndoPreview.ListAsync(visit, result);
         var title = await TitleAsync(visit, whole);
-        return visit.Show<UndoPreviewPage>(new UndoPreview(title, [("changes", SpanText.Of(whole))], result, rows) { IsGoingBack = true });
+        var field = result.KeptPhotos > 0 ? UndoPreview.KeepingPhotosField : "changes";
+        return visit.Show<UndoPreviewPage>(new UndoPreview(title, [(field, SpanText.Of(whole))], result, rows) { IsGoingBack = true });
     }
 
     private static async Task<string> TitleAsync(Visit visit, ChangeSpan span)

@@ -12,7 +12,7 @@ namespace OrleansPim.Portal.History;
 internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortalArea
 {
     // The fields that name an undo; a preview repeats them.
-    private static readonly string[] UndoFields = ["changes", Undo.RunsField, "choice", "change", "only", "anyway"];
+    private static readonly string[] UndoFields = ["changes", UndoPreview.KeepingPhotosField, Undo.RunsField, "choice", "change", "only", "anyway"];
 
     public void Map(PortalRoutes routes)
     {
@@ -23,10 +23,14 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
 
     private static string BackOf(Visit visit) => SeeOther.Local(visit.Field("back"), "/history");
 
+    private static bool KeepsPhotos(Visit visit) => visit.Form[UndoPreview.KeepingPhotosField].Count > 0;
+
+    private static string SpanFieldOf(Visit visit) => KeepsPhotos(visit) ? UndoPreview.KeepingPhotosField : "changes";
+
     /// <summary>The spans that a form names, or the runs to which it narrows its one span.</summary>
     private static List<ChangeSpan> SpansOf(Visit visit)
     {
-        var spans = visit.Form["changes"].Select(SpanText.ReadSpan).ToList();
+        var spans = visit.Form[SpanFieldOf(visit)].Select(SpanText.ReadSpan).ToList();
         return spans is [var whole] && visit.Field(Undo.RunsField) is { Length: > 0 } runs
             ? [.. runs.Split(',').Select(run => SpanText.ReadSpan($"{run}-{whole.Author}"))]
             : spans;
@@ -51,7 +55,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
     private async Task<IResult> UndoAsync(Visit visit)
     {
         var isChoice = visit.Field("choice").Length > 0;
-        if (visit.Form["changes"].Count == 0 || (isChoice && visit.Form["change"].Count == 0)
+        if (visit.Form[SpanFieldOf(visit)].Count == 0 || (isChoice && visit.Form["change"].Count == 0)
             || (visit.Form[UndoPreview.ListedField].Count > 0 && visit.Form[UndoPreview.TickedField].Count == 0))
         {
             return visit.Tell(BackOf(visit), new Notice(visit.Words["history.none-ticked"], null, null) { Kind = "wrong" });
@@ -66,6 +70,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             Except = UndoPreview.ReadUnticked(visit),
             OnlyRemovals = visit.Field("only") == "deleted",
             Overwrites = visit.Field("anyway").Length > 0,
+            KeepsNewerPhotos = KeepsPhotos(visit),
         };
         var author = request.Spans[0].Author;
         if (request.Spans.Any(span => SharedHistory.ShareOf(span.Author) != SharedHistory.ShareOf(author)))
@@ -88,8 +93,12 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         }
 
         // If a later edit blocked the undo of one item, its fields are reset or "undo anyway" is offered. Several items need the preview of going back.
-        if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })
+        if (result is not { Span: null, Kept: 1 }
+            || request is not { Overwrites: false, KeepsNewerPhotos: false, Except: [], Only: null or [_], Spans: [var only] })
+        {
             return await AnswerAsync(visit, result, author, anyway: null, await FindEditedNameAsync(visit, author, result));
+        }
+
         var anyway = isShared ? null : new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = visit.Words["history.anyway"] };
         return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit))) ?? await AnswerAsync(visit, result, author, anyway);
     }

@@ -16,6 +16,9 @@ internal sealed record UndoPreview(string Title, IReadOnlyList<(string Name, str
     /// <summary>Form fields: that the preview was shown, each row that it listed, and each row that is still ticked.</summary>
     public const string SeenField = "seen", ListedField = "listed", TickedField = "ticked";
 
+    /// <summary>Replaces the field <c>changes</c> if newer photos stay. A 0.6.0 gateway then finds no changes, where it would ignore a flag.</summary>
+    public const string KeepingPhotosField = "changes-keeping-photos";
+
     private const int MaximumRows = 200;
 
     /// <summary>Whether the user asked to go back in time, not to undo one row.</summary>

@@ -66,4 +66,9 @@ public sealed record UndoRequest
     /// <remarks>The client library sets it for a share's recipient. A silo before 0.5.0 ignores this property.</remarks>
     [Id(13)]
     public long? Quota { get; init; }
+
+    /// <summary>Gets a value indicating whether photos that the changes added or replaced stay. The service may have their only copy.</summary>
+    /// <remarks>A silo before 0.7.0 ignores this property, so the client library refuses to run such an undo there.</remarks>
+    [Id(14)]
+    public bool KeepsNewerPhotos { get; init; }
 }

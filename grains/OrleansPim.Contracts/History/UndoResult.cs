@@ -35,4 +35,9 @@ public sealed record UndoResult([property: Id(0)] IReadOnlyList<ChangeCount> Cou
     /// </summary>
     [Id(6)]
     public IReadOnlyList<CollectionId>? Paused { get; init; }
+
+    /// <summary>Gets the number of photos that stay because of <see cref="UndoRequest.KeepsNewerPhotos"/>.</summary>
+    /// <remarks>It is <see langword="null"/> if that was not requested, or if the silo's version does not know it.</remarks>
+    [Id(7)]
+    public int? KeptPhotos { get; init; }
 }

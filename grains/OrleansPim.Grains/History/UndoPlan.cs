@@ -42,6 +42,9 @@ internal sealed class UndoPlan
     /// <inheritdoc cref="UndoResult.Kept"/>
     public int Kept { get; init; }
 
+    /// <inheritdoc cref="UndoResult.KeptPhotos"/>
+    public int? KeptPhotos { get; init; }
+
     /// <inheritdoc cref="UndoResult.Since"/>
     public DateTimeOffset? Since { get; init; }
 
@@ -54,6 +57,7 @@ internal sealed class UndoPlan
     {
         Samples = withContents ? [.. Samples().Select(change => change.ToDetail(_now))] : null,
         Since = Since,
+        KeptPhotos = KeptPhotos,
         Paused = [.. Past.Collections.Values.Where(IsPaused).Select(collection => collection.Id)],
     };
 

@@ -45,6 +45,10 @@ internal sealed class UndoTrace(UndoRequest request)
             FollowReturns(entry);
         if (entry.Entry.Time > request.Until || !request.Spans.Any(span => span.Contains(entry.Entry.Sequence, entry.Author)))
             return;
+
+        // An account's deletion and its return cancel out. An undo of only the return would remove all items.
+        if (entry.Before.IsDeleted)
+            return;
         if (request.Deletions?.Any(deletion => IsDuring(deletion, entry)) == false || (request.SkipsMerges && entry.Batch is { IsMerge: true }))
             return;
         Spend(entry);
@@ -101,6 +105,7 @@ internal sealed class UndoTrace(UndoRequest request)
         var kept = left.Count - Moved.Count(move => left.Contains(move.Key) && left.Contains(move.Value.Place) && At(now, move.Value.Place) is null);
         if (request.Except is { Count: > 0 } deselected)
             LeaveOutDeselected(now, steps, [.. deselected]);
+        int? keptPhotos = request.KeepsNewerPhotos ? LeaveOutPhotoRemovals(now, steps) : null;
         LeaveOutCollectionsInUse(now, steps);
         var filled = steps.Where(step => step.Value is not null).Select(step => step.Key.Collection);
         foreach (var home in filled.SelectMany(id => FolderTree.Above(id).Append(id)).Distinct().ToList())
@@ -110,7 +115,7 @@ internal sealed class UndoTrace(UndoRequest request)
         }
 
         var since = steps.Keys.Where(place => place.Item is not null).Min(place => (DateTimeOffset?)_notes[place].At);
-        return new UndoPlan(now, steps) { Kept = kept, Since = since };
+        return new UndoPlan(now, steps) { Kept = kept, KeptPhotos = keptPhotos, Since = since };
 
         bool Holds(RestoreDifference place, StoredVersion? version) => AreSameFor(_notes[place].Before, _notes[place].After, At(now, place), version);
     }
@@ -180,6 +185,18 @@ internal sealed class UndoTrace(UndoRequest request)
 
         bool IsTaken(KeyValuePair<RestoreDifference, StoredVersion?> step) => step.Value?.Item is { Uid.Length: > 0 } item
             && now.FindCollection(step.Key.Collection)?.Items.FindByUid(item.Uid) is { } holder && !steps.ContainsKey(step.Key with { Item = holder });
+    }
+
+    /// <summary>Drops the steps that remove a photo or replace its content, and returns their number. A camera reuses names.</summary>
+    private static int LeaveOutPhotoRemovals(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
+    {
+        var removals = UndoPlan.ChangesOf(now, steps).FindAll(LosesPhoto);
+        foreach (var removal in removals)
+            steps.Remove(removal.Newest.Place);
+        return removals.Count;
+
+        static bool LosesPhoto(StoredChange change) => change is { Newest.Kind: ItemKind.Photo, Before.Item: { } present }
+            && (change.After?.Item is not { } past || ItemTag.Of(past) != ItemTag.Of(present));
     }
 
     /// <summary>Drops the removal of a created collection if any member stays in it or is restored into it.</summary>

@@ -80,10 +80,14 @@ internal static class GoingBack
 
     private static async Task<PageResult> ShowAsync(DeskVisit visit, Customer customer, Preview preview, ChangeSpan span)
     {
-        var reversal = new Reversal(span, Reversal.ReadCollection(visit.Http.Request), visit.Query("what") != "all");
+        var what = visit.Query("what");
+        var onlyRemovals = what is not (Preview.All or Preview.AllWithPhotos);
+        var reversal = new Reversal(span, Reversal.ReadCollection(visit.Http.Request), onlyRemovals) { KeepsNewerPhotos = what == Preview.All };
         var result = span.First <= span.Last ? await visit.PreviewAsync(reversal) : null;
+        var keptPhotos = result?.KeptPhotos ?? 0;
+        reversal = reversal with { KeepsNewerPhotos = keptPhotos > 0 };
         preview = preview with { Reversal = reversal, Counts = result?.Counts ?? [], Kept = result?.Kept ?? 0, Paused = result?.Paused ?? [] };
-        return Show(visit, customer, preview);
+        return Show(visit, customer, preview with { KeptPhotos = keptPhotos });
     }
 
     private static PageResult Show(DeskVisit visit, Customer customer, Preview preview) =>
@@ -133,6 +137,9 @@ internal static class GoingBack
 /// <param name="IsSince">Whether all later changes are included.</param>
 internal sealed record Preview(bool IsSince)
 {
+    /// <summary>The values of the parameter <c>what</c> that also undo additions and edits. Only the second deletes newer photos.</summary>
+    public const string All = "all", AllWithPhotos = "all-with-photos";
+
     /// <summary>The day as it was typed; <see langword="null"/> where a change was chosen.</summary>
     public string? Day { get; init; }
 
@@ -148,6 +155,9 @@ internal sealed record Preview(bool IsSince)
 
     /// <summary>How many items were changed again later, and stay.</summary>
     public int Kept { get; init; }
+
+    /// <inheritdoc cref="UndoResult.KeptPhotos"/>
+    public int KeptPhotos { get; init; }
 
     /// <summary>Collections whose shares would be paused.</summary>
     public IReadOnlyList<CollectionId> Paused { get; init; } = [];

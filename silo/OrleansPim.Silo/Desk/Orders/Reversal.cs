@@ -14,17 +14,29 @@ namespace OrleansPim.Silo.Desk.Orders;
 /// <param name="OnlyRemovals">Whether only deletions are undone.</param>
 internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool OnlyRemovals)
 {
+    // Replaces the parameter "first" if newer photos stay. A 0.6.0 process then refuses the action, where it would ignore a flag.
+    private const string KeepingPhotos = "keeping-photos-from";
+
     /// <summary>Only up to this time, to the millisecond; <see langword="null"/> for all.</summary>
     public DateTimeOffset? Until { get; init; }
 
+    /// <inheritdoc cref="UndoRequest.KeepsNewerPhotos"/>
+    public bool KeepsNewerPhotos { get; init; }
+
     /// <summary>Parses the query string of an undo action.</summary>
     /// <exception cref="InvalidException">It names no changes.</exception>
-    public static Reversal Read(HttpRequest request, bool onlyRemovals) => new(ReadSpan(request.Query["first"], request), ReadCollection(request), onlyRemovals)
+    public static Reversal Read(HttpRequest request, bool onlyRemovals)
     {
-        Until = request.Query["until"].ToString() is { Length: > 0 } until
-            ? RestoreTime.Read(until) ?? throw new InvalidException(InvalidReason.Argument, "until must be a time such as 2026-03-01T12:00:00Z.")
-            : null,
-    };
+        var keepsPhotos = request.Query.ContainsKey(KeepingPhotos);
+        var span = ReadSpan(request.Query[keepsPhotos ? KeepingPhotos : "first"], request);
+        return new(span, ReadCollection(request), onlyRemovals)
+        {
+            Until = request.Query["until"].ToString() is { Length: > 0 } until
+                ? RestoreTime.Read(until) ?? throw new InvalidException(InvalidReason.Argument, "until must be a time such as 2026-03-01T12:00:00Z.")
+                : null,
+            KeepsNewerPhotos = keepsPhotos,
+        };
+    }
 
     /// <summary>Reads <c>last</c> and <c>by</c> of a query.</summary>
     /// <exception cref="InvalidException">They name no changes.</exception>
@@ -50,17 +62,28 @@ internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool 
 
     /// <summary>The URL of the action that runs this undo.</summary>
     public string OrderOf(string customer) =>
-        $"{customer}/{(OnlyRemovals ? "bring-back" : "undo")}?first={Span.First}&last={Span.Last}&by={Span.Author}"
+        $"{customer}/{(OnlyRemovals ? "bring-back" : "undo")}?{(KeepsNewerPhotos ? KeepingPhotos : "first")}={Span.First}&last={Span.Last}&by={Span.Author}"
         + $"&collection={Uri.EscapeDataString(Collection is { } one ? NameOf(one) : "")}&until={Until?.UtcDateTime:O}";
 
     // A merged duplicate is not a lost contact, so restoring deleted items does not recreate it.
-    public UndoRequest ToRequest(RequestId order) =>
-        new() { Order = order, Spans = [Span], Collection = Collection, OnlyRemovals = OnlyRemovals, SkipsMerges = OnlyRemovals, Until = Until };
+    public UndoRequest ToRequest(RequestId order) => new()
+    {
+        Order = order,
+        Spans = [Span],
+        Collection = Collection,
+        OnlyRemovals = OnlyRemovals,
+        SkipsMerges = OnlyRemovals,
+        Until = Until,
+        KeepsNewerPhotos = KeepsNewerPhotos,
+    };
 
     /// <summary>Describes the action for the audit log.</summary>
     public string Describe()
     {
         var changes = $"the changes {Span.First} to {Span.Last}{(Span.Author is { } by ? $" of {by}" : "")}{(Collection is { } one ? $" in {NameOf(one)}" : "")}";
-        return (OnlyRemovals ? $"bring back what {changes} deleted" : $"undo {changes}") + (Until is { } until ? $" until {until.UtcDateTime:u}" : "");
+        var action = OnlyRemovals ? $"bring back what {changes} deleted" : $"undo {changes}";
+        var limit = Until is { } until ? $" until {until.UtcDateTime:u}" : "";
+        var photos = KeepsNewerPhotos ? ", and keep newer photos" : "";
+        return action + limit + photos;
     }
 }

@@ -124,6 +124,8 @@ internal sealed record DeskCustomer(DeskNode Desk, string Id, string Password)
     public Task AddEventAsync(string name, string zone) => ExpectAsync(HttpMethod.Put, $"calendars/{Id}/calendar/{name}.ics", new StringContent(
         Events.Write($"DTSTART;TZID={zone}:{DateTime.UtcNow.AddDays(7):yyyyMMdd}T090000", uid: name), Encoding.UTF8, "text/calendar"));
 
+    public Task AddPhotoAsync(string name) => ExpectAsync(HttpMethod.Put, $"photos/{Id}/{name}.jpg", new StringContent(name));
+
     public Task DeleteEventAsync(string name) => ExpectAsync(HttpMethod.Delete, $"calendars/{Id}/calendar/{name}.ics");
 
     public async Task<bool> IsLetInAsync() => await SendAsync(new HttpMethod("PROPFIND"), $"principals/{Id}/", null) != HttpStatusCode.Unauthorized;
