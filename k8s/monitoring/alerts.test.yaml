@@ -208,7 +208,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, cause: mass-deletions}
             exp_annotations:
-              summary: Devices deleted much of 240 collections within 15 minutes.
+              summary: Devices deleted many items of 240 subscribers within 15 minutes.
               runbook: runbooks/PimMassDeletions.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimMassDeletions.md
   - name: PimMassDeletions is silent while single people clean up

@@ -423,7 +423,7 @@ groups:
           cause: mass-deletions
         annotations:
           summary: >-
-            {{ with $labels.namespace }}{{ . }}: {{ end }}Devices deleted much of {{ $value | printf "%.0f" }} collections within 15 minutes.
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Devices deleted many items of {{ $value | printf "%.0f" }} subscribers within 15 minutes.
           runbook: runbooks/PimMassDeletions.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMassDeletions.md'
 

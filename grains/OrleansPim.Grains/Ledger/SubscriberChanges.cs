@@ -237,7 +237,10 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     {
         if (!state.Deletions.Marked.Any(window => window.MarkedSequence == sequence))
             return;
-        subscriber.Instruments.MassDeletion();
+
+        // The alert looks for many subscribers, and one person's cleanup may empty many folders.
+        if (state.Deletions.BeginsIncident(sequence))
+            subscriber.Instruments.MassDeletion();
         SubscriberLog.MassDeletion(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, sequence);
     }
 

@@ -28,7 +28,7 @@ internal sealed class GrainInstruments
         _heldSubscribers = meter.CreateUpDownCounter<long>(
             "pim.held_subscribers", description: "Subscribers on this silo that are on hold because their state cannot be trusted.");
         _writerFenced = meter.CreateCounter<long>("pim.writer_fenced", description: "Times an activation was fenced by a newer writer.");
-        _massDeletions = meter.CreateCounter<long>("pim.mass_deletions", description: "Mass deletions: times one device deleted a large part of a collection.");
+        _massDeletions = meter.CreateCounter<long>("pim.mass_deletions", description: "Subscribers with a mass deletion, each once in 15 minutes.");
         _amnesiaGuardTrips = meter.CreateCounter<long>(
             "pim.amnesia_guard_trips", description: "Times a subscriber was put on hold because its state was lost, corrupt or rolled back.");
         _summaryMisses = meter.CreateCounter<long>("pim.poll_misses", description: "Polls that loaded a ledger because its head had no usable summary.");

@@ -64,6 +64,11 @@ internal sealed class DeletionWindows
         return new DeletionWindows(Trim(isOpen ? _windows.SetItem(last, next) : _windows.Add(next)));
     }
 
+    /// <summary>Whether an entry marked a window, and no earlier entry marked one that began at about the same time.</summary>
+    public bool BeginsIncident(long sequence) =>
+        Marked.FirstOrDefault(window => window.MarkedSequence == sequence) is { } marked
+        && !Marked.Any(other => other.MarkedSequence < sequence && (Covers(other, marked.FirstUnixMs) || Covers(marked, other.FirstUnixMs)));
+
     /// <summary>Whether a deletion at this time falls into the window.</summary>
     public static bool Covers(StoredDeletionWindow window, long unixMilliseconds) =>
         unixMilliseconds - window.FirstUnixMs is >= 0 and var age && age <= (long)MassDeletion.Window.TotalMilliseconds;

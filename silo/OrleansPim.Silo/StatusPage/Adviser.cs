@@ -131,7 +131,7 @@ internal static class Adviser
         if (safety.GuardTrips > Earlier(view, sample => sample.GuardTrips))
             yield return AmnesiaGuardTripped.Report("In the last few minutes, a phone or a store has seen a newer state than the ledger has.");
         if (WaveOfDeletions(view) is > 0 and var deletions)
-            yield return MassDeletions.Report($"Devices deleted much of {Count(deletions, "collection", "collections")} in the last few minutes.");
+            yield return MassDeletions.Report($"Devices deleted many items of {Count(deletions, "subscriber", "subscribers")} in the last few minutes.");
         if (view.People is { Waiting: > 0 } people)
             yield return OrderUnapproved.Report($"{Count(people.Waiting, "admin action is", "admin actions are")} waiting for two-person approval.");
         if (view.People is { OpenSpares: { Count: > 0 } spares })

@@ -35,7 +35,7 @@ public sealed class MassDeletionsTests
         var left = await CommandLine.RunAsync(node, "subscriber", "mass-deletions");
 
         Assert.DoesNotContain("(mass-deletions)", calm.Output, StringComparison.Ordinal);
-        Assert.Contains("(mass-deletions): Devices deleted much of 11 collections", status.Output, StringComparison.Ordinal);
+        Assert.Contains("(mass-deletions): Devices deleted many items of 11 subscribers", status.Output, StringComparison.Ordinal);
         Assert.Equal((1, 0, 0), (status.ExitCode, list.ExitCode, restored.ExitCode));
         Assert.Equal(ids, list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#'));
         Assert.Contains("phone deleted 21 items from addressBook contacts", list.Output, StringComparison.Ordinal);
