@@ -15,6 +15,7 @@ internal static class NodeFiles
         "former.keys",
         "admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys",
         "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt", "restore.json", "silo.secrets", "gateway.secrets",
+        "devices-ahead.jsonl", "restore-incomplete.txt",
     ];
 
     /// <summary>The administration's token.</summary>
@@ -43,6 +44,9 @@ internal static class NodeFiles
 
     /// <summary>Where a restore keeps the former content of a secret's file.</summary>
     public static string Replaced(string path, string hash) => Path.Combine(Path.GetDirectoryName(path)!, $"{ReplacedPrefix}{hash}-{Path.GetFileName(path)}");
+
+    /// <summary>The folder in which a full restore keeps an earlier restore's report.</summary>
+    public static string ReplacedByRestore(NodeOptions options, Guid restore) => In(options, $"{ReplacedPrefix}{restore:N}");
 
     /// <summary>The record of the vault that the node last used.</summary>
     public static string SeenVault(NodeOptions options) => In(options, "vault.seen");

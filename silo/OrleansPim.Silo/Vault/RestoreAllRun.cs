@@ -196,7 +196,11 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         }
 
         if (isNew)
+        {
             _access.Clear();
+            _folder.SetAsideLacks(note);
+        }
+
         return (_folder.Join(note, attempt), attempt);
 
         RestoreRegions NewRegions() => new(

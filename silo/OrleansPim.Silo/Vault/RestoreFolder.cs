@@ -76,6 +76,14 @@ internal sealed class RestoreFolder(NodeOptions options)
         return files.Report;
     }
 
+    /// <summary>Moves an earlier restore's report of missing data aside, which must not count against a new restore.</summary>
+    public void SetAsideLacks(RestoreNote begun)
+    {
+        var report = NodeFiles.Incomplete(options);
+        if (File.Exists(report))
+            AtomicFile.MoveInto(report, NodeFiles.ReplacedByRestore(options, begun.Id));
+    }
+
     /// <summary>Records that a subscriber lacks data, in memory until <see cref="SaveLacks"/>.</summary>
     public void Note(string lack) => _lacks.Queue(lack);
 
