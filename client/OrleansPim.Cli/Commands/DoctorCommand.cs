@@ -19,10 +19,18 @@ internal static class DoctorCommand
         command.SetAction((parsed, cancellationToken) => NodeTask.RunAsync(
             NodeProgramPath.Find(parsed.GetValue(program), context.Environment),
             context.IsJson(parsed) ? ["--json"] : [],
-            [("Pim__Role", "doctor"), .. locations.FindSettingsOf(parsed), .. VaultFolderOption.KeySettingOf(parsed.GetValue(key), context.Environment)],
+            [("Pim__Role", "doctor"), .. locations.FindSettingsOf(parsed), .. ReadKey(parsed)],
             context.Environment,
             cancellationToken));
         return command;
+
+        // The prompt must not become a part of the JSON.
+        IEnumerable<(string Name, string Value)> ReadKey(ParseResult parsed)
+        {
+            var environment = context.Environment;
+            var prompts = context.IsJson(parsed) ? environment.Error : environment.Output;
+            return VaultFolderOption.KeySettingOf(parsed.GetValue(key), environment with { Output = prompts });
+        }
     }
 }
 

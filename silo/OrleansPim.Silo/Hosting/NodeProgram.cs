@@ -25,8 +25,10 @@ internal static class NodeProgram
     /// <param name="output">Standard output.</param>
     /// <param name="error">Standard error.</param>
     /// <param name="prepare">Gets the configuration before anything else uses it.</param>
+    /// <param name="replace">Gets the services after all are registered, so that a test can replace the clock.</param>
     /// <returns>The exit code.</returns>
-    public static async Task<int> RunAsync(string[] arguments, TextWriter output, TextWriter error, Action<IConfiguration>? prepare = null)
+    public static async Task<int> RunAsync(
+        string[] arguments, TextWriter output, TextWriter error, Action<IConfiguration>? prepare = null, Action<IServiceCollection>? replace = null)
     {
         if (arguments.Any(argument => argument is "--help" or "-h" or "-?"))
         {
@@ -39,7 +41,7 @@ internal static class NodeProgram
         var worksOnVault = false;
         try
         {
-            var node = PimNode.Build([.. arguments.Where(argument => argument != JsonOption)], output, prepare);
+            var node = PimNode.Build([.. arguments.Where(argument => argument != JsonOption)], output, prepare, replace);
             worksOnVault = node.WorksOnVault;
             try
             {

@@ -3,6 +3,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Hosting.Demo;
+using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
@@ -58,7 +59,8 @@ internal sealed class PimNode : IAsyncDisposable
         prepare?.Invoke(builder.Configuration);
         foreach (var notice in SparePorts.Apply(builder.Configuration))
             console.WriteLine(notice);
-        var settings = NodeSettings.Read(builder.Configuration);
+        var hasRecordedRegions = RecordedRegions.TryApply(builder.Configuration);
+        var settings = NodeSettings.Read(builder.Configuration) with { HasRecordedRegions = hasRecordedRegions };
         builder.AddNode(settings);
         replace?.Invoke(builder.Services);
         var application = builder.Build();

@@ -82,8 +82,24 @@ internal sealed partial class RegionStart(
         if (supervisor.SettingsFault is not null)
             throw await doctor.RefuseAsync("Pim:Regions does not list the deployment's regions.", NodeExitCode.WrongSetting, cancellationToken);
         recordKey.Keep();
+        List<string> places = [.. options.Value.Regions.Select(region => $"{ListedRegion.Of(region)}")];
         if (memory is null)
-            file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()));
+            file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()) { Places = places });
+        else if (!places.SequenceEqual(memory.Places ?? []))
+            RecordPlaces(memory with { Places = places });
+    }
+
+    // Only the doctor reads the places, so a full disk must not keep the node from serving.
+    private void RecordPlaces(NodeMemory memory)
+    {
+        try
+        {
+            file.Write(memory);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogPlacesNotRecorded(file.Path, exception.Message);
+        }
     }
 
     // The settings name other regions than before: only the regions themselves can tell whether these include all of the deployment's.
@@ -133,4 +149,7 @@ internal sealed partial class RegionStart(
 
     [LoggerMessage(5002, LogLevel.Information, "Later start: {Reason}")]
     private partial void LogResuming(string reason);
+
+    [LoggerMessage(5004, LogLevel.Warning, "The regions' locations were not recorded in {Path}, so pim doctor needs the node's settings: {Reason}")]
+    private partial void LogPlacesNotRecorded(string path, string reason);
 }

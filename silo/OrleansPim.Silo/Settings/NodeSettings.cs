@@ -42,6 +42,9 @@ internal sealed record NodeSettings(
     /// <summary>Where change notifications go.</summary>
     public WebhookOptions Webhook { get; init; } = new();
 
+    /// <summary>Whether the regions' folders come from the data folder's record, so that a printed command must name them.</summary>
+    public bool HasRecordedRegions { get; init; }
+
     /// <summary>The version that this process reports and writes into ledger entries.</summary>
     public string Version =>
         Faults.Release == ReleaseDefect.None ? new PimGrainsOptions().WriterRelease : $"drill+{Faults.Release.ToString().ToLowerInvariant()}";

@@ -27,5 +27,11 @@ internal sealed record ListedRegion(string Name, string Kind, string Location)
     /// <summary>The settings of a folder; <see langword="null"/> for other storage, which needs a credential.</summary>
     public RegionOptions? ToFolder() => Kind == Folder ? new RegionOptions { Name = Name, Path = Path.IsPathRooted(Location) ? Location : null } : null;
 
+    /// <summary>Whether it is a folder outside the default place, and this machine has a region there.</summary>
+    public bool IsFolderWithRegion => ToFolder() is { Path: { } path } && HasRegion(path);
+
+    /// <summary>Whether a folder contains a region's file.</summary>
+    public static bool HasRegion(string folder) => File.Exists(Path.Combine(folder, "region.db"));
+
     public override string ToString() => $"{Name} {Kind} {Location}";
 }

@@ -15,7 +15,7 @@ internal sealed record CommandLines(string? Vault, string Data)
     public static CommandLines Of(NodeSettings settings, string? vault) =>
         new(settings.Vault.IsFolder ? vault : null, Path.GetFullPath(settings.Node.DataPath))
         {
-            Variables = settings.Node.Role == NodeRole.All ? RestoreAllCommandLine.EnvironmentOf(settings.Node) : null,
+            Variables = settings.Node.Role == NodeRole.All || settings.HasRecordedRegions ? RestoreAllCommandLine.EnvironmentOf(settings.Node) : null,
         };
 
     /// <summary>A command of <c>pim</c>, with the locations.</summary>

@@ -33,8 +33,14 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
         };
         if (situation.Those(RegionCondition.Unconfirmed).Count > 0)
             situation = await InspectAsync(situation, folder, cancellationToken);
-        if (!situation.HasQuorum && !situation.Vault.IsForeign)
-            situation = situation with { Elsewhere = [.. FindElsewhere(situation)] };
+        var inVault = situation.Vault.IsForeign ? [] : situation.Vault.Regions;
+        var recorded = folder.Memory?.Places?.Select(ListedRegion.Parse).ToList() ?? inVault;
+        var namesNoPlace = settings.Node.Role == NodeRole.Doctor && settings.Node.Regions.All(HasDefaultFolder);
+        situation = situation with
+        {
+            Elsewhere = [.. FindElsewhere(situation, recorded, inVault)],
+            ArePlacesLocked = namesNoPlace && recorded.Count == 0 && vault.IsLocked,
+        };
 
         // A changed order of the regions is always a fault. A changed set may be a replacement or a resize, so the regions' records decide if they exist.
         var names = settings.Node.Regions.Select(region => region.Name).ToList();
@@ -44,13 +50,29 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
                 : situation;
     }
 
-    // A shell without the node's settings looks in the default folders, and finds nothing there.
-    private IEnumerable<(int Index, ListedRegion Region)> FindElsewhere(Situation situation) =>
-        from one in settings.Node.Regions.Index()
-        where one.Item.IsFolder && string.IsNullOrEmpty(one.Item.Path) && situation.Regions[one.Index].Condition == RegionCondition.Lost
-        join recorded in situation.Vault.Regions on one.Item.Name equals recorded.Name
-        where recorded.ToFolder() is { Path: { } path } ? File.Exists(Path.Combine(path, "region.db")) : recorded.Kind is "azure" or "s3"
-        select (one.Index, recorded);
+    private static bool HasDefaultFolder(RegionOptions region) => region.IsFolder && string.IsNullOrEmpty(region.Path);
+
+    // A shell without the node's settings looks in the default folders, and finds nothing there. A region that is really lost counts too, or its
+    // replacement would be created on the system disk.
+    private IEnumerable<(int Index, ListedRegion Region)> FindElsewhere(
+        Situation situation, IReadOnlyList<ListedRegion> recorded, IReadOnlyList<ListedRegion> inVault)
+    {
+        foreach (var (index, region) in settings.Node.Regions.Index())
+        {
+            var isNamedByOperator = !HasDefaultFolder(region) && !settings.HasRecordedRegions;
+            if (isNamedByOperator || situation.Regions[index].Condition != RegionCondition.Lost)
+                continue;
+
+            // The vault's list is the newer one if the regions were moved under a version that records no places.
+            var intact = inVault.FirstOrDefault(one => one.Name == region.Name && one.IsFolderWithRegion);
+            var place = recorded.FirstOrDefault(one => one.Name == region.Name);
+            var hasOwnPlace = place is { Kind: "azure" or "s3" } || place?.ToFolder() is { Path: not null };
+            if (intact is not null && !situation.HasQuorum)
+                yield return (index, intact);
+            else if (hasOwnPlace && HasDefaultFolder(region))
+                yield return (index, place!);
+        }
+    }
 
     // A node has its folder regions open already. On a network file system, a second opening in its process would end its locks.
     private IRegionStore StoreOf(RegionOptions region) => !region.IsFolder ? configured.Clouds[new RegionName(region.Name)]

@@ -26,8 +26,11 @@ internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEv
     /// <summary>Whether the settings have integrity keys, which override those of the data folder.</summary>
     public bool HasKeysInSettings { get; init; }
 
-    /// <summary>The lost regions for which the settings name no location and the vault records one, each with its index in the settings.</summary>
+    /// <summary>The lost regions for which the settings name no location although one is recorded, each with its index in the settings.</summary>
     public IReadOnlyList<(int Index, ListedRegion Region)> Elsewhere { get; init; } = [];
+
+    /// <summary>Whether only the vault can say where the regions are, and needs the recovery key for that.</summary>
+    public bool ArePlacesLocked { get; init; }
 
     /// <summary>Why the settings do not fit the deployment's regions; <see langword="null"/> if they do.</summary>
     public string? SettingsFault { get; init; }

@@ -104,7 +104,7 @@ internal sealed class Triage
 
     private Verdict Elsewhere() => new(
         VerdictKind.WrongRegions,
-        $"These settings name no location for regions that the vault records elsewhere: {string.Join("; ", _found.Elsewhere.Select(one => one.Region))}.",
+        $"These settings name no location for regions that are recorded elsewhere: {string.Join("; ", _found.Elsewhere.Select(one => one.Region))}.",
         [
             new(
                 "Add the regions' settings (Pim__Regions__...). Only if a region is permanently lost, set an empty folder as its path.",
@@ -126,6 +126,10 @@ internal sealed class Triage
 
     private Verdict WithoutRegions() => Vault.Condition switch
     {
+        VaultCondition.HasBackups when _found.ArePlacesLocked => new(
+            VerdictKind.NeedsRecoveryKey,
+            "The default folders have no region, which is no sign of a loss: the regions may be elsewhere.",
+            [new("The vault records their locations. Check again with its recovery key:", _lines.Pim("doctor") + RecoveryKey)]),
         VaultCondition.HasBackups => new(
             VerdictKind.FullRestore,
             "All regions are lost. The service does not start empty, because phones would then delete their own copies.",

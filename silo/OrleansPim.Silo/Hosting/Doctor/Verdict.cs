@@ -66,6 +66,9 @@ internal enum VerdictKind
     /// <summary>The settings list the wrong regions.</summary>
     WrongRegions,
 
+    /// <summary>The default folders are empty, and only the locked vault says whether the regions are elsewhere.</summary>
+    NeedsRecoveryKey,
+
     /// <summary>A region cannot be read.</summary>
     RegionUnreachable,
 

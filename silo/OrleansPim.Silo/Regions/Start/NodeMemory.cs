@@ -14,6 +14,9 @@ internal sealed record NodeMemory(int Format, IReadOnlyList<string> Regions, Dat
     /// <summary>The format that this release writes.</summary>
     public const int CurrentFormat = 1;
 
+    /// <summary>Each region's name, kind and location at the last start, without credentials; <see langword="null"/> if no start has recorded them.</summary>
+    public IReadOnlyList<string>? Places { get; init; }
+
     /// <summary>Whether the settings name other regions, and not just the same in another order.</summary>
     public bool DiffersFrom(IReadOnlyList<string> names) => !Regions.ToHashSet(StringComparer.Ordinal).SetEquals(names);
 }

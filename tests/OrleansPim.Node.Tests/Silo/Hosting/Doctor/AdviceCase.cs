@@ -3,6 +3,7 @@ using OrleansPim.Replication;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Hosting.Doctor;
+using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Silo.Vault;
@@ -146,7 +147,11 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
     private static IEnumerable<AdviceCase> OfOtherLocations() =>
     [
         new(AllRegions, VerdictKind.VaultUnusable, VerdictKind.FullRestore) { Remark = ", vault elsewhere", Break = Do(MoveVault), Mend = _ => { } },
-        new(Nothing, VerdictKind.WrongRegions) { Remark = ", regions elsewhere", Break = MoveRegionsAsync },
+        new(Nothing, VerdictKind.WrongRegions) { Remark = ", regions elsewhere, node.json of 0.6.0", Break = MoveRegionsAndForgetAsync },
+        new(Nothing, VerdictKind.NeedsRecoveryKey, VerdictKind.WrongRegions, VerdictKind.RestoreKeys)
+        {
+            Remark = ", regions elsewhere, system disk lost", Break = LoseSystemDiskAsync,
+        },
     ];
 
     private static void TruncateKey(Site site)
@@ -161,15 +166,17 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
         File.WriteAllText(Path.Combine(site.Data, "vault.seen"), $"{site.Vault}-disk");
     }
 
-    private static async Task MoveRegionsAsync(Site site)
+    private static async Task MoveRegionsAndForgetAsync(Site site)
     {
-        Directory.Move(Path.Combine(site.Data, "regions"), Path.Combine(site.Folder, "disk"));
-        foreach (var (index, name) in Disaster.Names.Index())
-            site.Settings[$"Pim__Regions__{index}__Path"] = Path.Combine(site.Folder, "disk", name);
-        await site.StartAsync();
-        (await site.RunAsync("pim vault run")).Succeeded();
-        await site.StopAsync();
-        site.Settings.Clear();
+        await site.MoveRegionsAsync();
+        var file = new NodeMemoryFile(site.Data);
+        file.Write(file.Read()! with { Places = null });
+    }
+
+    private static async Task LoseSystemDiskAsync(Site site)
+    {
+        await site.MoveRegionsAsync();
+        Directory.Delete(site.Data, recursive: true);
     }
 
     // The command has formed the regions, and has set nothing aside.

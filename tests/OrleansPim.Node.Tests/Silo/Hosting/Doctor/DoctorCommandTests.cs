@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Hosting.Doctor;
+using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Stores.Sqlite;
 using OrleansPim.TestKit.S3;
 using OrleansPim.Tests.Cli;
@@ -26,6 +27,11 @@ public sealed class DoctorCommandTests(Histories histories, S3Fixture s3) : ICla
             var before = Snapshot(site.Folder);
 
             var verdict = JsonElement.Parse((await site.RunAsync("pim doctor --json")).Output);
+            if (disaster is { Folder: Fate.Lost } && disaster.PredictVerdict().Kind == VerdictKind.FullRestore)
+            {
+                Assert.Equal("needsRecoveryKey", verdict.GetProperty("kind").GetString());
+                verdict = JsonElement.Parse((await site.RunAsync("pim doctor --json --recovery-key -")).Output);
+            }
 
             Assert.Equal(before, Snapshot(site.Folder));
             Assert.Equal($"{disaster} {disaster.PredictVerdict().Kind}", $"{disaster} {verdict.GetProperty("kind")}", ignoreCase: true);
@@ -70,6 +76,42 @@ public sealed class DoctorCommandTests(Histories histories, S3Fixture s3) : ICla
         Assert.Equal((1, "noDeployment"), (elsewhere.ExitCode, JsonElement.Parse(elsewhere.Output).GetProperty("kind").GetString()));
         Assert.Empty(Snapshot(empty.Path));
         Assert.StartsWith("doctor", help.Output.Split("Commands:")[1].TrimStart(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Shell_without_the_settings_finds_the_regions_and_restores_them_to_their_places()
+    {
+        await using var site = new Site();
+        (await histories.OfAsync(Change.None)).Apply(new Disaster(Change.None), site);
+        await site.MoveRegionsAsync();
+        var disk = Path.Combine(site.Folder, "disk");
+
+        var healthy = await site.RunAsync("pim doctor");
+        Directory.Delete(disk, recursive: true);
+        var advice = (await site.RunAsync("pim doctor")).Output.Split(Environment.NewLine);
+        (await site.RunAsync(advice.Single(line => line.Contains("restore --all", StringComparison.Ordinal)))).Succeeded();
+
+        healthy.Succeeded();
+        Assert.All(Disaster.Names, name => Assert.True(File.Exists(Path.Combine(disk, name, "region.db"))));
+        Assert.False(Directory.Exists(Path.Combine(site.Data, "regions")));
+    }
+
+    [Fact]
+    public async Task An_outdated_record_of_the_places_hides_no_region()
+    {
+        await using var site = new Site();
+        (await histories.OfAsync(Change.None)).Apply(new Disaster(Change.None), site);
+        await site.MoveRegionsAsync();
+        var disk = Path.Combine(site.Folder, "disk");
+        var file = new NodeMemoryFile(site.Data);
+        file.Write(file.Read()! with { Places = [.. Disaster.Names.Select(name => $"{name} folder {site.Folder}/former/{name}")] });
+
+        var byVault = await site.RunAsync("pim doctor");
+        Directory.Move(disk, Path.Combine(site.Data, "regions"));
+        var byDefault = await site.RunAsync("pim doctor");
+
+        Assert.Contains($"  export Pim__Regions__0__Path={disk}/alpha", byVault.Output, StringComparison.Ordinal);
+        byDefault.Succeeded();
     }
 
     [Fact]

@@ -69,7 +69,15 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         Assert.Equal(@case.Expects, _kinds.Distinct().Where(@case.Expects.Contains));
     }
 
-    private async Task<JsonElement> DiagnoseAsync() => JsonElement.Parse((await site.RunAsync("pim doctor --json")).Output);
+    private async Task<JsonElement> DiagnoseAsync()
+    {
+        var verdict = JsonElement.Parse((await site.RunAsync("pim doctor --json")).Output);
+        if (KindOf(verdict) != VerdictKind.NeedsRecoveryKey)
+            return verdict;
+        if (@case.Expects.Contains(VerdictKind.NeedsRecoveryKey))
+            Note(verdict);
+        return JsonElement.Parse((await site.RunAsync("pim doctor --json --recovery-key -")).Output);
+    }
 
     private static VerdictKind KindOf(JsonElement verdict) => Enum.Parse<VerdictKind>(verdict.GetProperty("kind").GetString()!, ignoreCase: true);
 

@@ -19,6 +19,12 @@ internal sealed class Site : IAsyncDisposable
         .. PatientTimeouts.Arguments,
     ];
 
+    private static readonly string[] OrleansClocks =
+    [
+        TimeProviderNames.Grains, TimeProviderNames.Messaging, TimeProviderNames.SystemTimers, TimeProviderNames.Membership,
+        TimeProviderNames.ActivationManagement, TimeProviderNames.GrainDirectory,
+    ];
+
     private readonly TemporaryFolder _folder = new();
 
     public string Folder => _folder.Path;
@@ -33,6 +39,9 @@ internal sealed class Site : IAsyncDisposable
     /// <summary>What the operator types when a command asks for the recovery key.</summary>
     public string RecoveryKey { get; set; } = string.Empty;
 
+    /// <summary>The clock of the node and of the commands.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public PimNode? Node { get; private set; }
 
     public string RegionPath(string name) => Path.Combine(Data, "regions", name);
@@ -45,12 +54,15 @@ internal sealed class Site : IAsyncDisposable
             Settings[$"Pim__Regions__{index}__Name"] = name;
     }
 
+    /// <summary>Builds a process with these variables in place of the exported ones. The caller starts and disposes it.</summary>
+    public PimNode Build(Dictionary<string, string> variables) => PimNode.Build(ArgumentsOf(variables), TextWriter.Null, replace: UseClock);
+
     /// <summary>Starts the node, unless it runs.</summary>
     public async Task StartAsync()
     {
         if (Node is not null)
             return;
-        var node = PimNode.Build(ArgumentsOf(Settings), TextWriter.Null);
+        var node = Build(Settings);
         try
         {
             await node.StartAsync(CancellationToken.None);
@@ -70,6 +82,18 @@ internal sealed class Site : IAsyncDisposable
         Node = null;
         await node.StopAsync(CancellationToken.None);
         await node.DisposeAsync();
+    }
+
+    /// <summary>Moves the regions to another disk, runs the node there once, and leaves the shell without those settings.</summary>
+    public async Task MoveRegionsAsync()
+    {
+        Directory.Move(Path.Combine(Data, "regions"), Path.Combine(Folder, "disk"));
+        foreach (var (index, name) in Disaster.Names.Index())
+            Settings[$"Pim__Regions__{index}__Path"] = Path.Combine(Folder, "disk", name);
+        await StartAsync();
+        (await RunAsync("pim vault run")).Succeeded();
+        await StopAsync();
+        Settings.Clear();
     }
 
     public Task AwaitAllVotesAsync() => Eventually.HoldsAsync("every region votes", () =>
@@ -124,6 +148,16 @@ internal sealed class Site : IAsyncDisposable
         return new CommandLine(exitCode, output, string.Empty);
     }
 
+    // Orleans keeps the system's clock, because it would take a skipped time for a pause of the process.
+    private void UseClock(IServiceCollection services)
+    {
+        if (Time == TimeProvider.System)
+            return;
+        services.AddSingleton(Time);
+        foreach (var area in OrleansClocks)
+            services.AddKeyedSingleton(area, TimeProvider.System);
+    }
+
     private string[] ArgumentsOf(Dictionary<string, string> variables) =>
         [.. Usual, $"--Pim:DataPath={Data}", .. variables.Select(one => $"--{one.Key.Replace("__", ":", StringComparison.Ordinal)}={one.Value}")];
 
@@ -135,7 +169,8 @@ internal sealed class Site : IAsyncDisposable
         var environment = new CliEnvironment(output, error, variables.GetValueOrDefault, Folder)
         {
             Input = input,
-            RunNode = more => NodeProgram.RunAsync([.. ArgumentsOf(variables), .. more], output, error),
+            Time = Time,
+            RunNode = more => NodeProgram.RunAsync([.. ArgumentsOf(variables), .. more], output, error, replace: UseClock),
         };
         return new CommandLine(await PimProgram.RunAsync(arguments, environment), output.ToString(), error.ToString());
     }
