@@ -61,6 +61,9 @@ internal sealed partial record WebPage(int Status, string Address, IReadOnlyDict
     /// <summary>The address of the first link whose text begins so, in the content or else around it.</summary>
     public string Link(string text) => Elements(Main + Html, "a").FirstOrDefault(link => link.Says(text))?["href"] ?? throw Missing(text);
 
+    /// <summary>Whether the page has a button whose text begins so.</summary>
+    public bool HasButton(string button) => Elements(Html, "button").Any(one => one.Says(button));
+
     /// <summary>What the first button whose text begins so would send.</summary>
     public (string Action, bool IsPost, IReadOnlyList<(string Name, string Value)> Fields) Form(string button)
     {

@@ -1,13 +1,12 @@
 using System.Net.Sockets;
 using System.Text;
 using System.Xml.Linq;
-using OrleansPim.TestKit.Phones;
 
-namespace OrleansPim.ClusterTests.Regressions;
+namespace OrleansPim.TestKit.Phones;
 
-/// <summary>A device with its own copy of the contacts and photos, which believes every response.</summary>
+/// <summary>A device with its own copy of some collections, which believes every response.</summary>
 /// <remarks>It uploads with <c>If-Match</c>, lets the server win a conflict, and deletes what a sync removes or a full listing lacks.</remarks>
-/// <param name="usesTokens">Whether it syncs contacts with <c>sync-collection</c>. Otherwise it lists them, as it does photos.</param>
+/// <param name="usesTokens">Whether it syncs contacts and events with <c>sync-collection</c>. Otherwise it lists them, as it does photos.</param>
 /// <param name="usesMultiget">Whether it fetches contacts with <c>addressbook-multiget</c> instead of GET.</param>
 internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
 {
@@ -15,12 +14,21 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
 
     private readonly Dictionary<string, string?> _tags = [];
     private readonly List<(string Method, string Path)> _waiting = [];
-    private string _token = "";
+    private readonly Dictionary<string, string> _tokens = [];
 
     /// <summary>The bodies by their paths.</summary>
     public Dictionary<string, byte[]> Copy { get; } = [];
 
     public bool IsOffline { get; set; }
+
+    /// <summary>Selects the collections that it downloads.</summary>
+    public Func<Phone, string[]> Collections { get; init; } = phone => [phone.Contacts, phone.Photos];
+
+    /// <summary>Gets the path of each upload or deletion that the server has acknowledged.</summary>
+    public Action<string>? Acknowledged { get; init; }
+
+    /// <summary>The paths of the changes that the server has not acknowledged.</summary>
+    public IReadOnlyList<string> Waiting => [.. _waiting.Select(change => change.Path)];
 
     /// <summary>Whether an item is the one at a path, or is in the folder at that path.</summary>
     public static bool IsAt(string path, string item) => path.EndsWith('/') ? item.StartsWith(path, StringComparison.Ordinal) : item == path;
@@ -41,10 +49,19 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
 
     /// <summary>Uploads the waiting changes, and downloads the server's. A step that fails does not keep it from the next one.</summary>
     /// <returns>Whether all steps succeeded.</returns>
-    public async Task<bool> SyncAsync(Phone phone) => IsOffline
-        || (await TryAsync(UploadAsync(phone))
-            & await TryAsync(usesTokens ? FollowAsync(phone) : ListAsync(phone, phone.Contacts))
-            & await TryAsync(ListAsync(phone, phone.Photos)));
+    public async Task<bool> SyncAsync(Phone phone)
+    {
+        if (IsOffline)
+            return true;
+        var isDone = await TryAsync(UploadAsync(phone));
+        foreach (var collection in Collections(phone))
+        {
+            var hasToken = usesTokens && collection != phone.Photos;
+            isDone &= await TryAsync(hasToken ? FollowAsync(phone, collection) : ListAsync(phone, collection));
+        }
+
+        return isDone;
+    }
 
     private static async Task<bool> TryAsync(Task step)
     {
@@ -69,9 +86,16 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
         for (; _waiting is [var (method, path), ..]; _waiting.RemoveAt(0))
         {
             if (method == "PUT")
+            {
                 await UploadAsync(phone, path);
-            else if (await phone.SendAsync(method, path) is var answer && (method, answer.Code) is not (("DELETE", 404) or ("MKCOL", 405)))
+                continue;
+            }
+
+            var answer = await phone.SendAsync(method, path);
+            var isAlreadyDone = (method, answer.Code) is ("DELETE", 404) or ("MKCOL", 405);
+            if (!isAlreadyDone)
                 answer.EnsureSuccess();
+            Acknowledged?.Invoke(path);
         }
     }
 
@@ -80,18 +104,28 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
         var condition = _tags.GetValueOrDefault(path) is { } tag ? ("If-Match", tag) : ("If-None-Match", "*");
         var answer = await phone.SendAsync("PUT", path, new ByteArrayContent(Copy[path]), condition);
         if (answer.Code == 412)
+        {
             await DownloadAsync(phone, path);
-        else
-            _tags[path] = answer.EnsureSuccess().ETag;
+            return;
+        }
+
+        _tags[path] = answer.EnsureSuccess().ETag;
+        Acknowledged?.Invoke(path);
     }
 
-    private async Task FollowAsync(Phone phone)
+    private async Task FollowAsync(Phone phone, string collection)
     {
-        var answer = await phone.SyncAsync(phone.Contacts, _token);
-        if (answer.Code == 403 && _token.Length > 0)
-            answer = await phone.SyncAsync(phone.Contacts, _token = "");
-        await ApplyAsync(phone, phone.Contacts, answer.EnsureSuccess(), isWhole: _token.Length == 0);
-        _token = answer.SyncToken;
+        var token = _tokens.GetValueOrDefault(collection, "");
+        var answer = await phone.SyncAsync(collection, token);
+        if (answer.Code == 403 && token.Length > 0)
+        {
+            _tokens.Remove(collection);
+            await FollowAsync(phone, collection);
+            return;
+        }
+
+        await ApplyAsync(phone, collection, answer.EnsureSuccess(), isWhole: token.Length == 0);
+        _tokens[collection] = answer.SyncToken;
     }
 
     private async Task ListAsync(Phone phone, string folder)

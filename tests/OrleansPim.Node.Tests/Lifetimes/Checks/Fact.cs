@@ -1,0 +1,86 @@
+namespace OrleansPim.Tests.Lifetimes.Checks;
+
+/// <summary>What the service may have of one item or setting.</summary>
+/// <remarks>
+/// The history lists the values in the order in which they may have been stored. The service must have the one at <see cref="Floor"/> or a later one. An
+/// acknowledgement or an observation raises the floor, and a disaster lowers it to what the survivors are known to have.
+/// </remarks>
+/// <param name="account">The owner's id.</param>
+/// <param name="key">The item's path, or the setting's name.</param>
+internal sealed class Fact(string account, string key)
+{
+    private readonly List<(Value Value, DateTimeOffset? AcknowledgedAt)> _history = [(Value.Absent, null)];
+    private readonly List<Value> _entered = [];
+
+    public string Account { get; } = account;
+
+    public string Key { get; } = key;
+
+    public int Floor { get; private set; }
+
+    /// <summary>The length of the history.</summary>
+    public int Count => _history.Count;
+
+    /// <summary>What a person chose last.</summary>
+    public Value Wanted { get; private set; } = Value.Absent;
+
+    /// <summary>Whether the service was ever seen without a change that it had acknowledged.</summary>
+    public bool HasLostChange { get; private set; }
+
+    /// <summary>All values that a person has entered.</summary>
+    public IReadOnlyList<Value> Entered => _entered;
+
+    /// <summary>The values of which the service has one.</summary>
+    public IReadOnlyList<Value> Possible => Between(Floor, Count);
+
+    /// <summary>The value that the service has; <see langword="null"/> if several are possible.</summary>
+    public Value? Certain => Possible is [var only] ? only : null;
+
+    /// <summary>A part of the history, without the end.</summary>
+    public IReadOnlyList<Value> Between(int start, int end) => [.. _history[start..end].Select(entry => entry.Value).Distinct()];
+
+    /// <summary>Records that a person replaces the wanted value.</summary>
+    public void Choose(Value value)
+    {
+        if (Wanted.Exists)
+            Wanted.MayBeDropped = true;
+        Wanted = value;
+        if (!value.Exists)
+            return;
+        value.MayBeDropped = false;
+        if (!_entered.Contains(value))
+            _entered.Add(value);
+    }
+
+    /// <summary>Records a request that may store a value.</summary>
+    public void Attempt(Value value)
+    {
+        if (_history[^1].Value != value)
+            _history.Add((value, null));
+    }
+
+    public void Acknowledge(Value value, DateTimeOffset time)
+    {
+        _history.Add((value, time));
+        Floor = Count - 1;
+    }
+
+    public void FallBackTo(int floor) => Floor = Math.Min(Floor, floor);
+
+    /// <summary>Records what the service has.</summary>
+    /// <returns>When the first change that it has lost was acknowledged; <see langword="null"/> if it has lost none.</returns>
+    /// <exception cref="Violation">The value is not a possible one.</exception>
+    public DateTimeOffset? Observe(string mark)
+    {
+        var index = _history.FindLastIndex(entry => entry.Value.Mark == mark);
+        if (index < Floor)
+            throw new Violation(Rule.LeastLoss, $"The service has {new Value(mark)} for {this}, instead of {string.Join(" or ", Possible)}.");
+        var lostAt = _history.Skip(index + 1).Min(entry => entry.AcknowledgedAt);
+        HasLostChange |= lostAt is not null;
+        Attempt(_history[index].Value);
+        Floor = Count - 1;
+        return lostAt;
+    }
+
+    public override string ToString() => $"{Account}'s {Key}";
+}

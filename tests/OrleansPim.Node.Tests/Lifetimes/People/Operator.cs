@@ -1,0 +1,195 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Hosting.Doctor;
+using OrleansPim.Tests.Cli;
+using OrleansPim.Tests.Lifetimes.Checks;
+using OrleansPim.Tests.Lifetimes.Service;
+
+namespace OrleansPim.Tests.Lifetimes.People;
+
+/// <summary>Knows the vault's place and the recovery key. Runs <c>pim doctor</c>, and then exactly what the commands print.</summary>
+internal sealed partial class Operator(Lifetime life)
+{
+    private const int MaximumRounds = 12, MaximumStatusChecks = 120;
+
+    // A finding may wait for a period to pass. The checks together skip 20 minutes.
+    private static readonly TimeSpan StatusPause = TimeSpan.FromMilliseconds(500), StatusSkip = TimeSpan.FromSeconds(10);
+
+    // These findings report an event of the last few minutes. A timer ends them, and timers do not follow the lifetime's clock.
+    private static readonly string[] RecentEvents = ["amnesia-guard-tripped", "integrity-violation"];
+
+    private IAsyncEnumerator<string>? _work;
+
+    /// <summary>Whether a disaster has struck since the last healthy status.</summary>
+    public bool HasIncident { get; private set; }
+
+    /// <summary>Whether the operator has put back copies of a quorum of regions, and has not yet acted on that.</summary>
+    public bool HasPutBackCopies { get; set; }
+
+    private Deployment Service => life.Service;
+
+    /// <summary>Makes the operator begin again with the doctor.</summary>
+    public void Page()
+    {
+        HasIncident = true;
+        _work = null;
+        life.Reports.Begin();
+    }
+
+    /// <summary>Takes the next action.</summary>
+    /// <returns><see langword="false"/> if none was left, because the status is healthy.</returns>
+    public async Task<bool> ActAsync()
+    {
+        _work ??= WorkAsync().GetAsyncEnumerator();
+        if (await _work.MoveNextAsync())
+            return true;
+        _work = null;
+        HasIncident = false;
+        life.Reports.Complete();
+        life.Survivors.NoteHealthy();
+        foreach (var region in Enumerable.Range(0, Disks.Regions.Count))
+            Service.Disks.DiscardUnmounted(region);
+        return false;
+    }
+
+    [GeneratedRegex("If you have put back such copies, run `([^`]+)`")]
+    private static partial Regex AdviceForCopies();
+
+    [GeneratedRegex(@"\bmount", RegexOptions.IgnoreCase)]
+    private static partial Regex AdviceToMount();
+
+    private static bool IsCommand(string line) => line.StartsWith("  ", StringComparison.Ordinal);
+
+    // Each element is one action, after which a device may sync.
+    private async IAsyncEnumerable<string> WorkAsync()
+    {
+        var doctor = $"pim doctor --vault {Service.Disks.Vault}";
+        for (var round = 0; round < MaximumRounds; round++)
+        {
+            var diagnosis = await RunAsync(doctor);
+            yield return doctor;
+            if (await TryPrepareAsync(diagnosis.Output))
+                continue;
+            foreach (var line in diagnosis.Output.Split(Environment.NewLine))
+            {
+                if (IsCommand(line) && line.Contains(" pim doctor ", StringComparison.Ordinal))
+                    doctor = line;
+                else if (await TryFollowAsync(line))
+                    yield return line;
+            }
+
+            if (diagnosis.ExitCode != 0)
+            {
+                await AwaitRepairsAsync();
+                continue;
+            }
+
+            // The audit comes before the findings, so that a lost change is not hidden by a finding that stays.
+            await life.AuditAsync();
+            await foreach (var command in ClearFindingsAsync())
+                yield return command;
+            yield break;
+        }
+
+        throw new Violation(Rule.ItEnds, $"The doctor still finds a loss after {MaximumRounds} rounds.");
+    }
+
+    // Follows the advice that has a condition which only the operator knows.
+    private async Task<bool> TryPrepareAsync(string advice)
+    {
+        if (Service.Disks.HasUnmounted && AdviceToMount().IsMatch(advice))
+        {
+            await Service.StopAsync();
+            foreach (var region in Enumerable.Range(0, Disks.Regions.Count).Where(Service.Disks.IsUnmounted))
+                Service.Disks.Mount(region);
+            life.Log("The operator mounts the disks.");
+            return true;
+        }
+
+        if (!HasPutBackCopies || AdviceForCopies().Match(advice) is not { Success: true } command)
+            return false;
+        HasPutBackCopies = false;
+        await RunAsync(command.Groups[1].Value);
+        return true;
+    }
+
+    private async Task<bool> TryFollowAsync(string line)
+    {
+        if (line == Triage.StopText)
+            await Service.StopAsync();
+        else if (line is Triage.StartText or StartKeys.RestartText)
+            life.Log(await Service.StartAsync() ?? "The service is started.");
+        else if (IsCommand(line))
+            await RunAsync(line);
+        else
+            return false;
+        return true;
+    }
+
+    private async IAsyncEnumerable<string> ClearFindingsAsync()
+    {
+        var tried = new HashSet<string>();
+        IReadOnlyList<Finding> findings = [];
+        for (var check = 0; check < MaximumStatusChecks; check++)
+        {
+            findings = await ReadFindingsAsync();
+            if (findings.Count == 0)
+            {
+                await RunAsync("pim impact");
+                yield break;
+            }
+
+            if (findings.Any(finding => finding.Kind == "vault-damaged"))
+                life.Survivors.NoteDamageReported();
+            foreach (var finding in findings.Where(finding => finding.Command is not null && tried.Add(finding.Kind)))
+            {
+                var result = await RunAsync(finding.Command + (finding.IsAboutVault ? Service.VaultOption : string.Empty));
+                yield return finding.Command!;
+                foreach (var next in result.Output.Split(Environment.NewLine).Where(line => line.StartsWith("  pim ", StringComparison.Ordinal)))
+                {
+                    await RunAsync(next);
+                    yield return next;
+                }
+            }
+
+            await PauseAsync();
+        }
+
+        throw new Violation(Rule.ItEnds, $"These findings stay after their commands: {string.Join(", ", findings.Select(finding => finding.Kind))}.");
+    }
+
+    private async Task AwaitRepairsAsync()
+    {
+        for (var check = 0; check < MaximumStatusChecks && (await ReadFindingsAsync()).Any(IsRegionRepair); check++)
+            await PauseAsync();
+
+        static bool IsRegionRepair(Finding finding) => finding.Kind is "region-rebuilding" or "region-catching-up" or "starting";
+    }
+
+    private async Task PauseAsync()
+    {
+        Service.Clock.Skip(StatusSkip);
+        await Task.Delay(StatusPause, TimeProvider.System);
+    }
+
+    // Returns those that make the status unhealthy.
+    private async Task<IReadOnlyList<Finding>> ReadFindingsAsync()
+    {
+        var status = await Service.Site.RunAsync($"{Service.Connection} pim status --json");
+        if (status.Output.Length == 0)
+            return [new Finding("no answer", "now", Command: null, IsAboutVault: false)];
+        var findings = JsonElement.Parse(status.Output).GetProperty("findings").Deserialize<List<Finding>>(JsonSerializerOptions.Web)!;
+        return [.. findings.Where(finding => finding.Urgency != "warning" && !RecentEvents.Contains(finding.Kind))];
+    }
+
+    private async Task<CommandLine> RunAsync(string line)
+    {
+        var result = await Service.Site.RunAsync($"{Service.Connection} {line}");
+        life.Log($"$ {line.Trim()} (exit code {result.ExitCode})\n{result.Output}{result.Error}");
+        life.Reports.NotePrinted(result.Output + result.Error);
+        return result;
+    }
+
+    private sealed record Finding(string Kind, string Urgency, string? Command, bool IsAboutVault);
+}
