@@ -52,6 +52,12 @@ public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium)
         await page.NavigateByAsync(() => PointAtAsync(page.Locator("main .primary").First));
         Assert.StartsWith("Photos 26 photos", await owner.ReadAsync("/photos"), StringComparison.Ordinal);
 
+        await page.GotoAsync(new Uri(host.Address, "/history/before/2").AbsoluteUri);
+        Assert.Contains("26 newer photos will be kept.", await page.Locator("main").InnerTextAsync(), StringComparison.Ordinal);
+        await InspectAsync("go-back-keeping");
+        await FollowAsync(AriaRole.Link, "Delete newer photos too");
+        Assert.Equal("Restore and delete 26", (await page.Locator("main .primary").First.InnerTextAsync()).Trim());
+
         Task PointAtAsync(ILocator element) => screen.HasTouch ? element.TapAsync() : element.ClickAsync();
 
         Task PointAsync(AriaRole role, string name) => PointAtAsync(page.Locator("main").GetByRole(role, new() { Name = name }).First);
