@@ -38,7 +38,7 @@ internal sealed class ShareCopy(SubscriberClient own, SubscriberClient owner, Sh
         var list = new ListRequest { Collection = link.Collection, WithBodies = true, After = after };
         var read = new SharedRead { Pass = ReaderFilter.PassOf(link, own.Id), List = list, IsForCopy = true };
         var answer = await owner.ReadSharedAsync(read, cancellationToken).ConfigureAwait(false);
-        return answer.Standing == ShareStanding.Paused ? throw new UnavailableException("The share is paused until its owner confirms it.")
+        return answer.Standing == ShareStanding.Paused ? throw UnavailableException.OfPausedShare()
             : answer.Page is null && after is not null ? throw new UnavailableException("The share ended while it was being read.")
             : answer;
     }

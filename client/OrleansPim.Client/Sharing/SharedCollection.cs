@@ -104,7 +104,7 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         var answer = await owner.ReadSharedAsync(read, cancellationToken).ConfigureAwait(false);
         var isOpen = answer.Standing == ShareStanding.Open;
         if (!isOpen && answer.Standing is not (ShareStanding.Ended or ShareStanding.Gone))
-            throw new UnavailableException("The share is paused until its owner confirms it.");
+            throw UnavailableException.OfPausedShare();
         if (isOpen)
             return _last = answer;
 

@@ -53,7 +53,7 @@ internal sealed class SharedWrites(SubscriberClient owner, ShareLink link, Subsc
     {
         var answer = await owner.ReadSharedAsync(_read with { UploadLength = chunk.Length }, cancellationToken).ConfigureAwait(false);
         if (answer.Standing == ShareStanding.Paused)
-            throw new UnavailableException("The share is paused until its owner confirms it.");
+            throw UnavailableException.OfPausedShare();
         return answer.Grant is { Access: not ShareAccess.Read }
             ? await owner.WriteChunkAsync(chunk, cancellationToken).ConfigureAwait(false)
             : throw new InvalidException(InvalidReason.CollectionId, "This collection is read-only.");

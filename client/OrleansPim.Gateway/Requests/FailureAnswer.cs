@@ -66,7 +66,9 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     public void Report(HttpContext http, Exception exception)
     {
         PhotoAttempt.Fail(http, exception);
-        if (IsOurs(exception) && !http.RequestAborted.IsCancellationRequested)
+        if (IsPausedShare(exception))
+            ServiceSample.Of(http)?.Exclude();
+        else if (IsOurs(exception) && !http.RequestAborted.IsCancellationRequested)
             ServiceSample.Of(http)?.Fail();
         if (exception is OutOfMemoryException)
             LogOutOfMemory(http.Request.Method, exception);
@@ -112,6 +114,9 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     }
 
     private static HttpRefusal? RefusalOf(Exception exception) => exception is InvalidException invalid ? Translate(invalid) : exception as HttpRefusal;
+
+    private static bool IsPausedShare(Exception? exception) =>
+        exception is not null && (exception is UnavailableException { IsSharePaused: true } || IsPausedShare(exception.InnerException));
 
     private static bool IsOurs(Exception exception) => exception is OutOfMemoryException or (PimException and not InvalidException)
         or InvalidException { Reason: InvalidReason.ContentMissing, IsContentGone: false } or HttpRefusal { Status: StatusCodes.Status503ServiceUnavailable };

@@ -60,6 +60,7 @@ internal sealed class ServiceSample
     private TimeSpan? _latency;
     private bool _isUpload;
     private bool _hasFailed;
+    private bool _isExcluded;
     private bool _isCounted;
 
     /// <summary>Starts the clock, and attaches the sample to the request.</summary>
@@ -86,6 +87,9 @@ internal sealed class ServiceSample
     /// <summary>Records a failure of the service that the status code may not show, such as a listing that is cut off.</summary>
     public void Fail() => _hasFailed = true;
 
+    /// <summary>Records that the request waits for a subscriber's decision, so that its 503 is no failure of the service.</summary>
+    public void Exclude() => _isExcluded = true;
+
     /// <summary>Counts the request, unless it has been counted.</summary>
     public void Count()
     {
@@ -109,6 +113,8 @@ internal sealed class ServiceSample
     {
         if (_hasFailed)
             return ServiceOutcome.Failed;
+        if (_isExcluded)
+            return ServiceOutcome.Excluded;
         var isLate = !_isUpload && (_latency ?? _time.GetElapsedTime(_start)) > (_isWrite ? WriteThreshold : ReadThreshold);
 
         // If the service hangs, clients give up before any status is sent.

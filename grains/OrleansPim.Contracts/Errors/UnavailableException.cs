@@ -24,4 +24,11 @@ public sealed class UnavailableException(string message, Exception? innerExcepti
     /// <summary>Gets a value indicating whether an independent check disagreed with a result, which was withheld. The cause is a bug of ours.</summary>
     [Id(3)]
     public bool IsFailedCheck { get; init; }
+
+    /// <summary>Gets a value indicating whether a share is paused, which only its owner can end. A silo before version 0.7.0 does not set it.</summary>
+    [Id(4)]
+    public bool IsSharePaused { get; init; }
+
+    /// <summary>Creates the exception for a paused share.</summary>
+    internal static UnavailableException OfPausedShare() => new("The share is paused until its owner confirms it.") { IsSharePaused = true };
 }

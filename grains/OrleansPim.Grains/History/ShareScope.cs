@@ -15,7 +15,7 @@ internal sealed record ShareScope(SharePass Pass, long View)
     /// <exception cref="InvalidException">The share has ended or is read-only.</exception>
     /// <exception cref="UnavailableException">The share is paused.</exception>
     public static ShareScope Of(SubscriberState state, SharePass pass) => Find(state, pass) ?? throw (StoredShares.Judge(state, pass) == ShareStanding.Paused
-        ? (PimException)new UnavailableException("The share is paused until its owner confirms it.")
+        ? (PimException)UnavailableException.OfPausedShare()
         : new InvalidException(InvalidReason.NotFound, "The share has ended or is read-only."));
 
     /// <summary>Whether the grant is unchanged in a state.</summary>

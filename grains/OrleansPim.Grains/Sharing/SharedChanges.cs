@@ -29,7 +29,7 @@ internal static class SharedChanges
     {
         var standing = StoredShares.Judge(state, pass);
         if (standing == ShareStanding.Paused)
-            throw new UnavailableException("The share is paused until its owner confirms it.");
+            throw UnavailableException.OfPausedShare();
         if (standing != ShareStanding.Open)
             return RefusalReason.CollectionMissing;
         var grant = StoredShares.Find(state.Stored, pass)!;

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Sharing;
@@ -23,6 +24,29 @@ public sealed class OneSiloTests : NeverLosingTests
         await AssertPostponedAsync(family, token);
         Assert.Equal(201, (await family.Other.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
         Assert.Equal((204, false), ((await family.Other.SendAsync("DELETE", family.Link)).Code, await family.IsListedAsync()));
+    }
+
+    [Fact]
+    public async Task A_hold_counts_against_the_error_budget_and_a_paused_share_does_not()
+    {
+        var family = await Family.NewAsync(_host);
+        var before = _host.Cluster.Stores.Select(store => store.TakeSnapshot()).ToList();
+        await family.PutAsync("lost");
+        var token = (await family.Other.SyncAsync(family.Link, "")).SyncToken;
+        await _host.RollBackAsync(before);
+        var (failedReads, failedWrites) = (Count("read", "failed"), Count("write", "failed"));
+        Assert.Equal(503, (await family.Other.SyncAsync(family.Link, token)).Code);
+        await Eventually.HoldsAsync("the poll during the hold is counted", () => Count("read", "failed") > failedReads);
+        await family.Ledger.AcceptLossAsync(CancellationToken.None);
+        var (reads, writes) = (Count("read", "excluded"), Count("write", "excluded"));
+
+        Assert.Equal(503, (await family.Other.SyncAsync(family.Link, token)).Code);
+        Assert.Equal(503, (await family.Other.PutEventAsync($"{family.Link}a.ics", Samples.Event("a"))).Code);
+
+        await Eventually.HoldsAsync("both are excluded", () => Count("read", "excluded") > reads && Count("write", "excluded") > writes);
+        Assert.Equal((failedReads + 1, failedWrites), (Count("read", "failed"), Count("write", "failed")));
+
+        double Count(string kind, string outcome) => _host.Meters.Read("pim.slo.requests", $"kind={kind}", $"outcome={outcome}") ?? 0;
     }
 
     [Fact]
