@@ -16,7 +16,7 @@ internal sealed record SafetyView(
     /// <summary>Subscribers with data that is missing from all regions.</summary>
     public long Incomplete { get; init; }
 
-    /// <summary>Times that one device deleted much of a collection, since the node began.</summary>
+    /// <summary>Subscribers with a mass deletion, each once in 15 minutes, since the node began.</summary>
     public long MassDeletions { get; init; }
 
     /// <summary>The mass deletions of the cluster's other silos.</summary>

@@ -61,9 +61,13 @@ internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool 
         $"{customer}/before/{span.First}?last={span.Last}&by={span.Author}&what={(onlyRemovals ? "deleted" : "all")}#preview";
 
     /// <summary>The URL of the action that runs this undo.</summary>
-    public string OrderOf(string customer) =>
-        $"{customer}/{(OnlyRemovals ? "bring-back" : "undo")}?{(KeepsNewerPhotos ? KeepingPhotos : "first")}={Span.First}&last={Span.Last}&by={Span.Author}"
-        + $"&collection={Uri.EscapeDataString(Collection is { } one ? NameOf(one) : "")}&until={Until?.UtcDateTime:O}";
+    public string OrderOf(string customer)
+    {
+        var route = OnlyRemovals ? "bring-back" : "undo";
+        var first = KeepsNewerPhotos ? KeepingPhotos : "first";
+        var collection = Uri.EscapeDataString(Collection is { } one ? NameOf(one) : "");
+        return $"{customer}/{route}?{first}={Span.First}&last={Span.Last}&by={Span.Author}&collection={collection}&until={Until?.UtcDateTime:O}";
+    }
 
     // A merged duplicate is not a lost contact, so restoring deleted items does not recreate it.
     public UndoRequest ToRequest(RequestId order) => new()

@@ -40,7 +40,7 @@ internal sealed class CommitMeter : IDisposable
     /// <summary>Responses that the amnesia guard refused because the state had lost data.</summary>
     public long GuardTrips => Interlocked.Read(ref _guardTrips);
 
-    /// <summary>Times that one device deleted much of a collection.</summary>
+    /// <summary>Subscribers with a mass deletion, each once in 15 minutes.</summary>
     public long MassDeletions => Interlocked.Read(ref _massDeletions);
 
     /// <summary>How long commits took.</summary>

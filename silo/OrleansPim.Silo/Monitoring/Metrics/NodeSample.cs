@@ -17,6 +17,6 @@ internal sealed record NodeSample(
     long Violations,
     long GuardTrips)
 {
-    /// <summary>Times that one device deleted much of a collection, since the node began.</summary>
+    /// <summary>Subscribers with a mass deletion, each once in 15 minutes, since the node began.</summary>
     public long MassDeletions { get; init; }
 }
